@@ -10,13 +10,12 @@ import org.apache.rocketmq.remoting.RPCHook;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 
 /**
- * The benchmark's user on a server with authentication enabled. It is not a super user, so its access control list is evaluated for every request, as for a real application.
+ * The benchmark's user on a server with authentication enabled. It is not a super user, so its
+ * access control list is evaluated for every request, as for a real application.
  */
 final class ApplicationUser {
 
-  /**
-   * The server settings that enable authentication.
-   */
+  /** The server settings that enable authentication. */
   static final List<String> SETTINGS =
       List.of(
           "--escrowmq.security.enabled=true",
@@ -25,13 +24,11 @@ final class ApplicationUser {
 
   private static final int CREATE_USER = 3001;
   private static final int CREATE_ACL = 3006;
-  private static final long PATIENCE_MS = 20_000;
+  private static final long REQUEST_TIMEOUT_MS = 20_000;
 
   private ApplicationUser() {}
 
-  /**
-   * Creates the user and returns the hook with which its clients sign requests.
-   */
+  /** Creates the user and returns the hook with which its clients sign requests. */
   static RPCHook create(String nameServer, String broker) throws Exception {
     DefaultMQProducer admin = new DefaultMQProducer("bench-admin", hook("admin", "admin-secret"));
     admin.setNamesrvAddr(nameServer);
@@ -51,29 +48,28 @@ final class ApplicationUser {
     return hook("bench", "bench-secret");
   }
 
-  /**
-   * Configures a light client with the credentials of this user.
-   */
+  /** Configures a light client with the credentials of this user. */
   static EscrowClient.Builder of(EscrowClient.Builder client) {
     return client.user("bench", "bench-secret");
   }
 
-  @SuppressWarnings("deprecation") // Deprecated in favour of mqadmin's library, which two calls do not justify.
+  @SuppressWarnings(
+      "deprecation") // Deprecated in favour of mqadmin's library, which two calls do not justify.
   private static void call(
       DefaultMQProducer admin, String broker, int code, String field, String body, String value)
       throws Exception {
     RemotingCommand request = RemotingCommand.createRequestCommand(code, null);
     request.addExtField(field, value);
     request.setBody(body.getBytes(StandardCharsets.UTF_8));
-    RemotingCommand answer =
+    RemotingCommand response =
         admin
             .getDefaultMQProducerImpl()
             .getMqClientFactory()
             .getMQClientAPIImpl()
             .getRemotingClient()
-            .invokeSync(broker, request, PATIENCE_MS);
-    if (answer.getCode() != 0) {
-      throw new IllegalStateException("the server rejected the request: " + answer.getRemark());
+            .invokeSync(broker, request, REQUEST_TIMEOUT_MS);
+    if (response.getCode() != 0) {
+      throw new IllegalStateException("the server rejected the request: " + response.getRemark());
     }
   }
 

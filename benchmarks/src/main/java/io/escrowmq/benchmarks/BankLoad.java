@@ -1,8 +1,8 @@
 package io.escrowmq.benchmarks;
 
-import io.escrowmq.benchmarks.engines.RawVendor;
+import io.escrowmq.benchmarks.engines.RawSqlDialect;
 import io.escrowmq.benchmarks.harness.ClientLoad;
-import io.escrowmq.benchmarks.harness.Measurement;
+import io.escrowmq.benchmarks.harness.LoadResult;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -18,7 +18,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * A banking workload in a PostgreSQL schema. Each transfer updates two accounts, inserts a journal row and optionally enqueues a message before the commit.
+ * A banking workload in a PostgreSQL schema. Each transfer updates two accounts, inserts a journal
+ * row and optionally enqueues a message before the commit.
  */
 final class BankLoad implements AutoCloseable {
 
@@ -26,12 +27,10 @@ final class BankLoad implements AutoCloseable {
 
   private final String url;
   private final byte[] body;
-  private final List<Teller> tellers = new ArrayList<>();
+  private final List<TransferClient> transferClients = new ArrayList<>();
 
-  /**
-   * The clients that are not executing a transfer.
-   */
-  private final BlockingQueue<Teller> free = new LinkedBlockingQueue<>();
+  /** The clients that are not executing a transfer. */
+  private final BlockingQueue<TransferClient> idleClients = new LinkedBlockingQueue<>();
 
   BankLoad(String url, int clients, int bodyBytes) throws SQLException {
     this.url = url;
@@ -45,34 +44,30 @@ final class BankLoad implements AutoCloseable {
             + " now())");
     execute("vacuum analyze account");
     for (int i = 0; i < clients; i++) {
-      tellers.add(new Teller(DriverManager.getConnection(url), new Random(i)));
+      transferClients.add(new TransferClient(DriverManager.getConnection(url), new Random(i)));
     }
-    free.addAll(tellers);
+    idleClients.addAll(transferClients);
   }
 
-  /**
-   * Measures transfers at the maximum rate, using all clients.
-   */
-  Measurement transfers(String enqueue, Duration length) throws Exception {
-    Measurement all =
+  /** Measures transfers at the maximum rate, using all clients. */
+  LoadResult transfers(String enqueue, Duration length) throws Exception {
+    LoadResult all =
         new ClientLoad(length)
             .measure(
-                tellers.size(),
+                transferClients.size(),
                 () -> {
-                  Teller teller = free.take();
-                  teller.transfer(enqueue, body);
-                  free.add(teller);
+                  TransferClient transferClient = idleClients.take();
+                  transferClient.transfer(enqueue, body);
+                  idleClients.add(transferClient);
                   return 1;
                 });
     long bytes = enqueue.isEmpty() ? 0 : all.operations() * body.length;
-    return new Measurement(all.operations(), bytes, all.nanos(), all.latency());
+    return new LoadResult(all.operations(), bytes, all.nanos(), all.latency());
   }
 
-  /**
-   * Executes one transfer with the given message body.
-   */
+  /** Executes one transfer with the given message body. */
   void transfer(String enqueue, byte[] message) throws SQLException {
-    tellers.getFirst().transfer(enqueue, message);
+    transferClients.getFirst().transfer(enqueue, message);
   }
 
   void execute(String sql) throws SQLException {
@@ -84,38 +79,35 @@ final class BankLoad implements AutoCloseable {
 
   long count(String table) throws SQLException {
     try (Connection connection = DriverManager.getConnection(url)) {
-      return Long.parseLong(RawVendor.ask(connection, "select count(*) from " + table));
+      return Long.parseLong(
+          RawSqlDialect.queryFirstValue(connection, "select count(*) from " + table));
     }
   }
 
   @Override
   public void close() throws SQLException {
-    for (Teller teller : tellers) {
-      teller.connection.close();
+    for (TransferClient transferClient : transferClients) {
+      transferClient.connection.close();
     }
   }
 
-  /**
-   * A database client with its own connection.
-   */
-  private static final class Teller {
+  /** A database client with its own connection. */
+  private static final class TransferClient {
     private final Connection connection;
     private final Random random;
     private final PreparedStatement move;
-    private final PreparedStatement note;
+    private final PreparedStatement insertJournalRow;
 
-    /**
-     * The enqueue statements by SQL text, kept open like the other prepared statements.
-     */
+    /** The enqueue statements by SQL text, kept open like the other prepared statements. */
     private final Map<String, PreparedStatement> sends = new HashMap<>();
 
-    private Teller(Connection connection, Random random) throws SQLException {
+    private TransferClient(Connection connection, Random random) throws SQLException {
       this.connection = connection;
       this.random = random;
       connection.setAutoCommit(false);
       this.move =
           connection.prepareStatement("update account set balance = balance + ? where id = ?");
-      this.note =
+      this.insertJournalRow =
           connection.prepareStatement(
               "insert into journal (payer, payee, amount) values (?, ?, ?)");
     }
@@ -126,10 +118,10 @@ final class BankLoad implements AutoCloseable {
       // Update the accounts in ID order so that transfers do not deadlock.
       move(Math.min(a, b), -1);
       move(Math.max(a, b), 1);
-      note.setInt(1, a);
-      note.setInt(2, b);
-      note.setLong(3, 1);
-      note.executeUpdate();
+      insertJournalRow.setInt(1, a);
+      insertJournalRow.setInt(2, b);
+      insertJournalRow.setLong(3, 1);
+      insertJournalRow.executeUpdate();
       if (!enqueue.isEmpty()) {
         PreparedStatement send = sends.get(enqueue);
         if (send == null) {

@@ -5,7 +5,7 @@ import io.escrowmq.benchmarks.engines.JdbcBenchmark;
 import io.escrowmq.benchmarks.engines.JdbcSoak;
 import io.escrowmq.benchmarks.engines.RocksDbBenchmark;
 import io.escrowmq.benchmarks.growth.GrowthBenchmark;
-import io.escrowmq.benchmarks.harness.Setup;
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.streams.StreamsBenchmark;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,10 +86,9 @@ public final class Bench {
 
   private Bench() {}
 
-  /**
-   * Runs the named benchmark. Exits with 1 if the benchmark fails and with 2 on a usage error.
-   */
-  @SuppressWarnings("CatchAndPrintStackTrace") // The user reads the failure on the console, not in a log.
+  /** Runs the named benchmark. Exits with 1 if the benchmark fails and with 2 on a usage error. */
+  @SuppressWarnings(
+      "CatchAndPrintStackTrace") // The user reads the failure on the console, not in a log.
   public static void main(String[] arguments) {
     int status = 1;
     try {
@@ -103,9 +102,7 @@ public final class Bench {
     }
   }
 
-  /**
-   * A runnable benchmark.
-   */
+  /** A runnable benchmark. */
   @FunctionalInterface
   private interface Benchmark {
     void run() throws Exception;
@@ -114,70 +111,72 @@ public final class Bench {
   private static void run(String[] arguments) throws Exception {
     Map<String, String> options = new HashMap<>();
     if (arguments.length == 0 || !parse(arguments, options)) {
-      refuse(arguments);
+      exitWithUsage(arguments);
     }
-    Setup setup =
-        new Setup(
+    BenchmarkSetup benchmarkSetup =
+        new BenchmarkSetup(
             Path.of(options.getOrDefault("dir", "target/bench")).toAbsolutePath(),
             Duration.ofSeconds(Integer.parseInt(options.getOrDefault("seconds", "8"))),
             options,
             System.out);
-    Map<String, Benchmark> all = all(setup);
-    List<String> wanted =
+    Map<String, Benchmark> all = all(benchmarkSetup);
+    List<String> selected =
         arguments[0].equals("all") ? List.of("engine", "client", "start") : List.of(arguments[0]);
-    if (!all.keySet().containsAll(wanted)) {
-      refuse(arguments);
+    if (!all.keySet().containsAll(selected)) {
+      exitWithUsage(arguments);
     }
-    setup.describeMachine();
-    for (String what : wanted) {
-      Objects.requireNonNull(all.get(what)).run();
+    benchmarkSetup.describeMachine();
+    for (String name : selected) {
+      Objects.requireNonNull(all.get(name)).run();
     }
   }
 
-  private static Map<String, Benchmark> all(Setup setup) {
+  private static Map<String, Benchmark> all(BenchmarkSetup benchmarkSetup) {
     Map<String, Benchmark> all = new HashMap<>();
-    all.put("engine", () -> engine(setup));
-    all.put("soak", () -> new JdbcSoak(setup).run());
-    all.put("enqueue", () -> new EnqueueBenchmark(setup).run());
-    all.put("outbox", () -> new OutboxBenchmark(setup).run());
-    all.put("spring", () -> new SpringBenchmark(setup).run());
-    all.put("saga", () -> new SagaBenchmark(setup).run());
-    all.put("streams", () -> streams(setup));
-    all.put("client", () -> new ClientBenchmark(setup).run());
-    all.put("cluster", () -> new ClusterBenchmark(setup).run());
-    all.put("transactions", () -> new TransactionBenchmark(setup).run());
-    all.put("http", () -> new ProtocolBenchmark(setup, ProtocolBenchmark.Other.HTTP).run());
-    all.put("mqtt", () -> new ProtocolBenchmark(setup, ProtocolBenchmark.Other.MQTT).run());
-    all.put("devices", () -> new DeviceBenchmark(setup).run());
-    all.put("light", () -> new LightBenchmark(setup).run());
-    all.put("delay", () -> new DelayBenchmark(setup).run());
-    all.put("growth", () -> growth(setup));
-    all.put("start", () -> new StartBenchmark(setup).run());
+    all.put("engine", () -> engine(benchmarkSetup));
+    all.put("soak", () -> new JdbcSoak(benchmarkSetup).run());
+    all.put("enqueue", () -> new EnqueueBenchmark(benchmarkSetup).run());
+    all.put("outbox", () -> new OutboxBenchmark(benchmarkSetup).run());
+    all.put("spring", () -> new SpringBenchmark(benchmarkSetup).run());
+    all.put("saga", () -> new SagaBenchmark(benchmarkSetup).run());
+    all.put("streams", () -> streams(benchmarkSetup));
+    all.put("client", () -> new ClientBenchmark(benchmarkSetup).run());
+    all.put("cluster", () -> new ClusterBenchmark(benchmarkSetup).run());
+    all.put("transactions", () -> new TransactionBenchmark(benchmarkSetup).run());
+    all.put(
+        "http",
+        () -> new ProtocolBenchmark(benchmarkSetup, ProtocolBenchmark.ComparedProtocol.HTTP).run());
+    all.put(
+        "mqtt",
+        () -> new ProtocolBenchmark(benchmarkSetup, ProtocolBenchmark.ComparedProtocol.MQTT).run());
+    all.put("devices", () -> new DeviceBenchmark(benchmarkSetup).run());
+    all.put("light", () -> new GrpcBenchmark(benchmarkSetup).run());
+    all.put("delay", () -> new DelayBenchmark(benchmarkSetup).run());
+    all.put("growth", () -> growth(benchmarkSetup));
+    all.put("start", () -> new StartBenchmark(benchmarkSetup).run());
     return all;
   }
 
-  /**
-   * Prints the usage and exits.
-   */
-  private static void refuse(String[] arguments) {
+  /** Prints the usage and exits. */
+  private static void exitWithUsage(String[] arguments) {
     System.err.print(USAGE);
     System.exit(arguments.length > 0 && arguments[0].contains("help") ? 0 : 2);
   }
 
-  private static void growth(Setup setup) throws Exception {
-    GrowthBenchmark benchmark = new GrowthBenchmark(setup);
-    if (!benchmark.isUnderstood()) {
-      refuse(new String[0]);
+  private static void growth(BenchmarkSetup benchmarkSetup) throws Exception {
+    GrowthBenchmark benchmark = new GrowthBenchmark(benchmarkSetup);
+    if (!benchmark.hasValidOptions()) {
+      exitWithUsage(new String[0]);
     }
     if (!benchmark.run()) {
       System.exit(1);
     }
   }
 
-  private static void streams(Setup setup) throws Exception {
+  private static void streams(BenchmarkSetup benchmarkSetup) throws Exception {
     StreamsBenchmark benchmark;
     try {
-      benchmark = new StreamsBenchmark(setup);
+      benchmark = new StreamsBenchmark(benchmarkSetup);
     } catch (IllegalArgumentException e) {
       System.err.println(e.getMessage() + "; try ./mq bench --help");
       System.exit(2);
@@ -186,12 +185,12 @@ public final class Bench {
     benchmark.run();
   }
 
-  private static void engine(Setup setup) throws Exception {
-    switch (setup.option("storage", "commitlog")) {
-      case "commitlog" -> new CommitLogBenchmark(setup).run();
-      case "rocksdb" -> new RocksDbBenchmark(setup).run();
-      case "jdbc" -> new JdbcBenchmark(setup).run();
-      default -> refuse(new String[0]);
+  private static void engine(BenchmarkSetup benchmarkSetup) throws Exception {
+    switch (benchmarkSetup.option("storage", "commitlog")) {
+      case "commitlog" -> new CommitLogBenchmark(benchmarkSetup).run();
+      case "rocksdb" -> new RocksDbBenchmark(benchmarkSetup).run();
+      case "jdbc" -> new JdbcBenchmark(benchmarkSetup).run();
+      default -> exitWithUsage(new String[0]);
     }
   }
 
@@ -205,11 +204,9 @@ public final class Bench {
     return true;
   }
 
-  /**
-   * Parses the comma-separated thread counts of the {@code --threads} option.
-   */
-  static List<Integer> threads(Map<String, String> options, String usual) {
-    return Stream.of(options.getOrDefault("threads", usual).split(","))
+  /** Parses the comma-separated thread counts of the {@code --threads} option. */
+  static List<Integer> threads(Map<String, String> options, String defaultValue) {
+    return Stream.of(options.getOrDefault("threads", defaultValue).split(","))
         .map(Integer::valueOf)
         .toList();
   }

@@ -1,12 +1,12 @@
 package io.escrowmq.benchmarks;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.BenchmarkTarget;
 import io.escrowmq.benchmarks.harness.ClientLoad;
-import io.escrowmq.benchmarks.harness.Measurement;
+import io.escrowmq.benchmarks.harness.LoadResult;
 import io.escrowmq.benchmarks.harness.OfficialProducers;
-import io.escrowmq.benchmarks.harness.Setup;
-import io.escrowmq.benchmarks.harness.Target;
-import io.escrowmq.benchmarks.harness.Turns;
+import io.escrowmq.benchmarks.harness.RoundResults;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outgoing;
@@ -24,60 +24,62 @@ import org.HdrHistogram.Histogram;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 
 /**
- * Compares the official client with the light client in alternating rounds, in one JVM and against one server.
+ * Compares the official client with the light client in alternating rounds, in one JVM and against
+ * one server.
  */
-record BothClientsBenchmark(Setup setup, Target target) {
+record BothClientsBenchmark(BenchmarkSetup benchmarkSetup, BenchmarkTarget benchmarkTarget) {
 
   private static final int BACKLOG = 200_000;
-  private static final int AT_ONCE = 256;
+  private static final int CONSUME_BATCH_SIZE = 256;
 
   /**
-   * The number of unmeasured rounds. The JIT compiler needs this long to compile the official client.
+   * The number of unmeasured rounds. The JIT compiler needs this long to compile the official
+   * client.
    */
-  private static final int WARM_UP_TURNS = 2;
+  private static final int WARM_UP_ROUNDS = 2;
 
   private static final OperatingSystemMXBean SYSTEM =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
 
-  /**
-   * The rounds of one client and their CPU time.
-   */
-  private final class Side {
-    private final Callable<Measurement> turn;
-    private final Turns turns = new Turns();
+  /** The rounds of one client and their CPU time. */
+  private final class ClientSeries {
+    private final Callable<LoadResult> turn;
+    private final RoundResults roundResults = new RoundResults();
     private Duration client = Duration.ZERO;
     private Duration server = Duration.ZERO;
 
-    Side(Callable<Measurement> turn) {
+    ClientSeries(Callable<LoadResult> turn) {
       this.turn = turn;
     }
 
     void measure(int number) throws Exception {
       long clientBefore = SYSTEM.getProcessCpuTime();
-      Duration serverBefore = target.cpu();
-      turns.add(number, turn.call());
+      Duration serverBefore = benchmarkTarget.cpu();
+      roundResults.add(number, turn.call());
       if (number >= 0) {
         client = client.plusNanos(SYSTEM.getProcessCpuTime() - clientBefore);
-        server = server.plus(target.cpu().minus(serverBefore));
+        server = server.plus(benchmarkTarget.cpu().minus(serverBefore));
       }
     }
 
     double[] figures() {
-      Measurement all = turns.sum();
-      return new double[] {all.perSecond(), all.micros(client), all.micros(server)};
+      LoadResult all = roundResults.sum();
+      return new double[] {
+        all.perSecond(), all.cpuMicrosPerOperation(client), all.cpuMicrosPerOperation(server)
+      };
     }
   }
 
   void run() throws Exception {
-    setup.print(
+    benchmarkSetup.print(
         "%nboth clients in turns against %s; processor time in us for a message of 1 KiB%n",
-        target.name());
-    setup.print("%-34s %-17s %10s %8s %8s%n", "", "", "a second", "client", "server");
+        benchmarkTarget.name());
+    benchmarkSetup.print("%-34s %-17s %10s %8s %8s%n", "", "", "a second", "client", "server");
     String topic = "both-" + System.nanoTime();
-    EscrowClient.Builder settings = EscrowClient.at(target.nameServer());
-    try (OfficialProducers official = new OfficialProducers(target);
+    EscrowClient.Builder settings = EscrowClient.at(benchmarkTarget.nameServer());
+    try (OfficialProducers official = new OfficialProducers(benchmarkTarget);
         EscrowClient light =
-            (target.signing() == null ? settings : ApplicationUser.of(settings)).start()) {
+            (benchmarkTarget.signing() == null ? settings : ApplicationUser.of(settings)).start()) {
       official.create(topic);
       ClientLoad.Operation theirs = () -> official.send(topic);
       ClientLoad.Operation ours =
@@ -96,11 +98,11 @@ record BothClientsBenchmark(Setup setup, Target target) {
       compare(
           "receiving by queue",
           () -> push(backlog, stored),
-          () -> listen(light, anew(backlog).byQueue(), stored));
+          () -> listen(light, withNewGroup(backlog).byQueue(), stored));
       compare(
           "receiving, the light one by pops",
           () -> push(backlog, stored),
-          () -> listen(light, anew(backlog), stored));
+          () -> listen(light, withNewGroup(backlog), stored));
     }
   }
 
@@ -109,41 +111,41 @@ record BothClientsBenchmark(Setup setup, Target target) {
   }
 
   private void sends(
-      String who,
+      String threadsLabel,
       Thread.Builder kind,
       int threads,
       ClientLoad.Operation official,
       ClientLoad.Operation light)
       throws Exception {
-    ClientLoad load = new ClientLoad(setup.length().dividedBy(2));
+    ClientLoad load = new ClientLoad(benchmarkSetup.length().dividedBy(2));
     compare(
-        "sync send, " + who,
+        "sync send, " + threadsLabel,
         () -> load.measure(kind, threads, official),
         () -> load.measure(kind, threads, light));
   }
 
-  private void compare(String what, Callable<Measurement> official, Callable<Measurement> light)
+  private void compare(String label, Callable<LoadResult> official, Callable<LoadResult> light)
       throws Exception {
-    List<Side> sides = List.of(new Side(official), new Side(light));
-    for (int turn = -WARM_UP_TURNS; turn < setup.number("turns", 3); turn++) {
-      for (Side side : sides) {
-        side.measure(turn);
+    List<ClientSeries> sides = List.of(new ClientSeries(official), new ClientSeries(light));
+    for (int turn = -WARM_UP_ROUNDS; turn < benchmarkSetup.number("turns", 3); turn++) {
+      for (ClientSeries clientSeries : sides) {
+        clientSeries.measure(turn);
       }
     }
     double[] theirs = sides.getFirst().figures();
     double[] ours = sides.getLast().figures();
     String row = "%-34s %-17s %,10.0f %8.1f %8.1f%n";
-    setup.print(row, what, "official", theirs[0], theirs[1], theirs[2]);
-    setup.print(row, "", "light", ours[0], ours[1], ours[2]);
-    setup.print(
+    benchmarkSetup.print(row, label, "official", theirs[0], theirs[1], theirs[2]);
+    benchmarkSetup.print(row, "", "light", ours[0], ours[1], ours[2]);
+    benchmarkSetup.print(
         "%-34s %-17s %10.2f %8.2f %8.2f%n",
         "", "light / official", ours[0] / theirs[0], ours[1] / theirs[1], ours[2] / theirs[2]);
   }
 
-  private Measurement push(String topic, long stored) throws Exception {
+  private LoadResult push(String topic, long stored) throws Exception {
     Backlog backlog = new Backlog(stored);
     DefaultMQPushConsumer consumer =
-        target.consumer(topic, messages -> backlog.got(messages.size()));
+        benchmarkTarget.consumer(topic, messages -> backlog.onReceived(messages.size()));
     try {
       return backlog.await();
     } finally {
@@ -151,31 +153,30 @@ record BothClientsBenchmark(Setup setup, Target target) {
     }
   }
 
-  private static Listening anew(String topic) {
+  private static Listening withNewGroup(String topic) {
     return Listening.to(topic, "bench-consumer-" + System.nanoTime());
   }
 
   /**
-   * Consumes the backlog with the light client. Copies the bodies, as the official client does. Closing the subscription waits for the acknowledgements.
+   * Consumes the backlog with the light client. Copies the bodies, as the official client does.
+   * Closing the subscription waits for the acknowledgements.
    */
-  private static Measurement listen(EscrowClient light, Listening listening, long stored)
+  private static LoadResult listen(EscrowClient light, Listening listening, long stored)
       throws InterruptedException {
     Backlog backlog = new Backlog(stored);
     try (var _ =
         light.listen(
             listening,
-            AT_ONCE,
+            CONSUME_BATCH_SIZE,
             messages -> {
               messages.forEach(Received::body);
-              backlog.got(messages.size());
+              backlog.onReceived(messages.size());
             })) {
       return backlog.await();
     }
   }
 
-  /**
-   * Times the consumption of stored messages, starting when the first message arrives.
-   */
+  /** Times the consumption of stored messages, starting when the first message arrives. */
   private static final class Backlog {
     private final long stored;
     private final AtomicLong received = new AtomicLong();
@@ -186,20 +187,20 @@ record BothClientsBenchmark(Setup setup, Target target) {
       this.stored = stored;
     }
 
-    void got(int messages) {
+    void onReceived(int messages) {
       firstNanos.compareAndSet(0, System.nanoTime());
       if (received.addAndGet(messages) >= stored) {
         all.countDown();
       }
     }
 
-    Measurement await() throws InterruptedException {
+    LoadResult await() throws InterruptedException {
       if (!all.await(5, TimeUnit.MINUTES)) {
-        throw new IllegalStateException("received only " + received + " of " + stored + " messages");
+        throw new IllegalStateException(
+            "received only " + received + " of " + stored + " messages");
       }
       long nanos = System.nanoTime() - firstNanos.get();
-      return new Measurement(
-          stored, stored * OfficialProducers.BODY_BYTES, nanos, new Histogram(3));
+      return new LoadResult(stored, stored * OfficialProducers.BODY_BYTES, nanos, new Histogram(3));
     }
   }
 }

@@ -1,10 +1,10 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.BenchmarkTarget;
 import io.escrowmq.benchmarks.harness.ClientLoad;
-import io.escrowmq.benchmarks.harness.Measurement;
+import io.escrowmq.benchmarks.harness.LoadResult;
 import io.escrowmq.benchmarks.harness.OfficialProducers;
-import io.escrowmq.benchmarks.harness.Setup;
-import io.escrowmq.benchmarks.harness.Target;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,49 +17,51 @@ import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.common.message.Message;
 
 /**
- * Measures the performance that an application on the same machine sees. It first compares both clients and then runs further measurements with the official client.
+ * Measures the performance that an application on the same machine sees. It first compares both
+ * clients and then runs further measurements with the official client.
  */
-record ClientBenchmark(Setup setup) {
+record ClientBenchmark(BenchmarkSetup benchmarkSetup) {
 
   private static final int BATCH = 32;
 
   void run() throws Exception {
-    if (!setup.option("what", "").equals("official")) {
-      new Contenders(setup).measureOurs(target -> new BothClientsBenchmark(setup, target).run());
+    if (!benchmarkSetup.option("what", "").equals("official")) {
+      new BenchmarkServers(benchmarkSetup)
+          .measureWithoutRocketMq(
+              benchmarkTarget -> new BothClientsBenchmark(benchmarkSetup, benchmarkTarget).run());
     }
-    if (!setup.option("what", "").equals("both")) {
+    if (!benchmarkSetup.option("what", "").equals("both")) {
       official();
     }
   }
 
   private void official() throws Exception {
     List<Map<String, Double>> rates = new ArrayList<>();
-    new Contenders(setup).measure(target -> rates.add(measureAll(target)));
+    new BenchmarkServers(benchmarkSetup)
+        .measure(benchmarkTarget -> rates.add(measureAll(benchmarkTarget)));
     if (rates.size() > 1) {
       compare(rates.getFirst(), rates.getLast());
     }
   }
 
   private void compare(Map<String, Double> ours, Map<String, Double> theirs) {
-    setup.print("%nEscrowMQ's rate as a multiple of RocketMQ's%n");
-    theirs.forEach(
-        (name, rate) -> setup.print("%-28s %.2f%n", name, ours.getOrDefault(name, 0.0) / rate));
+    benchmarkSetup.print("%nEscrowMQ's rate as a multiple of RocketMQ's%n");
+    theirs.forEach((name, rate) ->
+        benchmarkSetup.print("%-28s %.2f%n", name, ours.getOrDefault(name, 0.0) / rate));
   }
 
-  /**
-   * Returns the messages per second of each measurement, in the order of execution.
-   */
-  private Map<String, Double> measureAll(Target target) throws Exception {
-    setup.print("%nofficial client 5.5.0 against %s%n", target.name());
+  /** Returns the messages per second of each measurement, in the order of execution. */
+  private Map<String, Double> measureAll(BenchmarkTarget benchmarkTarget) throws Exception {
+    benchmarkSetup.print("%nofficial client 5.5.0 against %s%n", benchmarkTarget.name());
     Map<String, Double> rates = new LinkedHashMap<>();
     String topic = "bench-" + System.nanoTime();
-    try (OfficialProducers producers = new OfficialProducers(target)) {
+    try (OfficialProducers producers = new OfficialProducers(benchmarkTarget)) {
       producers.create(topic);
       ClientLoad.Operation send = () -> producers.send(topic);
-      report("warm-up, 16 threads", 16, send, target);
+      report("warm-up, 16 threads", 16, send, benchmarkTarget);
       for (int threads : new int[] {1, 16, 64}) {
         String name = "sync send, " + threads + (threads == 1 ? " thread" : " threads");
-        rates.put(name, report(name, threads, send, target).perSecond());
+        rates.put(name, report(name, threads, send, benchmarkTarget).perSecond());
       }
       measureTransactions(producers, topic + "-tx", rates);
       List<Message> batch =
@@ -67,47 +69,52 @@ record ClientBenchmark(Setup setup) {
       ClientLoad.Operation batches =
           () -> OfficialProducers.acknowledged(producers.plain().send(batch)) * BATCH;
       String name = "batches of 32, 4 threads";
-      rates.put(name, report(name, 4, batches, target).perSecond());
+      rates.put(name, report(name, 4, batches, benchmarkTarget).perSecond());
     }
-    rates.put("drain of the backlog", drain(target, topic));
+    rates.put("drain of the backlog", drain(benchmarkTarget, topic));
     return rates;
   }
 
   /**
-   * Reports the send rate and also the rate of messages that were visible to consumers by the end. Under load, the RocketMQ broker drops transaction decisions that have been queued for three seconds and checks back later.
+   * Reports the send rate and also the rate of messages that were visible to consumers by the end.
+   * Under load, the RocketMQ broker drops transaction decisions that have been queued for three
+   * seconds and checks back later.
    */
   private void measureTransactions(
       OfficialProducers producers, String topic, Map<String, Double> rates) throws Exception {
-    Target target = producers.target();
-    report("warm-up, transactional", 16, () -> producers.sendInTransaction(topic), target);
+    BenchmarkTarget benchmarkTarget = producers.benchmarkTarget();
+    report("warm-up, transactional", 16, () -> producers.sendInTransaction(topic), benchmarkTarget);
     for (int threads : new int[] {16, 64}) {
       String name = "transactional, " + threads + " threads";
       // Use a separate topic so that late decisions from the previous measurement are not counted.
       String own = topic + threads;
       long before = producers.create(own);
-      Measurement sent = report(name, threads, () -> producers.sendInTransaction(own), target);
-      Measurement readable = sent.withOperations(producers.visible(own) - before);
+      LoadResult sent =
+          report(name, threads, () -> producers.sendInTransaction(own), benchmarkTarget);
+      LoadResult readable = sent.withOperations(producers.visible(own) - before);
       String part = "  readable, " + threads + " threads";
-      setup.print("%-28s %,10.0f/s%n", part, readable.perSecond());
+      benchmarkSetup.print("%-28s %,10.0f/s%n", part, readable.perSecond());
       rates.put(name, sent.perSecond());
       rates.put(part, readable.perSecond());
     }
   }
 
-  private Measurement report(
-      String name, int threads, ClientLoad.Operation operation, Target target) throws Exception {
-    Duration before = target.cpu();
-    Measurement result = new ClientLoad(setup.length()).measure(threads, operation);
-    setup.print("%-28s %s%n", name, result.beside(target.cpu().minus(before)));
+  private LoadResult report(
+      String name, int threads, ClientLoad.Operation operation, BenchmarkTarget benchmarkTarget)
+      throws Exception {
+    Duration before = benchmarkTarget.cpu();
+    LoadResult result = new ClientLoad(benchmarkSetup.length()).measure(threads, operation);
+    benchmarkSetup.print(
+        "%-28s %s%n", name, result.formatWithCpu(benchmarkTarget.cpu().minus(before)));
     return result;
   }
 
-  private double drain(Target target, String topic) throws Exception {
+  private double drain(BenchmarkTarget benchmarkTarget, String topic) throws Exception {
     AtomicLong received = new AtomicLong();
     AtomicLong first = new AtomicLong();
     AtomicLong last = new AtomicLong();
     DefaultMQPushConsumer consumer =
-        target.consumer(
+        benchmarkTarget.consumer(
             topic,
             messages -> {
               first.compareAndSet(0, System.nanoTime());
@@ -121,7 +128,7 @@ record ClientBenchmark(Setup setup) {
     }
     consumer.shutdown();
     double seconds = (last.get() - first.get()) / 1e9;
-    setup.print(
+    benchmarkSetup.print(
         "%-28s %,10.0f/s   (%,d messages in %.1f s, one push consumer)%n",
         "drain of the backlog", received.get() / seconds, received.get(), seconds);
     return received.get() / seconds;

@@ -1,11 +1,11 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.BenchmarkTarget;
 import io.escrowmq.benchmarks.harness.ClientLoad;
-import io.escrowmq.benchmarks.harness.Measurement;
+import io.escrowmq.benchmarks.harness.LoadResult;
 import io.escrowmq.benchmarks.harness.OfficialProducers;
 import io.escrowmq.benchmarks.harness.ServerFlags;
-import io.escrowmq.benchmarks.harness.Setup;
-import io.escrowmq.benchmarks.harness.Target;
 import io.escrowmq.server.process.MemberSettings;
 import io.escrowmq.server.process.ServerProcess;
 import java.nio.file.Path;
@@ -18,73 +18,81 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Measures the cost of replication: sends with the official client to three replicating servers and to a single server. All servers share the CPUs of this machine, so CPU time per message predicts the behaviour on three machines better than throughput does.
+ * Measures the cost of replication: sends with the official client to three replicating servers and
+ * to a single server. All servers share the CPUs of this machine, so CPU time per message predicts
+ * the behaviour on three machines better than throughput does.
  */
-record ClusterBenchmark(Setup setup, List<Integer> threads) {
+record ClusterBenchmark(BenchmarkSetup benchmarkSetup, List<Integer> threads) {
 
-  private static final int WARM_UP_TURNS = 30;
+  private static final int WARM_UP_ROUNDS = 30;
 
   /**
-   * The number of unmeasured rounds at the limited rate, during which the machine writes out the I/O that the preceding load left queued.
+   * The number of unmeasured rounds at the limited rate, during which the machine writes out the
+   * I/O that the preceding load left queued.
    */
-  private static final int SETTLING_TURNS = 2;
+  private static final int SETTLING_ROUNDS = 2;
 
-  private static final int PACED_TURNS = 4;
+  private static final int PACED_ROUNDS = 4;
   private static final String SERVED_BY_THE_FIRST =
       "\"broker\":\"escrowmq-0\",\"server\":\"server-0/";
 
-  private static final Duration SETTLING = Duration.ofMinutes(3);
+  private static final Duration HEALTHY_TIMEOUT = Duration.ofMinutes(3);
 
-  ClusterBenchmark(Setup setup) {
-    this(setup, Bench.threads(setup.options(), "64,1024"));
+  ClusterBenchmark(BenchmarkSetup benchmarkSetup) {
+    this(benchmarkSetup, Bench.threads(benchmarkSetup.options(), "64,1024"));
   }
 
   /**
    * The result of one measurement.
+   *
    * @param micros the CPU time per message of each server in microseconds, highest first
    */
-  private record Figure(Measurement sends, List<Double> micros) {}
+  private record ClusterResult(LoadResult sends, List<Double> micros) {}
 
   void run() throws Exception {
-    List<Figure> three = measure("three servers that replicate", MemberSettings.of(1), List.of());
-    List<Figure> one =
+    List<ClusterResult> three =
+        measure("three servers that replicate", MemberSettings.of(1), List.of());
+    List<ClusterResult> one =
         measure(
             "one server", List.of(List.of("--escrowmq.storage.durability=durable")), paces(three));
-    setup.out().println();
+    benchmarkSetup.out().println();
     for (int i = 0; i < threads.size(); i++) {
-      Figure most = three.get(2 * i);
-      Figure half = three.get(2 * i + 1);
-      Figure alone = one.get(2 * i + 1);
-      setup.print(
+      ClusterResult atMaxRate = three.get(2 * i);
+      ClusterResult half = three.get(2 * i + 1);
+      ClusterResult alone = one.get(2 * i + 1);
+      benchmarkSetup.print(
           "%d threads: %.2f times the rate of one server; at half of that rate, %.1f times the"
               + " processor time in the server that takes the messages, p99 %.1f times%n",
           threads.get(i),
-          most.sends().perSecond() / one.get(2 * i).sends().perSecond(),
+          atMaxRate.sends().perSecond() / one.get(2 * i).sends().perSecond(),
           half.micros().getFirst() / alone.micros().getFirst(),
           half.sends().millis(99) / alone.sends().millis(99));
     }
   }
 
-  private static List<Double> paces(List<Figure> figures) {
+  private static List<Double> paces(List<ClusterResult> clusterResults) {
     List<Double> paces = new ArrayList<>();
-    for (int i = 0; i < figures.size(); i += 2) {
-      paces.add(figures.get(i).sends().perSecond() / 2);
+    for (int i = 0; i < clusterResults.size(); i += 2) {
+      paces.add(clusterResults.get(i).sends().perSecond() / 2);
     }
     return paces;
   }
 
   /**
-   * Measures each thread count first at the maximum rate and then at a fixed rate at which both setups can be compared.
-   * @param paces the fixed rates in messages per second, or an empty list for half of the maximum rate
+   * Measures each thread count first at the maximum rate and then at a fixed rate at which both
+   * setups can be compared.
+   *
+   * @param paces the fixed rates in messages per second, or an empty list for half of the maximum
+   *     rate
    */
-  private List<Figure> measure(String name, List<List<String>> settings, List<Double> paces)
+  private List<ClusterResult> measure(String name, List<List<String>> settings, List<Double> paces)
       throws Exception {
-    Path home = setup.folder("cluster");
+    Path home = benchmarkSetup.folder("cluster");
     List<ServerProcess> servers = start(home, settings);
-    try (Contenders.Removed _ = new Contenders.Removed(home)) {
+    try (BenchmarkServers.DeleteOnClose _ = new BenchmarkServers.DeleteOnClose(home)) {
       try {
-        awaitWell(servers);
-        setup.print("%nofficial client 5.5.0 against %s%n", name);
+        awaitHealthy(servers);
+        benchmarkSetup.print("%nofficial client 5.5.0 against %s%n", name);
         return measure(servers, paces);
       } finally {
         servers.forEach(ServerProcess::close);
@@ -97,70 +105,74 @@ record ClusterBenchmark(Setup setup, List<Integer> threads) {
     List<ServerProcess> servers = new ArrayList<>();
     for (List<String> own : settings) {
       Path data = home.resolve("server-" + servers.size());
-      servers.add(ServerProcess.launch(java, Setup.serverJar(), data, ServerFlags.broker(), own));
+      servers.add(
+          ServerProcess.launch(java, BenchmarkSetup.serverJar(), data, ServerFlags.broker(), own));
     }
     servers.forEach(ServerProcess::awaitReady);
     return servers;
   }
 
-  /**
-   * Waits until the cluster is healthy and the first server serves its own shard.
-   */
-  private static void awaitWell(List<ServerProcess> servers) throws InterruptedException {
-    long deadline = System.nanoTime() + SETTLING.toNanos();
+  /** Waits until the cluster is healthy and the first server serves its own shard. */
+  private static void awaitHealthy(List<ServerProcess> servers) throws InterruptedException {
+    long deadline = System.nanoTime() + HEALTHY_TIMEOUT.toNanos();
     String status = "";
     while (servers.size() > 1
         && !(status.startsWith("{\"well\":true") && status.contains(SERVED_BY_THE_FIRST))) {
       if (System.nanoTime() > deadline) {
-        throw new IllegalStateException("timed out waiting for the servers to agree on the leaders: " + status);
+        throw new IllegalStateException(
+            "timed out waiting for the servers to agree on the leaders: " + status);
       }
       TimeUnit.SECONDS.sleep(1);
       status = servers.getFirst().get("/api/v1/cluster/status");
     }
   }
 
-  private List<Figure> measure(List<ServerProcess> servers, List<Double> paces) throws Exception {
+  private List<ClusterResult> measure(List<ServerProcess> servers, List<Double> paces)
+      throws Exception {
     ServerProcess first = servers.getFirst();
-    Target target =
-        new Target("", first.nameServer(), first.grpc(), Optional.of(first.pid()), null);
+    BenchmarkTarget benchmarkTarget =
+        new BenchmarkTarget("", first.nameServer(), first.grpc(), Optional.of(first.pid()), null);
     String topic = "bench-" + System.nanoTime();
-    List<Figure> figures = new ArrayList<>();
-    try (OfficialProducers producers = new OfficialProducers(target)) {
+    List<ClusterResult> clusterResults = new ArrayList<>();
+    try (OfficialProducers producers = new OfficialProducers(benchmarkTarget)) {
       long _ = producers.create(topic);
-      ClientLoad load = new ClientLoad(setup.length());
-      ClientLoad longer = new ClientLoad(setup.length().multipliedBy(PACED_TURNS));
-      for (int turn = 0; turn < WARM_UP_TURNS; turn++) {
+      ClientLoad load = new ClientLoad(benchmarkSetup.length());
+      ClientLoad longer = new ClientLoad(benchmarkSetup.length().multipliedBy(PACED_ROUNDS));
+      for (int turn = 0; turn < WARM_UP_ROUNDS; turn++) {
         var _ = load.measure(threads.getFirst(), () -> producers.send(topic));
       }
       for (int i = 0; i < threads.size(); i++) {
-        Figure most = measure(servers, load, threads.get(i), () -> producers.send(topic));
-        double pace = paces.isEmpty() ? most.sends().perSecond() / 2 : paces.get(i);
-        figures.add(most);
-        for (int turn = 0; turn < SETTLING_TURNS; turn++) {
+        ClusterResult atMaxRate =
+            measure(servers, load, threads.get(i), () -> producers.send(topic));
+        double pace = paces.isEmpty() ? atMaxRate.sends().perSecond() / 2 : paces.get(i);
+        clusterResults.add(atMaxRate);
+        for (int turn = 0; turn < SETTLING_ROUNDS; turn++) {
           var _ = load.paced(pace).measure(threads.get(i), () -> producers.send(topic));
         }
-        figures.add(
+        clusterResults.add(
             measure(servers, longer.paced(pace), threads.get(i), () -> producers.send(topic)));
       }
     }
-    return figures;
+    return clusterResults;
   }
 
-  private Figure measure(
+  private ClusterResult measure(
       List<ServerProcess> servers, ClientLoad load, int count, ClientLoad.Operation send)
       throws Exception {
     List<Duration> before = servers.stream().map(ServerProcess::cpuTime).toList();
-    Measurement sends = load.measure(count, send);
+    LoadResult sends = load.measure(count, send);
     List<Double> micros = new ArrayList<>();
     for (int i = 0; i < servers.size(); i++) {
-      micros.add(sends.micros(servers.get(i).cpuTime().minus(before.get(i))));
+      micros.add(sends.cpuMicrosPerOperation(servers.get(i).cpuTime().minus(before.get(i))));
     }
     micros.sort(Comparator.reverseOrder());
     String each =
-        micros.stream().map(it -> Setup.format(" %.0f", it)).collect(Collectors.joining(" +"));
-    setup.print(
+        micros.stream()
+            .map(it -> BenchmarkSetup.format(" %.0f", it))
+            .collect(Collectors.joining(" +"));
+    benchmarkSetup.print(
         "%4d threads%-10s %s   server CPU%s us/message%n",
         count, load.isPaced() ? ", at a pace" : "", sends, each);
-    return new Figure(sends, micros);
+    return new ClusterResult(sends, micros);
   }
 }

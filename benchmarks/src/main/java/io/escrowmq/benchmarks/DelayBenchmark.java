@@ -1,8 +1,8 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.BenchmarkTarget;
 import io.escrowmq.benchmarks.harness.OfficialProducers;
-import io.escrowmq.benchmarks.harness.Setup;
-import io.escrowmq.benchmarks.harness.Target;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -19,45 +19,46 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 
 /**
- * Measures how late a consumer of the official client receives delayed messages that become due at a steady rate, while many other messages are pending for hours. Due times and arrival times both use this machine's clock.
+ * Measures how late a consumer of the official client receives delayed messages that become due at
+ * a steady rate, while many other messages are pending for hours. Due times and arrival times both
+ * use this machine's clock.
  */
-record DelayBenchmark(Setup setup) {
+record DelayBenchmark(BenchmarkSetup benchmarkSetup) {
 
   private static final int BODY_BYTES = 256;
-  private static final int WINDOW = 4096;
+  private static final int MAX_IN_FLIGHT = 4096;
   private static final String DUE = "due";
   private static final int WARM_UP_SECONDS = 5;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration ARRIVAL_TIMEOUT = Duration.ofSeconds(60);
 
   void run() throws Exception {
-    new Contenders(setup).measure(this::measure);
+    new BenchmarkServers(benchmarkSetup).measure(this::measure);
   }
 
-  private void measure(Target target) throws Exception {
-    setup.print("%nofficial client 5.5.0 against %s%n", target.name());
+  private void measure(BenchmarkTarget benchmarkTarget) throws Exception {
+    benchmarkSetup.print("%nofficial client 5.5.0 against %s%n", benchmarkTarget.name());
     String topic = "bench-delay-" + System.nanoTime();
-    DefaultMQProducer producer = new DefaultMQProducer("bench-delay-producer", target.signing());
+    DefaultMQProducer producer =
+        new DefaultMQProducer("bench-delay-producer", benchmarkTarget.signing());
     producer.setDefaultTopicQueueNums(8);
     producer.setSendMsgTimeout(30_000);
-    OfficialProducers.started(producer, target.nameServer());
+    OfficialProducers.started(producer, benchmarkTarget.nameServer());
     producer.send(message(topic));
     Arrivals arrivals = new Arrivals();
     DefaultMQPushConsumer consumer =
-        target.consumer(topic, messages -> messages.forEach(arrivals::note));
+        benchmarkTarget.consumer(topic, messages -> messages.forEach(arrivals::record));
     try {
       fill(producer, topic);
-      punctuality(producer, topic, arrivals, target);
+      measureLateness(producer, topic, arrivals, benchmarkTarget);
     } finally {
       consumer.shutdown();
       producer.shutdown();
     }
   }
 
-  /**
-   * Sends the pending messages, which are due in one hour at the earliest.
-   */
+  /** Sends the pending messages, which are due in one hour at the earliest. */
   private void fill(DefaultMQProducer producer, String topic) throws Exception {
-    int pending = setup.number("pending", 1_000_000);
+    int pending = benchmarkSetup.number("pending", 1_000_000);
     long begin = System.nanoTime();
     long firstMs = System.currentTimeMillis() + TimeUnit.HOURS.toMillis(1);
     long spreadMs = TimeUnit.HOURS.toMillis(24);
@@ -69,13 +70,14 @@ record DelayBenchmark(Setup setup) {
       }
     }
     double seconds = (System.nanoTime() - begin) / 1e9;
-    setup.print("%,d messages for later, sent at %,.0f/s%n", pending, pending / seconds);
+    benchmarkSetup.print("%,d messages for later, sent at %,.0f/s%n", pending, pending / seconds);
   }
 
-  private void punctuality(
-      DefaultMQProducer producer, String topic, Arrivals arrivals, Target target) throws Exception {
-    int rate = setup.number("rate", 10_000);
-    long messages = rate * (WARM_UP_SECONDS + setup.length().toSeconds());
+  private void measureLateness(
+      DefaultMQProducer producer, String topic, Arrivals arrivals, BenchmarkTarget benchmarkTarget)
+      throws Exception {
+    int rate = benchmarkSetup.number("rate", 10_000);
+    long messages = rate * (WARM_UP_SECONDS + benchmarkSetup.length().toSeconds());
     // All messages are sent before the first is due, so that sending is not measured.
     long leadMs = 10_000 + messages / 10;
     long firstMs = System.currentTimeMillis() + leadMs;
@@ -95,24 +97,26 @@ record DelayBenchmark(Setup setup) {
           "sending took " + -earlyMs + " ms longer than planned; use a lower --rate");
     }
     TimeUnit.MILLISECONDS.sleep(earlyMs);
-    Duration cpu = target.cpu();
-    long deadline = System.nanoTime() + setup.length().plus(PATIENCE).toNanos();
+    Duration cpu = benchmarkTarget.cpu();
+    long deadline = System.nanoTime() + benchmarkSetup.length().plus(ARRIVAL_TIMEOUT).toNanos();
     while (arrivals.received.get() < messages && System.nanoTime() < deadline) {
       TimeUnit.MILLISECONDS.sleep(20);
     }
-    cpu = target.cpu().minus(cpu);
-    setup.print("%,d of %,d arrived, %,d/s due; ", arrivals.received.get(), messages, rate);
-    setup.print("early: %,d by up to %d ms", arrivals.early.get(), arrivals.earliestMs.get());
+    cpu = benchmarkTarget.cpu().minus(cpu);
+    benchmarkSetup.print(
+        "%,d of %,d arrived, %,d/s due; ", arrivals.received.get(), messages, rate);
+    benchmarkSetup.print(
+        "early: %,d by up to %d ms", arrivals.early.get(), arrivals.earliestMs.get());
     if (!cpu.isZero()) {
-      setup.print("; server CPU %.0f us/message", cpu.toNanos() / 1e3 / messages);
+      benchmarkSetup.print("; server CPU %.0f us/message", cpu.toNanos() / 1e3 / messages);
     }
-    setup.out().println();
+    benchmarkSetup.out().println();
     print("the first " + WARM_UP_SECONDS + " s (warm-up)", arrivals.warmUp);
-    print("the " + setup.length().toSeconds() + " s after that", arrivals.lateness);
+    print("the " + benchmarkSetup.length().toSeconds() + " s after that", arrivals.lateness);
   }
 
   private void print(String when, Histogram lateness) {
-    setup.print(
+    benchmarkSetup.print(
         "  due in %-22s late by p50 %3d ms, p99 %3d ms, p99.9 %3d ms, at most %d ms%n",
         when,
         lateness.getValueAtPercentile(50),
@@ -125,9 +129,7 @@ record DelayBenchmark(Setup setup) {
     return new Message(topic, "tag", new byte[BODY_BYTES]);
   }
 
-  /**
-   * Statistics of the messages that the consumer received.
-   */
+  /** Statistics of the messages that the consumer received. */
   private static final class Arrivals {
     private final Histogram warmUp = new ConcurrentHistogram(3);
     private final Histogram lateness = new ConcurrentHistogram(3);
@@ -136,7 +138,7 @@ record DelayBenchmark(Setup setup) {
     private final AtomicLong earliestMs = new AtomicLong();
     private volatile long warmFromMs;
 
-    private void note(MessageExt message) {
+    private void record(MessageExt message) {
       String due = message.getUserProperty(DUE);
       if (due == null) {
         return;
@@ -153,11 +155,12 @@ record DelayBenchmark(Setup setup) {
   }
 
   /**
-   * Sends asynchronously with a bounded number of messages in flight. Closing waits for all outstanding sends.
+   * Sends asynchronously with a bounded number of messages in flight. Closing waits for all
+   * outstanding sends.
    */
   private static final class Sender implements AutoCloseable {
     private final DefaultMQProducer producer;
-    private final Semaphore inFlight = new Semaphore(WINDOW);
+    private final Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT);
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
     private Sender(DefaultMQProducer producer) {
@@ -192,7 +195,7 @@ record DelayBenchmark(Setup setup) {
 
     @Override
     public void close() throws InterruptedException {
-      inFlight.acquire(WINDOW);
+      inFlight.acquire(MAX_IN_FLIGHT);
       check();
     }
   }

@@ -2,11 +2,11 @@ package io.escrowmq.benchmarks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.ServerFlags;
-import io.escrowmq.benchmarks.harness.Setup;
-import io.escrowmq.dev.mqtt.Device;
-import io.escrowmq.dev.mqtt.Frame;
-import io.escrowmq.dev.mqtt.Greeting;
+import io.escrowmq.dev.mqtt.ConnectBuilder;
+import io.escrowmq.dev.mqtt.MqttTestClient;
+import io.escrowmq.dev.mqtt.ServerPacket;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.server.process.TestCertificates;
 import java.io.IOException;
@@ -29,34 +29,35 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * Measures the memory of an idle MQTT session and the time that many sessions need to catch up after being offline.
+ * Measures the memory of an idle MQTT session and the time that many sessions need to catch up
+ * after being offline.
  */
 final class DeviceBenchmark {
 
   private static final int WINDOW = 100;
-  private static final int AT_ONCE = 20;
+  private static final int CONCURRENT_CONNECTS = 20;
   private static final String BODY = "x".repeat(100);
   private static final Pattern USED = Pattern.compile("used (\\d+)K");
   private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s+(\\d+) kB");
 
-  private final Setup setup;
+  private final BenchmarkSetup benchmarkSetup;
   private final int sessions;
   private final int messages;
 
-  DeviceBenchmark(Setup setup) {
-    this.setup = setup;
-    this.sessions = setup.number("sessions", 10_000);
-    this.messages = setup.number("messages", 1_000_000) / sessions * sessions;
+  DeviceBenchmark(BenchmarkSetup benchmarkSetup) {
+    this.benchmarkSetup = benchmarkSetup;
+    this.sessions = benchmarkSetup.number("sessions", 10_000);
+    this.messages = benchmarkSetup.number("messages", 1_000_000) / sessions * sessions;
   }
 
   void run() throws Exception {
-    for (String tls : setup.option("tls", "no,yes").split(",", -1)) {
+    for (String tls : benchmarkSetup.option("tls", "no,yes").split(",", -1)) {
       measure(tls.equals("yes"));
     }
   }
 
   private void measure(boolean tls) throws Exception {
-    Path home = setup.folder("devices");
+    Path home = benchmarkSetup.folder("devices");
     List<String> settings =
         new ArrayList<>(
             List.of(
@@ -64,31 +65,32 @@ final class DeviceBenchmark {
                 "--escrowmq.mqtt.max-connections=" + 2 * sessions,
                 "--escrowmq.mqtt.max-connections-per-address=" + 2 * sessions,
                 "--escrowmq.mqtt.max-sessions-per-user=" + 2 * sessions));
-    try (Contenders.Removed _ = new Contenders.Removed(home)) {
+    try (BenchmarkServers.DeleteOnClose _ = new BenchmarkServers.DeleteOnClose(home)) {
       SocketFactory sockets =
           tls ? certificate(Files.createDirectories(home), settings) : SocketFactory.getDefault();
       try (ServerProcess server =
-          Setup.server(home.resolve("data"), ServerFlags.brokerWithWholeHeap(), settings)) {
+          BenchmarkSetup.server(
+              home.resolve("data"), ServerFlags.brokerWithWholeHeap(), settings)) {
         String[] address = server.endpoint("mqtt").split(":", -1);
-        Fleet fleet = new Fleet(sockets, address[0], Integer.parseInt(address[1]));
-        idle(server, fleet, tls ? "with TLS" : "without TLS");
+        DeviceConnector deviceConnector =
+            new DeviceConnector(sockets, address[0], Integer.parseInt(address[1]));
+        measureIdleMemory(server, deviceConnector, tls ? "with TLS" : "without TLS");
         if (!tls) {
-          returning(server, fleet);
+          measureCatchUp(server, deviceConnector);
         }
       }
     }
   }
 
-  /**
-   * Opens MQTT connections.
-   */
-  private record Fleet(SocketFactory sockets, String host, int port) {
+  /** Opens MQTT connections. */
+  private record DeviceConnector(SocketFactory sockets, String host, int port) {
 
-    Device connect(Greeting greeting) throws IOException {
-      Device device =
-          new Device(sockets.createSocket(host, port), 5).patience(Duration.ofMinutes(10));
-      device.send(greeting.bytes()).welcome();
-      return device;
+    MqttTestClient connect(ConnectBuilder connectBuilder) throws IOException {
+      MqttTestClient mqttTestClient =
+          new MqttTestClient(sockets.createSocket(host, port), 5)
+              .readTimeout(Duration.ofMinutes(10));
+      mqttTestClient.send(connectBuilder.bytes()).expectAccepted();
+      return mqttTestClient;
     }
   }
 
@@ -112,61 +114,68 @@ final class DeviceBenchmark {
     return context.getSocketFactory();
   }
 
-  private interface Task {
-    Device of(int number) throws IOException;
+  private interface DeviceTask {
+    MqttTestClient of(int number) throws IOException;
   }
 
   /**
-   * Runs the task for each number in the range, each on its own virtual thread, with the given maximum concurrency.
+   * Runs the task for each number in the range, each on its own virtual thread, with the given
+   * maximum concurrency.
    */
-  private static List<Device> each(int from, int to, int atOnce, Task task) throws Exception {
-    Semaphore room = new Semaphore(atOnce);
-    List<Future<Device>> all = new ArrayList<>();
+  private static List<MqttTestClient> runForEach(
+      int from, int to, int concurrency, DeviceTask deviceTask) throws Exception {
+    Semaphore permits = new Semaphore(concurrency);
+    List<Future<MqttTestClient>> all = new ArrayList<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int i = from; i < to; i++) {
         int number = i;
-        room.acquire();
+        permits.acquire();
         all.add(
             threads.submit(() -> {
               try {
-                return task.of(number);
+                return deviceTask.of(number);
               } finally {
-                room.release();
+                permits.release();
               }
             }));
       }
     }
-    List<Device> devices = new ArrayList<>();
-    for (Future<Device> one : all) {
-      devices.add(one.get());
+    List<MqttTestClient> mqttTestClients = new ArrayList<>();
+    for (Future<MqttTestClient> one : all) {
+      mqttTestClients.add(one.get());
     }
-    return devices;
+    return mqttTestClients;
   }
 
   /**
-   * Measures the memory per idle session. An extra tenth of the sessions connects first, so that one-time class loading and compilation are not attributed to sessions.
+   * Measures the memory per idle session. An extra tenth of the sessions connects first, so that
+   * one-time class loading and compilation are not attributed to sessions.
    */
-  private void idle(ServerProcess server, Fleet fleet, String how) throws Exception {
-    Task subscribe =
+  private void measureIdleMemory(ServerProcess server, DeviceConnector deviceConnector, String how)
+      throws Exception {
+    DeviceTask subscribe =
         number -> {
-          Device device = fleet.connect(Greeting.of("meter-" + number).durable());
-          device.subscribe("fleet/" + number + "/set", 1);
-          return device;
+          MqttTestClient mqttTestClient =
+              deviceConnector.connect(ConnectBuilder.of("meter-" + number).durable());
+          mqttTestClient.subscribe("fleet/" + number + "/set", 1);
+          return mqttTestClient;
         };
-    List<Device> devices = new ArrayList<>(each(-sessions / 10, 0, AT_ONCE, subscribe));
+    List<MqttTestClient> mqttTestClients =
+        new ArrayList<>(runForEach(-sessions / 10, 0, CONCURRENT_CONNECTS, subscribe));
     long heap = heapKiB(server);
     long resident = residentKiB(server);
-    devices.addAll(each(0, sessions, AT_ONCE, subscribe));
+    mqttTestClients.addAll(runForEach(0, sessions, CONCURRENT_CONNECTS, subscribe));
     double inHeap = (heapKiB(server) - heap) / (double) sessions;
-    double beside = (residentKiB(server) - resident) / (double) sessions;
-    setup.print(
+    double offHeap = (residentKiB(server) - resident) / (double) sessions;
+    benchmarkSetup.print(
         "%d idle sessions %s: %.1f KiB each, %.1f of them in the heap; target: 30%n",
-        sessions, how, inHeap + beside, inHeap);
-    devices.forEach(Device::disconnect);
+        sessions, how, inHeap + offHeap, inHeap);
+    mqttTestClients.forEach(MqttTestClient::disconnect);
   }
 
-  private void returning(ServerProcess server, Fleet fleet) throws Exception {
-    try (Device publisher = fleet.connect(Greeting.of(""))) {
+  private void measureCatchUp(ServerProcess server, DeviceConnector deviceConnector)
+      throws Exception {
+    try (MqttTestClient publisher = deviceConnector.connect(ConnectBuilder.of(""))) {
       for (int sent = 0; sent < messages; sent += WINDOW) {
         Object[] some =
             IntStream.range(sent, Math.min(messages, sent + WINDOW))
@@ -174,29 +183,30 @@ final class DeviceBenchmark {
                     publisher.message(2, 1 + n % WINDOW, "fleet/" + n % sessions + "/set", BODY))
                 .toArray();
         publisher.send(some);
-        Stream.of(some).forEach(_ -> publisher.expect(Frame.PUBACK));
+        Stream.of(some).forEach(_ -> publisher.expect(ServerPacket.PUBACK));
       }
     }
     Duration cpu = server.cpuTime();
     long before = System.nanoTime();
-    List<Device> devices =
-        each(
+    List<MqttTestClient> mqttTestClients =
+        runForEach(
             0,
             sessions,
             sessions,
             number -> {
-              Device device = fleet.connect(Greeting.of("meter-" + number).durable());
-              IntStream.range(0, messages / sessions).forEach(_ -> device.take());
-              return device;
+              MqttTestClient mqttTestClient =
+                  deviceConnector.connect(ConnectBuilder.of("meter-" + number).durable());
+              IntStream.range(0, messages / sessions).forEach(_ -> mqttTestClient.take());
+              return mqttTestClient;
             });
-    setup.print(
+    benchmarkSetup.print(
         "%d sessions that missed %d messages are current after %.1f s, server CPU %d s;"
             + " target: 60%n",
         sessions,
         messages,
         (System.nanoTime() - before) / 1e9,
         server.cpuTime().minus(cpu).toSeconds());
-    devices.forEach(Device::close);
+    mqttTestClients.forEach(MqttTestClient::close);
   }
 
   private static long heapKiB(ServerProcess server) throws IOException {
@@ -217,7 +227,8 @@ final class DeviceBenchmark {
   }
 
   /**
-   * Returns the resident set size. The whole heap is resident from the start, so any growth is off-heap memory.
+   * Returns the resident set size. The whole heap is resident from the start, so any growth is
+   * off-heap memory.
    */
   private static long residentKiB(ServerProcess server) throws IOException {
     String status = Files.readString(Path.of("/proc", Long.toString(server.pid()), "status"));

@@ -1,7 +1,7 @@
 package io.escrowmq.benchmarks;
 
-import io.escrowmq.benchmarks.harness.Setup;
-import io.escrowmq.benchmarks.harness.Turns;
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.RoundResults;
 import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.storage.jdbc.intake.IntakeSchema;
@@ -19,17 +19,19 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 
 /**
- * Measures the cost of enqueuing a message in an application's own transaction, alternating with the same transactions without a message, and the latency until the official client receives the message.
+ * Measures the cost of enqueuing a message in an application's own transaction, alternating with
+ * the same transactions without a message, and the latency until the official client receives the
+ * message.
  */
-record EnqueueBenchmark(Setup setup, int turns) {
+record EnqueueBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
 
   private static final int CLIENTS = 16;
   private static final int BODY_BYTES = 1024;
-  private static final int WARM_UP_TURNS = 3;
-  private static final Duration TURN = Duration.ofSeconds(2);
+  private static final int WARM_UP_ROUNDS = 3;
+  private static final Duration ROUND_DURATION = Duration.ofSeconds(2);
 
-  EnqueueBenchmark(Setup setup) {
-    this(setup, Math.toIntExact(setup.length().toSeconds()));
+  EnqueueBenchmark(BenchmarkSetup benchmarkSetup) {
+    this(benchmarkSetup, Math.toIntExact(benchmarkSetup.length().toSeconds()));
   }
 
   void run() throws Exception {
@@ -54,8 +56,8 @@ record EnqueueBenchmark(Setup setup, int turns) {
   }
 
   private ServerProcess server(DevPostgres postgres) {
-    return Setup.server(
-        setup.directory().resolve("enqueue"),
+    return BenchmarkSetup.server(
+        benchmarkSetup.directory().resolve("enqueue"),
         List.of("-Xmx768m"),
         List.of(
             "--escrowmq.storage.type=jdbc",
@@ -63,43 +65,45 @@ record EnqueueBenchmark(Setup setup, int turns) {
             "--escrowmq.intake.bank.schema=bank"));
   }
 
-  /**
-   * A variant of the transfer and its measured rounds.
-   */
-  private record Kind(String name, String enqueue, Turns taken) {}
+  /** A variant of the transfer and its measured rounds. */
+  private record TransferVariant(String name, String enqueue, RoundResults taken) {}
 
   private void rates(BankLoad load) throws Exception {
-    List<Kind> kinds =
+    List<TransferVariant> transferVariants =
         List.of(
-            new Kind("plain transfer", "", new Turns()),
-            new Kind("with enqueue, nobody moves", enqueue("unmoved"), new Turns()),
-            new Kind("  and a NOTIFY in each commit", enqueue("calling"), new Turns()),
-            new Kind("with enqueue, server moves", enqueue("bank"), new Turns()));
-    setup.print(
+            new TransferVariant("plain transfer", "", new RoundResults()),
+            new TransferVariant(
+                "with enqueue, nobody moves", enqueue("unmoved"), new RoundResults()),
+            new TransferVariant(
+                "  and a NOTIFY in each commit", enqueue("calling"), new RoundResults()),
+            new TransferVariant("with enqueue, server moves", enqueue("bank"), new RoundResults()));
+    benchmarkSetup.print(
         "%nenqueue on PostgreSQL: %d clients, bodies of %d bytes, turns of %d s, load average %.1f%n",
         CLIENTS,
         BODY_BYTES,
-        TURN.toSeconds(),
+        ROUND_DURATION.toSeconds(),
         ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
     long left = 0;
-    for (int turn = -WARM_UP_TURNS; turn < turns; turn++) {
-      for (Kind kind : kinds) {
-        kind.taken().add(turn, load.transfers(kind.enqueue(), TURN));
+    for (int turn = -WARM_UP_ROUNDS; turn < turns; turn++) {
+      for (TransferVariant transferVariant : transferVariants) {
+        transferVariant
+            .taken()
+            .add(turn, load.transfers(transferVariant.enqueue(), ROUND_DURATION));
         left = Math.max(left, load.count("bank.escrow_intake"));
-        tidy(load);
+        clearIntakeTables(load);
       }
     }
-    Turns plain = kinds.getFirst().taken();
-    for (Kind kind : kinds) {
-      setup.print("%-32s %s%n", kind.name(), kind.taken().beside(plain, "plain"));
+    RoundResults plain = transferVariants.getFirst().taken();
+    for (TransferVariant transferVariant : transferVariants) {
+      benchmarkSetup.print(
+          "%-32s %s%n",
+          transferVariant.name(), transferVariant.taken().formatAgainst(plain, "plain"));
     }
-    setup.print("  at most %d rows waited at the end of a turn%n", left);
+    benchmarkSetup.print("  at most %d rows waited at the end of a turn%n", left);
   }
 
-  /**
-   * Empties the intake tables so that no round pays for rows left by another.
-   */
-  private static void tidy(BankLoad load) throws SQLException {
+  /** Empties the intake tables so that no round pays for rows left by another. */
+  private static void clearIntakeTables(BankLoad load) throws SQLException {
     load.execute("truncate unmoved.escrow_intake, calling.escrow_intake");
     while (load.count("bank.escrow_intake") > 0) {
       LockSupport.parkNanos(10_000_000);
@@ -133,19 +137,17 @@ record EnqueueBenchmark(Setup setup, int turns) {
       paced(load, received, 2, Duration.ofSeconds(5));
       seen.reset();
       print("one every 5 s, new server", paced(load, received, 0.2, rare), seen);
-      print("200 a second", paced(load, received, 200, TURN.multipliedBy(turns)), seen);
-      print("20 a second", paced(load, received, 20, TURN.multipliedBy(turns)), seen);
+      print("200 a second", paced(load, received, 200, ROUND_DURATION.multipliedBy(turns)), seen);
+      print("20 a second", paced(load, received, 20, ROUND_DURATION.multipliedBy(turns)), seen);
       print("one every 5 s", paced(load, received, 0.2, rare), seen);
     } finally {
       consumer.shutdown();
     }
   }
 
-  /**
-   * Prints the recorded latencies and resets the histogram.
-   */
+  /** Prints the recorded latencies and resets the histogram. */
   private void print(String rate, long sent, Histogram seen) {
-    setup.print(
+    benchmarkSetup.print(
         "transaction begun to the client's listener, %-26s %6d messages  p50 %7.2f  p99 %7.2f  max %7.2f ms%n",
         rate,
         sent,
@@ -156,7 +158,8 @@ record EnqueueBenchmark(Setup setup, int turns) {
   }
 
   /**
-   * Sends at the given rate and waits for the last message. Each message carries the start time of its transaction.
+   * Sends at the given rate and waits for the last message. Each message carries the start time of
+   * its transaction.
    */
   private static long paced(BankLoad load, AtomicLong received, double rate, Duration length)
       throws SQLException {

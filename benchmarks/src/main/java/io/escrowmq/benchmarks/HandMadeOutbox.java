@@ -11,19 +11,22 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * A typical hand-written outbox: a table and a thread that polls it, sends the rows with the official client and deletes them. It is reasonably optimised and sends up to 500 rows per request.
+ * A typical hand-written outbox: a table and a thread that polls it, sends the rows with the
+ * official client and deletes them. It is reasonably optimised and sends up to 500 rows per
+ * request.
  */
 final class HandMadeOutbox implements AutoCloseable {
 
-  private static final int ROWS = 500;
-  private static final long PAUSE_NS = 5_000_000;
+  private static final int MAX_BATCH_ROWS = 500;
+  private static final long POLL_INTERVAL_NS = 5_000_000;
 
   /**
-   * The poll interval after one second without a row, so that polling does not slow the rounds of other variants.
+   * The poll interval after one second without a row, so that polling does not slow the rounds of
+   * other variants.
    */
-  private static final long LONG_PAUSE_NS = 100_000_000;
+  private static final long IDLE_POLL_INTERVAL_NS = 100_000_000;
 
-  private static final int LOOKS = 200;
+  private static final int EMPTY_POLLS_UNTIL_IDLE = 200;
 
   private final JdbcTemplate sql;
   private final TransactionTemplate transaction;
@@ -45,35 +48,32 @@ final class HandMadeOutbox implements AutoCloseable {
     poller = Thread.ofPlatform().name("outbox").start(this::poll);
   }
 
-  /**
-   * Inserts a message in the application's transaction.
-   */
+  /** Inserts a message in the application's transaction. */
   void add(String topic, byte[] body) {
     sql.update("insert into outbox (topic, body) values (?, ?)", topic, body);
   }
 
-  /**
-   * Returns whether all messages have been sent.
-   */
+  /** Returns whether all messages have been sent. */
   boolean isEmpty() {
-    Exception trouble = failure;
-    if (trouble != null) {
-      throw new IllegalStateException("the outbox poller failed", trouble);
+    Exception cause = failure;
+    if (cause != null) {
+      throw new IllegalStateException("the outbox poller failed", cause);
     }
     return Boolean.TRUE.equals(
         sql.queryForObject("select not exists (select 1 from outbox)", Boolean.class));
   }
 
   private void poll() {
-    int looksInVain = 0;
+    int emptyPolls = 0;
     try {
       while (!closed) {
         Integer sent = transaction.execute(status -> send());
         if (sent == null || sent == 0) {
-          looksInVain++;
-          LockSupport.parkNanos(looksInVain < LOOKS ? PAUSE_NS : LONG_PAUSE_NS);
+          emptyPolls++;
+          LockSupport.parkNanos(
+              emptyPolls < EMPTY_POLLS_UNTIL_IDLE ? POLL_INTERVAL_NS : IDLE_POLL_INTERVAL_NS);
         } else {
-          looksInVain = 0;
+          emptyPolls = 0;
         }
       }
     } catch (RuntimeException e) { // reported by the thread that waits for the messages
@@ -84,7 +84,7 @@ final class HandMadeOutbox implements AutoCloseable {
   private int send() {
     List<Row> rows =
         sql.query(
-            "select id, topic, body from outbox order by id limit " + ROWS,
+            "select id, topic, body from outbox order by id limit " + MAX_BATCH_ROWS,
             (row, number) ->
                 new Row(row.getLong(1), new Message(row.getString(2), row.getBytes(3))));
     if (rows.isEmpty()) {

@@ -1,11 +1,11 @@
 package io.escrowmq.benchmarks;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.ClientLoad;
-import io.escrowmq.benchmarks.harness.Measurement;
+import io.escrowmq.benchmarks.harness.LoadResult;
+import io.escrowmq.benchmarks.harness.RoundResults;
 import io.escrowmq.benchmarks.harness.ServerFlags;
-import io.escrowmq.benchmarks.harness.Setup;
-import io.escrowmq.benchmarks.harness.Turns;
 import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.spring.BusinessDatabase;
@@ -30,31 +30,37 @@ import org.springframework.messaging.converter.ByteArrayMessageConverter;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Measures the cost of a message in a Spring application's PostgreSQL transactions. The variants run in alternating rounds: no message, a message sent by the starter, and a hand-written outbox.
+ * Measures the cost of a message in a Spring application's PostgreSQL transactions. The variants
+ * run in alternating rounds: no message, a message sent by the starter, and a hand-written outbox.
  */
-record OutboxBenchmark(Setup setup, int turns) {
+record OutboxBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
 
   private static final int THREADS = 10;
   private static final int ACCOUNTS = 10_000;
-  private static final int WARM_UP_TURNS = 8;
-  private static final Duration TURN = Duration.ofSeconds(2);
+  private static final int WARM_UP_ROUNDS = 8;
+  private static final Duration ROUND_DURATION = Duration.ofSeconds(2);
   private static final String BY_HAND = "outbox by hand";
   private static final byte[] BODY = new byte[1024];
 
-  OutboxBenchmark(Setup setup) {
-    this(setup, Math.toIntExact(setup.length().toSeconds()));
+  OutboxBenchmark(BenchmarkSetup benchmarkSetup) {
+    this(benchmarkSetup, Math.toIntExact(benchmarkSetup.length().toSeconds()));
   }
 
   /**
    * A variant of sending.
+   *
    * @param message sends a message within a transaction
    * @param done whether the server has received all messages
    */
-  private record Way(
-      String name, Runnable message, BooleanSupplier done, Turns taken, List<ProcessorTime> used) {
+  private record SendVariant(
+      String name,
+      Runnable message,
+      BooleanSupplier done,
+      RoundResults taken,
+      List<CpuTimes> used) {
 
-    Way(String name, Runnable message, BooleanSupplier done) {
-      this(name, message, done, new Turns(), new ArrayList<>());
+    SendVariant(String name, Runnable message, BooleanSupplier done) {
+      this(name, message, done, new RoundResults(), new ArrayList<>());
     }
   }
 
@@ -75,8 +81,8 @@ record OutboxBenchmark(Setup setup, int turns) {
           "create table payment (id bigint generated always as identity primary key, account int"
               + " not null, cents bigint not null)");
       try (ServerProcess server =
-          Setup.server(
-              setup.folder("outbox"),
+          BenchmarkSetup.server(
+              benchmarkSetup.folder("outbox"),
               ServerFlags.broker(),
               List.of("--escrowmq.intake.bank.url=" + postgres.url("bank")))) {
         compare(source, database, server);
@@ -95,43 +101,48 @@ record OutboxBenchmark(Setup setup, int turns) {
         HandMadeOutbox byHand = new HandMadeOutbox(sql, transaction, server.nameServer())) {
       EscrowTemplate enqueued = new EscrowTemplate(enqueue, new ByteArrayMessageConverter());
       EscrowTemplate held = new EscrowTemplate(half, new ByteArrayMessageConverter());
-      List<Way> ways =
+      List<SendVariant> variants =
           List.of(
-              new Way("no message", () -> {}, () -> true),
-              new Way(BY_HAND, () -> byHand.add("by-hand", BODY), byHand::isEmpty),
-              new Way(
-                  "starter, enqueue", () -> enqueued.send("enqueued", BODY), () -> isMoved(sql)),
-              new Way("starter, half", () -> held.send("held", BODY), () -> true));
-      takeTurns(ways, sql, transaction, server);
-      print(ways);
+              new SendVariant("no message", () -> {}, () -> true),
+              new SendVariant(BY_HAND, () -> byHand.add("by-hand", BODY), byHand::isEmpty),
+              new SendVariant(
+                  "starter, enqueue",
+                  () -> enqueued.send("enqueued", BODY),
+                  () -> isIntakeEmpty(sql)),
+              new SendVariant("starter, half", () -> held.send("held", BODY), () -> true));
+      runRounds(variants, sql, transaction, server);
+      print(variants);
     }
   }
 
-  private void takeTurns(
-      List<Way> ways, JdbcTemplate sql, TransactionTemplate transaction, ServerProcess server)
+  private void runRounds(
+      List<SendVariant> variants,
+      JdbcTemplate sql,
+      TransactionTemplate transaction,
+      ServerProcess server)
       throws Exception {
     ProcessHandle postmaster = postmaster(sql);
-    for (int turn = -WARM_UP_TURNS; turn < turns; turn++) {
-      for (Way way : ways) {
-        ProcessorTime before = ProcessorTime.now(postmaster, server);
-        Measurement measured =
+    for (int turn = -WARM_UP_ROUNDS; turn < turns; turn++) {
+      for (SendVariant sendVariant : variants) {
+        CpuTimes before = CpuTimes.now(postmaster, server);
+        LoadResult measured =
             transactions(
-                way,
+                sendVariant,
                 () ->
                     transaction.executeWithoutResult(status -> {
                       pay(sql);
-                      way.message().run();
+                      sendVariant.message().run();
                     }));
-        ProcessorTime used = ProcessorTime.now(postmaster, server).since(before);
+        CpuTimes used = CpuTimes.now(postmaster, server).since(before);
         if (turn >= 0) {
-          way.taken().add(measured);
-          way.used().add(used);
+          sendVariant.taken().add(measured);
+          sendVariant.used().add(used);
         }
       }
     }
   }
 
-  private static boolean isMoved(JdbcTemplate sql) {
+  private static boolean isIntakeEmpty(JdbcTemplate sql) {
     return Boolean.TRUE.equals(
         sql.queryForObject("select not exists (select 1 from escrow_intake)", Boolean.class));
   }
@@ -155,48 +166,54 @@ record OutboxBenchmark(Setup setup, int turns) {
   }
 
   /**
-   * Runs transactions at the maximum rate. The measurement ends when the server has received the last message.
+   * Runs transactions at the maximum rate. The measurement ends when the server has received the
+   * last message.
    */
-  private static Measurement transactions(Way way, Runnable transaction) throws Exception {
+  private static LoadResult transactions(SendVariant sendVariant, Runnable transaction)
+      throws Exception {
     long begin = System.nanoTime();
-    Measurement load =
-        new ClientLoad(TURN)
+    LoadResult load =
+        new ClientLoad(ROUND_DURATION)
             .measure(
                 THREADS,
                 () -> {
                   transaction.run();
                   return 1;
                 });
-    while (!way.done().getAsBoolean()) {
+    while (!sendVariant.done().getAsBoolean()) {
       LockSupport.parkNanos(2_000_000);
     }
-    return new Measurement(
+    return new LoadResult(
         load.operations(), load.bytes(), System.nanoTime() - begin, load.latency());
   }
 
-  private void print(List<Way> ways) {
-    setup.print(
+  private void print(List<SendVariant> variants) {
+    benchmarkSetup.print(
         "%ntransactions on PostgreSQL: %d threads, a message of %d bytes in each, %d turns of %d s;"
             + " a turn ends when the server has all messages%n%39s %9s   %s%n",
         THREADS,
         BODY.length,
         turns,
-        TURN.toSeconds(),
+        ROUND_DURATION.toSeconds(),
         "p50 ms",
         "p99 ms",
         "processor time of each: application + database + server, us");
-    Turns byHand =
-        ways.stream().filter(way -> way.name().equals(BY_HAND)).findFirst().orElseThrow().taken();
-    for (Way way : ways) {
-      Measurement sum = way.taken().sum();
-      ProcessorTime used = way.used().stream().reduce(ProcessorTime::plus).orElseThrow();
-      double application = sum.micros(used.application());
-      double database = sum.micros(used.database());
-      double server = sum.micros(used.server());
-      setup.print(
+    RoundResults byHand =
+        variants.stream()
+            .filter(sendVariant -> sendVariant.name().equals(BY_HAND))
+            .findFirst()
+            .orElseThrow()
+            .taken();
+    for (SendVariant sendVariant : variants) {
+      LoadResult sum = sendVariant.taken().sum();
+      CpuTimes used = sendVariant.used().stream().reduce(CpuTimes::plus).orElseThrow();
+      double application = sum.cpuMicrosPerOperation(used.application());
+      double database = sum.cpuMicrosPerOperation(used.database());
+      double server = sum.cpuMicrosPerOperation(used.server());
+      benchmarkSetup.print(
           "%-18s %,8.0f/s %9.2f %9.2f   %4.0f + %4.0f + %4.0f = %4.0f   %.2f of the outbox's rate,"
               + " median turn%n",
-          way.name(),
+          sendVariant.name(),
           sum.perSecond(),
           sum.millis(50),
           sum.millis(99),
@@ -204,7 +221,7 @@ record OutboxBenchmark(Setup setup, int turns) {
           database,
           server,
           application + database + server,
-          way.taken().medianRatio(byHand));
+          sendVariant.taken().medianRatio(byHand));
     }
   }
 }

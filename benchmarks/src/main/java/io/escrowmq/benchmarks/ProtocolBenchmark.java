@@ -1,10 +1,10 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.ClientLoad;
-import io.escrowmq.benchmarks.harness.Measurement;
+import io.escrowmq.benchmarks.harness.LoadResult;
+import io.escrowmq.benchmarks.harness.RoundResults;
 import io.escrowmq.benchmarks.harness.ServerFlags;
-import io.escrowmq.benchmarks.harness.Setup;
-import io.escrowmq.benchmarks.harness.Turns;
 import io.escrowmq.server.process.ServerProcess;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -17,14 +17,16 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Compares sends over HTTP or MQTT with sends over the remoting protocol. Both send the same messages to the same server in alternating rounds, on the same number of connections, each of which waits for its response.
+ * Compares sends over HTTP or MQTT with sends over the remoting protocol. Both send the same
+ * messages to the same server in alternating rounds, on the same number of connections, each of
+ * which waits for its response.
  */
 final class ProtocolBenchmark {
 
-  private static final int WARM_UP_TURNS = 5;
+  private static final int WARM_UP_ROUNDS = 5;
   private static final int QUEUES = 8;
 
-  private final Other other;
+  private final ComparedProtocol comparedProtocol;
   private final Path directory;
   private final ClientLoad load;
   private final int turns;
@@ -32,30 +34,28 @@ final class ProtocolBenchmark {
   private final String durability;
   private final PrintStream out;
 
-  /**
-   * The protocol that is compared with the remoting protocol.
-   */
-  enum Other {
+  /** The protocol that is compared with the remoting protocol. */
+  enum ComparedProtocol {
     HTTP("httpMessages", 0.5),
     MQTT("mqtt", 0.8);
 
     private final String role;
     private final double target;
 
-    Other(String role, double target) {
+    ComparedProtocol(String role, double target) {
       this.role = role;
       this.target = target;
     }
   }
 
-  ProtocolBenchmark(Setup setup, Other other) {
-    this.other = other;
-    this.directory = setup.directory();
-    this.load = new ClientLoad(setup.length());
-    this.turns = setup.number("turns", 5);
-    this.connections = Bench.threads(setup.options(), "64");
-    this.durability = setup.option("durability", "durable");
-    this.out = setup.out();
+  ProtocolBenchmark(BenchmarkSetup benchmarkSetup, ComparedProtocol comparedProtocol) {
+    this.comparedProtocol = comparedProtocol;
+    this.directory = benchmarkSetup.directory();
+    this.load = new ClientLoad(benchmarkSetup.length());
+    this.turns = benchmarkSetup.number("turns", 5);
+    this.connections = Bench.threads(benchmarkSetup.options(), "64");
+    this.durability = benchmarkSetup.option("durability", "durable");
+    this.out = benchmarkSetup.out();
   }
 
   void run() throws Exception {
@@ -63,9 +63,9 @@ final class ProtocolBenchmark {
     Path jar = Path.of(System.getProperty("escrowmq.server.jar"));
     List<String> settings =
         List.of(
-            "--escrowmq." + other.name().toLowerCase(Locale.ROOT) + ".port=0",
+            "--escrowmq." + comparedProtocol.name().toLowerCase(Locale.ROOT) + ".port=0",
             "--escrowmq.storage.durability=" + durability);
-    try (Contenders.Removed _ = new Contenders.Removed(home);
+    try (BenchmarkServers.DeleteOnClose _ = new BenchmarkServers.DeleteOnClose(home);
         ServerProcess server = ServerProcess.start(jar, home, ServerFlags.broker(), settings)) {
       for (int count : connections) {
         measure(server, count);
@@ -82,16 +82,18 @@ final class ProtocolBenchmark {
         load.length().toSeconds(),
         durability);
     String topic = "bench-" + System.nanoTime();
-    int port = port(server.endpoint(other.role));
+    int port = port(server.endpoint(comparedProtocol.role));
     int remoting = port(server.remoting());
-    try (Series first = new Series(other.name(), server);
+    try (Series first = new Series(comparedProtocol.name(), server);
         Series second = new Series("remoting", server)) {
       for (int i = 0; i < count; i++) {
         first.lines.add(
-            other == Other.HTTP ? RequestLine.http(port, topic) : RequestLine.mqtt(port, topic, i));
-        second.lines.add(RequestLine.remoting(remoting, topic, i % QUEUES));
+            comparedProtocol == ComparedProtocol.HTTP
+                ? ReplayConnection.http(port, topic)
+                : ReplayConnection.mqtt(port, topic, i));
+        second.lines.add(ReplayConnection.remoting(remoting, topic, i % QUEUES));
       }
-      for (int turn = -WARM_UP_TURNS; turn < turns; turn++) {
+      for (int turn = -WARM_UP_ROUNDS; turn < turns; turn++) {
         first.turn(load, turn >= 0);
         second.turn(load, turn >= 0);
       }
@@ -101,7 +103,7 @@ final class ProtocolBenchmark {
           Locale.ROOT,
           "%.2f times the rate of the remoting protocol; target: %.1f%n",
           first.measured.medianRatio(second.measured),
-          other.target);
+          comparedProtocol.target);
     }
   }
 
@@ -109,15 +111,13 @@ final class ProtocolBenchmark {
     return Integer.parseInt(address.substring(address.indexOf(':') + 1));
   }
 
-  /**
-   * The rounds of one protocol.
-   */
+  /** The rounds of one protocol. */
   private static final class Series implements AutoCloseable {
 
     private final String name;
     private final ServerProcess server;
-    private final List<RequestLine> lines = new ArrayList<>();
-    private final Turns measured = new Turns();
+    private final List<ReplayConnection> lines = new ArrayList<>();
+    private final RoundResults measured = new RoundResults();
     private Duration cpu = Duration.ZERO;
 
     Series(String name, ServerProcess server) {
@@ -126,9 +126,9 @@ final class ProtocolBenchmark {
     }
 
     void turn(ClientLoad load, boolean counts) throws Exception {
-      Queue<RequestLine> free = new ConcurrentLinkedQueue<>(lines);
+      Queue<ReplayConnection> free = new ConcurrentLinkedQueue<>(lines);
       Duration before = server.cpuTime();
-      Measurement turn = load.measure(lines.size(), () -> send(free));
+      LoadResult turn = load.measure(lines.size(), () -> send(free));
       if (counts) {
         measured.add(turn);
         cpu = cpu.plus(server.cpuTime()).minus(before);
@@ -138,8 +138,8 @@ final class ProtocolBenchmark {
     /**
      * Sends on a free connection. There are as many connections as threads, so one is always free.
      */
-    private static int send(Queue<RequestLine> free) throws IOException {
-      RequestLine line = free.remove();
+    private static int send(Queue<ReplayConnection> free) throws IOException {
+      ReplayConnection line = free.remove();
       int sent = line.send();
       free.add(line);
       return sent;
@@ -147,14 +147,14 @@ final class ProtocolBenchmark {
 
     @Override
     public void close() throws IOException {
-      for (RequestLine line : lines) {
+      for (ReplayConnection line : lines) {
         line.close();
       }
     }
 
     @Override
     public String toString() {
-      Measurement sum = measured.sum();
+      LoadResult sum = measured.sum();
       return String.format(
           Locale.ROOT,
           "%-12s %s   server CPU %.0f us/message",

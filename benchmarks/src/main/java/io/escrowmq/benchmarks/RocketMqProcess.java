@@ -13,17 +13,17 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs Apache RocketMQ as child processes for comparison: a name server and one broker, optionally with an embedded gRPC proxy. They are started from a directory that holds the jars of {@code rocketmq-namesrv}, {@code rocketmq-broker} and {@code rocketmq-proxy}. Not thread-safe.
+ * Runs Apache RocketMQ as child processes for comparison: a name server and one broker, optionally
+ * with an embedded gRPC proxy. They are started from a directory that holds the jars of {@code
+ * rocketmq-namesrv}, {@code rocketmq-broker} and {@code rocketmq-proxy}. Not thread-safe.
  */
 final class RocketMqProcess implements AutoCloseable {
 
-  private static final Duration START_DEADLINE = Duration.ofSeconds(90);
-  private static final Duration STOP_DEADLINE = Duration.ofSeconds(30);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
-  /**
-   * The module access flags from RocketMQ's start script that JDK 17 and later require.
-   */
-  private static final List<String> ACCESS =
+  /** The module access flags from RocketMQ's start script that JDK 17 and later require. */
+  private static final List<String> MODULE_ACCESS_FLAGS =
       List.of(
           "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
           "--add-exports=java.base/sun.nio.ch=ALL-UNNAMED",
@@ -37,18 +37,24 @@ final class RocketMqProcess implements AutoCloseable {
   private final int nameServerPort;
   private final int grpcPort;
 
-  /**
-   * The kind of broker process. With the embedded proxy, it also serves gRPC clients.
-   */
+  /** The kind of broker process. With the embedded proxy, it also serves gRPC clients. */
   enum Kind {
     BROKER,
     BROKER_WITH_PROXY
   }
 
   /**
-   * Starts the name server and the broker and waits until both accept connections. <p>RocketMQ runs with its defaults, with four exceptions. It queues a send for up to 5 s, as EscrowMQ does, instead of rejecting it after 200 ms. It has the same JVM flags as EscrowMQ. A thread in version 5.5.0 that spins once transactions pause for its batch interval (apache/rocketmq issue 10966) does so after 30 s instead of 3 s. Check-backs start after 10 minutes instead of 6 s, so that they do not run during other measurements.
+   * Starts the name server and the broker and waits until both accept connections.
+   *
+   * <p>RocketMQ runs with its defaults, with four exceptions. It queues a send for up to 5 s, as
+   * EscrowMQ does, instead of rejecting it after 200 ms. It has the same JVM flags as EscrowMQ. A
+   * thread in version 5.5.0 that spins once transactions pause for its batch interval
+   * (apache/rocketmq issue 10966) does so after 30 s instead of 3 s. Check-backs start after 10
+   * minutes instead of 6 s, so that they do not run during other measurements.
+   *
    * @param flags the flags of the broker's JVM
-   * @param synced true to acknowledge a send after the flush (SYNC_FLUSH), false to acknowledge it before (ASYNC_FLUSH, RocketMQ's default)
+   * @param synced true to acknowledge a send after the flush (SYNC_FLUSH), false to acknowledge it
+   *     before (ASYNC_FLUSH, RocketMQ's default)
    */
   RocketMqProcess(Path jars, Path home, boolean synced, Kind kind, List<String> flags)
       throws Exception {
@@ -96,7 +102,8 @@ final class RocketMqProcess implements AutoCloseable {
   }
 
   /**
-   * Starts the same process as {@code mqbroker --enable-proxy}. The proxy uses its default settings, except for the ports and the advertised address.
+   * Starts the same process as {@code mqbroker --enable-proxy}. The proxy uses its default
+   * settings, except for the ports and the advertised address.
    */
   private void startWithProxy(Path broker, List<String> flags) throws Exception {
     Path proxy = home.resolve("rmq-proxy.json");
@@ -120,23 +127,17 @@ final class RocketMqProcess implements AutoCloseable {
     awaitPort(grpcPort);
   }
 
-  /**
-   * Returns the name server address for clients.
-   */
+  /** Returns the name server address for clients. */
   String nameServer() {
     return "127.0.0.1:" + nameServerPort;
   }
 
-  /**
-   * Returns the address for gRPC clients, which is served only if the proxy was requested.
-   */
+  /** Returns the address for gRPC clients, which is served only if the proxy was requested. */
   String grpc() {
     return "127.0.0.1:" + grpcPort;
   }
 
-  /**
-   * Returns the process ID of the broker.
-   */
+  /** Returns the process ID of the broker. */
   long pid() {
     return processes.getLast().pid();
   }
@@ -146,7 +147,7 @@ final class RocketMqProcess implements AutoCloseable {
     try {
       for (Process process : processes.reversed()) {
         process.destroy();
-        if (!process.waitFor(STOP_DEADLINE.toSeconds(), TimeUnit.SECONDS)) {
+        if (!process.waitFor(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
           process.destroyForcibly().waitFor();
         }
       }
@@ -160,7 +161,7 @@ final class RocketMqProcess implements AutoCloseable {
       throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(ACCESS);
+    command.addAll(MODULE_ACCESS_FLAGS);
     command.addAll(flags);
     command.add("-Drocketmq.home.dir=" + home);
     command.add("-Duser.home=" + home);
@@ -176,7 +177,7 @@ final class RocketMqProcess implements AutoCloseable {
   }
 
   private void awaitPort(int port) throws InterruptedException {
-    long deadline = System.nanoTime() + START_DEADLINE.toNanos();
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     while (!accepts(port)) {
       if (processes.getLast().waitFor(50, TimeUnit.MILLISECONDS) || System.nanoTime() > deadline) {
         close();

@@ -1,8 +1,8 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.RoundResults;
 import io.escrowmq.benchmarks.harness.ServerFlags;
-import io.escrowmq.benchmarks.harness.Setup;
-import io.escrowmq.benchmarks.harness.Turns;
 import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.inbox.Fence;
 import io.escrowmq.light.EscrowClient;
@@ -27,54 +27,51 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Measures sagas of three steps, each an update in PostgreSQL, from the start until the application is notified of the end. Both servers and the database sync to disk. CPU time is measured for the whole machine.
+ * Measures sagas of three steps, each an update in PostgreSQL, from the start until the application
+ * is notified of the end. Both servers and the database sync to disk. CPU time is measured for the
+ * whole machine.
  */
-record SagaBenchmark(Setup setup) {
+record SagaBenchmark(BenchmarkSetup benchmarkSetup) {
   static final int ACCOUNTS = 10_000;
 
-  private static final Duration WARMING = Duration.ofSeconds(30);
-  private static final int WARMING_THREADS = 16;
+  private static final Duration WARM_UP_DURATION = Duration.ofSeconds(30);
+  private static final int WARM_UP_THREADS = 16;
 
-  /**
-   * The length of a clock tick in /proc/stat.
-   */
+  /** The length of a clock tick in /proc/stat. */
   private static final double MS_PER_TICK = 10;
 
-  /**
-   * A system that runs sagas.
-   */
-  interface Contender {
+  /** A system that runs sagas. */
+  interface SagaRunner {
     /**
-     * Runs sagas for the given duration. Each thread starts a new saga when its previous saga has ended.
+     * Runs sagas for the given duration. Each thread starts a new saga when its previous saga has
+     * ended.
      */
-    Run run(int threads, Duration length) throws Exception;
+    RunResult run(int threads, Duration length) throws Exception;
   }
 
-  record Run(long sagas, long medianNanos) {}
+  record RunResult(long sagas, long medianNanos) {}
 
-  private record Figures(double perSecond, double medianMs, double processorMs) {}
+  private record Figures(double perSecond, double medianMs, double cpuMs) {}
 
-  /**
-   * A system under test, with the database that its sagas update.
-   */
-  private record Entry(String name, Contender contender, String database, LongAdder sagas) {
-    Entry(String name, Contender contender, String database) {
-      this(name, contender, database, new LongAdder());
+  /** A system under test, with the database that its sagas update. */
+  private record Entry(String name, SagaRunner sagaRunner, String database, LongAdder sagas) {
+    Entry(String name, SagaRunner sagaRunner, String database) {
+      this(name, sagaRunner, database, new LongAdder());
     }
 
-    Run run(int threads, Duration length) throws Exception {
-      Run run = contender.run(threads, length);
-      sagas.add(run.sagas());
-      return run;
+    RunResult run(int threads, Duration length) throws Exception {
+      RunResult runResult = sagaRunner.run(threads, length);
+      sagas.add(runResult.sagas());
+      return runResult;
     }
   }
 
   void run() throws Exception {
-    List<Integer> levels = Bench.threads(setup.options(), "1,64");
-    if (setup.number("turns", 3) > 0) {
+    List<Integer> levels = Bench.threads(benchmarkSetup.options(), "1,64");
+    if (benchmarkSetup.number("turns", 3) > 0) {
       compare(levels);
     }
-    restart(setup.number("pending", 1_000_000));
+    restart(benchmarkSetup.number("pending", 1_000_000));
   }
 
   private void compare(List<Integer> levels) throws Exception {
@@ -86,17 +83,17 @@ record SagaBenchmark(Setup setup) {
       try (ServerProcess server = server();
           SagaLoad withFence = new SagaLoad(server.nameServer(), fenced, true);
           SagaLoad without = new SagaLoad(server.nameServer(), bare, false);
-          SeataProcesses seata = new SeataProcesses(setup.folder("seata"), theirs)) {
+          SeataProcesses seata = new SeataProcesses(benchmarkSetup.folder("seata"), theirs)) {
         List<Entry> entries =
             List.of(
                 new Entry("Seata", seata, theirs),
                 new Entry("EscrowMQ, the same steps", without, bare),
                 new Entry("EscrowMQ, with the fence", withFence, fenced));
         for (Entry entry : entries) {
-          entry.run(WARMING_THREADS, WARMING);
+          entry.run(WARM_UP_THREADS, WARM_UP_DURATION);
         }
         for (int threads : levels) {
-          inTurns(entries, threads);
+          measureInRounds(entries, threads);
         }
         for (Entry entry : entries) {
           requireBooked(entry.database(), entry.sagas().sum());
@@ -105,55 +102,54 @@ record SagaBenchmark(Setup setup) {
     }
   }
 
-  private void inTurns(List<Entry> entries, int threads) throws Exception {
+  private void measureInRounds(List<Entry> entries, int threads) throws Exception {
     Map<Entry, List<Figures>> figures = new LinkedHashMap<>();
-    for (int turn = 0; turn < setup.number("turns", 3); turn++) {
+    for (int turn = 0; turn < benchmarkSetup.number("turns", 3); turn++) {
       for (Entry entry : entries) {
         figures.computeIfAbsent(entry, _ -> new ArrayList<>()).add(measure(entry, threads));
       }
     }
-    setup.print("%d at a time, medians of the turns%n", threads);
+    benchmarkSetup.print("%d at a time, medians of the turns%n", threads);
     double peer = median(figures.values().iterator().next(), Figures::perSecond);
     figures.forEach((entry, turns) ->
-        setup.print(
+        benchmarkSetup.print(
             "%-25s %6.0f sagas/s (%.2fx), median %6.1f ms, processor %5.2f ms a saga%n",
             entry.name(),
             median(turns, Figures::perSecond),
             median(turns, Figures::perSecond) / peer,
             median(turns, Figures::medianMs),
-            median(turns, Figures::processorMs)));
+            median(turns, Figures::cpuMs)));
   }
 
   private static double median(List<Figures> turns, Function<Figures, Double> figure) {
-    return Turns.median(turns.stream().map(figure).toList());
+    return RoundResults.median(turns.stream().map(figure).toList());
   }
 
   private ServerProcess server() {
-    return Setup.server(setup.folder("saga"), ServerFlags.started(Setup.serverJar()), List.of());
+    return BenchmarkSetup.server(
+        benchmarkSetup.folder("saga"),
+        ServerFlags.withClassCache(BenchmarkSetup.serverJar()),
+        List.of());
   }
 
   private Figures measure(Entry entry, int threads) throws Exception {
     long ticks = busyTicks();
     long beginNanos = System.nanoTime();
-    Run run = entry.run(threads, setup.length());
+    RunResult runResult = entry.run(threads, benchmarkSetup.length());
     double seconds = (System.nanoTime() - beginNanos) / 1e9;
     return new Figures(
-        run.sagas() / seconds,
-        run.medianNanos() / 1e6,
-        (busyTicks() - ticks) * MS_PER_TICK / run.sagas());
+        runResult.sagas() / seconds,
+        runResult.medianNanos() / 1e6,
+        (busyTicks() - ticks) * MS_PER_TICK / runResult.sagas());
   }
 
-  /**
-   * Returns the sum of user, nice, system, irq and softirq ticks.
-   */
+  /** Returns the sum of user, nice, system, irq and softirq ticks. */
   private static long busyTicks() throws IOException {
     String[] all = Files.readAllLines(Path.of("/proc/stat")).getFirst().split(" +", -1);
     return IntStream.of(1, 2, 3, 6, 7).mapToLong(column -> Long.parseLong(all[column])).sum();
   }
 
-  /**
-   * Measures a restart with many open sagas. No worker serves the steps of these sagas.
-   */
+  /** Measures a restart with many open sagas. No worker serves the steps of these sagas. */
   private void restart(int open) {
     if (open == 0) {
       return;
@@ -170,20 +166,21 @@ record SagaBenchmark(Setup setup) {
                     .toList())
             .forEach(CompletableFuture::join);
       }
-      awaitPlayed(server, "open-" + (open - 1), open);
-      setup.print("%d sagas are open after %.0f s%n", open, (System.nanoTime() - beginNanos) / 1e9);
+      awaitRunning(server, "open-" + (open - 1), open);
+      benchmarkSetup.print(
+          "%d sagas are open after %.0f s%n", open, (System.nanoTime() - beginNanos) / 1e9);
       server.kill();
       beginNanos = System.nanoTime();
       server.restart();
       client.send(SagaLoad.start("next"));
-      awaitPlayed(server, "next", open + 1);
-      setup.print(
+      awaitRunning(server, "next", open + 1);
+      benchmarkSetup.print(
           "after SIGKILL the next one runs within %.1f s%n",
           (System.nanoTime() - beginNanos) / 1e9);
     }
   }
 
-  private static void awaitPlayed(ServerProcess server, String key, int open) {
+  private static void awaitRunning(ServerProcess server, String key, int open) {
     long deadline = System.nanoTime() + Duration.ofMinutes(30).toNanos();
     while (!server.get("/api/v1/sagas?saga=three&key=" + key).contains("RUNNING")) {
       if (System.nanoTime() - deadline > 0) {

@@ -30,11 +30,11 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /** An application that starts sagas and serves their three steps. */
-final class SagaLoad implements SagaBenchmark.Contender, AutoCloseable {
+final class SagaLoad implements SagaBenchmark.SagaRunner, AutoCloseable {
   private static final int STEPS = 3;
-  private static final int THREADS_OF_A_STEP = 16;
-  private static final Saga<Integer> FENCED = three("three");
-  private static final Saga<Integer> BARE = three("bare");
+  private static final int THREADS_PER_STEP = 16;
+  private static final Saga<Integer> FENCED = threeStepSaga("three");
+  private static final Saga<Integer> UNFENCED = threeStepSaga("bare");
 
   private static final SagaJson NUMBERS =
       new SagaJson() {
@@ -58,17 +58,19 @@ final class SagaLoad implements SagaBenchmark.Contender, AutoCloseable {
 
   /**
    * Starts serving the steps immediately.
-   * @param fenced false for the same steps that Seata runs, which have no protection against duplicate execution
+   *
+   * @param fenced false for the same steps that Seata runs, which have no protection against
+   *     duplicate execution
    */
   SagaLoad(String nameServer, String url, boolean fenced) {
-    saga = fenced ? FENCED : BARE;
+    saga = fenced ? FENCED : UNFENCED;
     database.setJdbcUrl(url);
     database.setAutoCommit(!fenced);
-    database.setMaximumPoolSize(STEPS * THREADS_OF_A_STEP);
+    database.setMaximumPoolSize(STEPS * THREADS_PER_STEP);
     client = EscrowClient.at(nameServer).start();
     sagas = new EscrowSagas(client, NUMBERS);
-    for (int place = 0; place < STEPS; place++) {
-      String name = saga.name() + "-" + place;
+    for (int stepIndex = 0; stepIndex < STEPS; stepIndex++) {
+      String name = saga.name() + "-" + stepIndex;
       var _ =
           fenced
               ? sagas.serve(
@@ -83,7 +85,7 @@ final class SagaLoad implements SagaBenchmark.Contender, AutoCloseable {
         });
   }
 
-  private static Saga<Integer> three(String name) {
+  private static Saga<Integer> threeStepSaga(String name) {
     return Saga.of(name, Integer.class)
         .step(name + "-0", it -> it)
         .step(name + "-1", it -> it)
@@ -93,7 +95,7 @@ final class SagaLoad implements SagaBenchmark.Contender, AutoCloseable {
   private static Step<Integer, Integer> step(String name, Step.Work<Integer, Integer> work) {
     return Step.of(name, Integer.class, Integer.class, work)
         .nothingToUndo()
-        .concurrency(THREADS_OF_A_STEP);
+        .concurrency(THREADS_PER_STEP);
   }
 
   static Outgoing start(String key) {
@@ -115,15 +117,15 @@ final class SagaLoad implements SagaBenchmark.Contender, AutoCloseable {
   }
 
   @Override
-  public SagaBenchmark.Run run(int threads, Duration length) throws Exception {
+  public SagaBenchmark.RunResult run(int threads, Duration length) throws Exception {
     long endNanos = System.nanoTime() + length.toNanos();
     Callable<List<Long>> customer =
         () -> {
-          List<Long> took = new ArrayList<>();
+          List<Long> latencies = new ArrayList<>();
           do {
-            took.add(saga());
+            latencies.add(saga());
           } while (System.nanoTime() - endNanos < 0);
-          return took;
+          return latencies;
         };
     List<Long> all = new ArrayList<>();
     try (ExecutorService customers = Executors.newFixedThreadPool(threads)) {
@@ -132,7 +134,7 @@ final class SagaLoad implements SagaBenchmark.Contender, AutoCloseable {
       }
     }
     Collections.sort(all);
-    return new SagaBenchmark.Run(all.size(), all.get(all.size() / 2));
+    return new SagaBenchmark.RunResult(all.size(), all.get(all.size() / 2));
   }
 
   private long saga() throws Exception {

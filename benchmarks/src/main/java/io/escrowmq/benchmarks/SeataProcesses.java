@@ -15,10 +15,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the Seata server, which stores its sessions in a synced file, and an application with Seata's state machine.
+ * Runs the Seata server, which stores its sessions in a synced file, and an application with
+ * Seata's state machine.
  */
-final class SeataProcesses implements SagaBenchmark.Contender, AutoCloseable {
-  private static final Duration START_PATIENCE = Duration.ofMinutes(2);
+final class SeataProcesses implements SagaBenchmark.SagaRunner, AutoCloseable {
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
   private static final String RESULT = "result ";
 
   private final Path folder;
@@ -80,7 +81,7 @@ final class SeataProcesses implements SagaBenchmark.Contender, AutoCloseable {
   }
 
   private void awaitStart(Path log) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + START_PATIENCE.toNanos();
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     while (!Files.readString(log, StandardCharsets.ISO_8859_1).contains("seata server started")) {
       if (server.waitFor(200, TimeUnit.MILLISECONDS) || System.nanoTime() - deadline > 0) {
         server.destroyForcibly();
@@ -90,7 +91,7 @@ final class SeataProcesses implements SagaBenchmark.Contender, AutoCloseable {
   }
 
   @Override
-  public SagaBenchmark.Run run(int threads, Duration length) throws IOException {
+  public SagaBenchmark.RunResult run(int threads, Duration length) throws IOException {
     application.outputWriter(UTF_8).write(threads + " " + length.toMillis() + "\n");
     application.outputWriter(UTF_8).flush();
     String[] words =
@@ -101,7 +102,7 @@ final class SeataProcesses implements SagaBenchmark.Contender, AutoCloseable {
             .findFirst()
             .orElseThrow(() -> new IOException("the Seata application has exited; see " + folder))
             .split(" ", -1);
-    return new SagaBenchmark.Run(Long.parseLong(words[1]), Long.parseLong(words[2]));
+    return new SagaBenchmark.RunResult(Long.parseLong(words[1]), Long.parseLong(words[2]));
   }
 
   @Override

@@ -1,10 +1,10 @@
 package io.escrowmq.benchmarks;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.OfficialProducers;
+import io.escrowmq.benchmarks.harness.RoundResults;
 import io.escrowmq.benchmarks.harness.ServerFlags;
-import io.escrowmq.benchmarks.harness.Setup;
-import io.escrowmq.benchmarks.harness.Turns;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowTemplate;
@@ -21,9 +21,11 @@ import org.springframework.messaging.converter.ByteArrayMessageConverter;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Measures the overhead of the Spring template: the CPU time of this process per send compared with the official client, the threads that the template starts, and the latency of an application's first messages. Those messages are also the first that the newly started server receives.
+ * Measures the overhead of the Spring template: the CPU time of this process per send compared with
+ * the official client, the threads that the template starts, and the latency of an application's
+ * first messages. Those messages are also the first that the newly started server receives.
  */
-record SpringBenchmark(Setup setup) {
+record SpringBenchmark(BenchmarkSetup benchmarkSetup) {
 
   private static final int SENDS = 5_000;
   private static final int TURNS = 7;
@@ -31,17 +33,16 @@ record SpringBenchmark(Setup setup) {
   private static final OperatingSystemMXBean SYSTEM =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
 
-  /**
-   * Sends one message.
-   */
+  /** Sends one message. */
   @FunctionalInterface
   private interface Sender {
     void send() throws Exception;
   }
 
   void run() throws Exception {
-    List<String> flags = ServerFlags.started(Setup.serverJar());
-    try (ServerProcess server = Setup.server(setup.folder("spring"), flags, List.of())) {
+    List<String> flags = ServerFlags.withClassCache(BenchmarkSetup.serverJar());
+    try (ServerProcess server =
+        BenchmarkSetup.server(benchmarkSetup.folder("spring"), flags, List.of())) {
       JdbcDataSource source = new JdbcDataSource();
       source.setUrl("jdbc:h2:mem:bench;DB_CLOSE_DELAY=-1");
       BusinessDatabase database = new BusinessDatabase(source);
@@ -54,10 +55,10 @@ record SpringBenchmark(Setup setup) {
             () -> transaction.executeWithoutResult(status -> template.send("spring", BODY));
         long begin = System.nanoTime();
         outbox.connect(); // as an application does when it is ready
-        setup.print("connected after %.0f ms%n", (System.nanoTime() - begin) / 1e6);
+        benchmarkSetup.print("connected after %.0f ms%n", (System.nanoTime() - begin) / 1e6);
         firstMessages("in a transaction", within);
         firstMessages("outside of one", () -> template.send("spring", BODY));
-        setup.print(
+        benchmarkSetup.print(
             "threads: %s%n",
             Thread.getAllStackTraces().keySet().stream()
                 .map(Thread::getName)
@@ -76,7 +77,7 @@ record SpringBenchmark(Setup setup) {
       sender.send();
       tookMs.add((System.nanoTime() - begin) / 1e6);
     }
-    setup.print(
+    benchmarkSetup.print(
         "%-18s first message %.0f ms, second %.1f ms, twentieth %.1f ms%n",
         where, tookMs.get(0), tookMs.get(1), tookMs.get(19));
   }
@@ -91,9 +92,9 @@ record SpringBenchmark(Setup setup) {
       spring.add(microseconds(template));
     }
     producer.shutdown();
-    setup.print(
+    benchmarkSetup.print(
         "processor time for a send, median of %d turns: official client %.1f us, template %.1f us%n",
-        TURNS, Turns.median(plain), Turns.median(spring));
+        TURNS, RoundResults.median(plain), RoundResults.median(spring));
   }
 
   private static double microseconds(Sender sender) throws Exception {

@@ -1,8 +1,8 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.OfficialProducers;
 import io.escrowmq.benchmarks.harness.ServerFlags;
-import io.escrowmq.benchmarks.harness.Setup;
 import io.escrowmq.server.process.ServerProcess;
 import java.util.List;
 import java.util.stream.Stream;
@@ -10,23 +10,22 @@ import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.common.message.Message;
 
-/**
- * Measures the time from the start of a server to its first accepted message.
- */
-record StartBenchmark(Setup setup) {
+/** Measures the time from the start of a server to its first accepted message. */
+record StartBenchmark(BenchmarkSetup benchmarkSetup) {
 
   private static final int BODY_BYTES = 64 * 1024;
   private static final int BATCH = 32;
 
   void run() throws Exception {
-    List<String> options = ServerFlags.started(Setup.serverJar());
-    setup.print(
+    List<String> options = ServerFlags.withClassCache(BenchmarkSetup.serverJar());
+    benchmarkSetup.print(
         "%nserver start to first accepted message, %s class cache%n",
         options.equals(ServerFlags.broker()) ? "without" : "with");
     long begin = System.nanoTime();
-    try (ServerProcess server = Setup.server(setup.folder("start"), options, List.of())) {
+    try (ServerProcess server =
+        BenchmarkSetup.server(benchmarkSetup.folder("start"), options, List.of())) {
       report("empty directory", begin, server);
-      int gigabytes = setup.number("log-gb", 10);
+      int gigabytes = benchmarkSetup.number("log-gb", 10);
       fill(server, gigabytes);
       server.kill();
       begin = System.nanoTime();
@@ -43,7 +42,7 @@ record StartBenchmark(Setup setup) {
     }
     double accepted = (System.nanoTime() - begin) / 1e9;
     producer.shutdown();
-    setup.print(
+    benchmarkSetup.print(
         "%-36s ready after %.2f s, first message accepted after %.2f s (client start included)%n",
         name, ready, accepted);
   }

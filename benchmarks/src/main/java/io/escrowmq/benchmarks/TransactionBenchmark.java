@@ -1,11 +1,11 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.BenchmarkTarget;
 import io.escrowmq.benchmarks.harness.ClientLoad;
-import io.escrowmq.benchmarks.harness.Measurement;
+import io.escrowmq.benchmarks.harness.LoadResult;
 import io.escrowmq.benchmarks.harness.OfficialProducers;
-import io.escrowmq.benchmarks.harness.Setup;
-import io.escrowmq.benchmarks.harness.Target;
-import io.escrowmq.benchmarks.harness.Turns;
+import io.escrowmq.benchmarks.harness.RoundResults;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,33 +13,35 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Compares transactional sends with plain sends and with Apache RocketMQ, using the official client. Both servers stay up and everything is measured in alternating rounds, so that changes in machine speed affect all results equally. The ratios are medians over the rounds. The server that is not being measured is suspended, because transaction decisions are one-way requests that a broker may keep processing for seconds.
+ * Compares transactional sends with plain sends and with Apache RocketMQ, using the official
+ * client. Both servers stay up and everything is measured in alternating rounds, so that changes in
+ * machine speed affect all results equally. The ratios are medians over the rounds. The server that
+ * is not being measured is suspended, because transaction decisions are one-way requests that a
+ * broker may keep processing for seconds.
  */
-record TransactionBenchmark(Setup setup, int turns) {
+record TransactionBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
 
-  private static final int WARM_UP_TURNS = 3;
+  private static final int WARM_UP_ROUNDS = 3;
 
-  /**
-   * A server counts as idle when it uses at most this much CPU time in one sampling interval.
-   */
-  private static final Duration QUIET = Duration.ofMillis(20);
+  /** A server counts as idle when it uses at most this much CPU time in one sampling interval. */
+  private static final Duration MAX_IDLE_CPU_TIME = Duration.ofMillis(20);
 
-  private static final Duration SAMPLE = Duration.ofMillis(200);
-  private static final Duration MOST_LEFT = Duration.ofSeconds(20);
+  private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(200);
+  private static final Duration IDLE_WAIT_TIMEOUT = Duration.ofSeconds(20);
 
-  TransactionBenchmark(Setup setup) {
-    this(setup, setup.number("turns", 5));
+  TransactionBenchmark(BenchmarkSetup benchmarkSetup) {
+    this(benchmarkSetup, benchmarkSetup.number("turns", 5));
   }
 
   void run() throws Exception {
-    new Contenders(setup)
-        .compare(targets -> {
+    new BenchmarkServers(benchmarkSetup)
+        .compare(benchmarkTargets -> {
           List<OfficialProducers> all = new ArrayList<>();
           try {
-            for (Target target : targets) {
-              all.add(new OfficialProducers(target));
+            for (BenchmarkTarget benchmarkTarget : benchmarkTargets) {
+              all.add(new OfficialProducers(benchmarkTarget));
             }
-            for (int threads : Bench.threads(setup.options(), "16,64")) {
+            for (int threads : Bench.threads(benchmarkSetup.options(), "16,64")) {
               measure(all, threads);
             }
           } finally {
@@ -48,66 +50,63 @@ record TransactionBenchmark(Setup setup, int turns) {
         });
   }
 
-  /**
-   * The plain and the transactional series of one server.
-   */
-  private record Both(Series plain, Series transactional) {}
+  /** The plain and the transactional series of one server. */
+  private record ServerSeries(Series plain, Series transactional) {}
 
   private void measure(List<OfficialProducers> producers, int threads) throws Exception {
-    ClientLoad load = new ClientLoad(setup.length());
-    setup.print("%n%d threads, %d turns of %d s%n", threads, turns, load.length().toSeconds());
-    List<Both> all =
+    ClientLoad load = new ClientLoad(benchmarkSetup.length());
+    benchmarkSetup.print(
+        "%n%d threads, %d turns of %d s%n", threads, turns, load.length().toSeconds());
+    List<ServerSeries> all =
         producers.stream()
-            .map(it -> new Both(new Series(it, false), new Series(it, true)))
+            .map(it -> new ServerSeries(new Series(it, false), new Series(it, true)))
             .toList();
     try {
-      for (int turn = -WARM_UP_TURNS; turn < turns; turn++) {
-        for (Both server : all) {
-          server.plain.target.resume();
+      for (int turn = -WARM_UP_ROUNDS; turn < turns; turn++) {
+        for (ServerSeries server : all) {
+          server.plain.benchmarkTarget.resume();
           server.plain.turn(load, threads, turn >= 0);
           server.transactional.turn(load, threads, turn >= 0);
-          server.plain.target.pause();
+          server.plain.benchmarkTarget.pause();
         }
       }
     } finally {
-      all.forEach(server -> server.plain.target.resume());
+      all.forEach(server -> server.plain.benchmarkTarget.resume());
     }
-    all.forEach(server -> setup.print("%s%n%s%n", server.plain, server.transactional));
+    all.forEach(server -> benchmarkSetup.print("%s%n%s%n", server.plain, server.transactional));
     all.forEach(server -> ratio(server.transactional, server.plain, it -> it.sent));
     if (all.size() > 1) {
-      Both ours = all.getFirst();
-      Both theirs = all.getLast();
+      ServerSeries ours = all.getFirst();
+      ServerSeries theirs = all.getLast();
       ratio(ours.plain, theirs.plain, it -> it.sent);
       ratio(ours.transactional, theirs.transactional, it -> it.sent);
-      setup.print("counting only what consumers could read by the end of the turn, ");
+      benchmarkSetup.print("counting only what consumers could read by the end of the turn, ");
       ratio(ours.transactional, theirs.transactional, it -> it.visible);
     }
-    setup.print("targets: 0.55 of plain sends, 1.5 times RocketMQ's transactional ones%n");
+    benchmarkSetup.print("targets: 0.55 of plain sends, 1.5 times RocketMQ's transactional ones%n");
   }
 
-  private void ratio(Series one, Series other, Function<Series, Turns> what) {
+  private void ratio(Series one, Series other, Function<Series, RoundResults> what) {
     double ratio = what.apply(one).medianRatio(what.apply(other));
-    setup.print("%.2f times: %s, over %s%n", ratio, one.name, other.name);
+    benchmarkSetup.print("%.2f times: %s, over %s%n", ratio, one.name, other.name);
   }
 
-  /**
-   * The rounds of one kind of send on one server.
-   */
+  /** The rounds of one kind of send on one server. */
   private static final class Series {
 
     private final String name;
-    private final Target target;
+    private final BenchmarkTarget benchmarkTarget;
     private final OfficialProducers producers;
     private final boolean inTransaction;
-    private final Turns sent = new Turns();
-    private final Turns visible = new Turns();
+    private final RoundResults sent = new RoundResults();
+    private final RoundResults visible = new RoundResults();
     private final List<String> rates = new ArrayList<>();
     private Duration cpu = Duration.ZERO;
     private long neverVisible;
 
     Series(OfficialProducers producers, boolean inTransaction) {
-      this.target = producers.target();
-      this.name = (inTransaction ? "transactional, " : "plain, ") + target.name();
+      this.benchmarkTarget = producers.benchmarkTarget();
+      this.name = (inTransaction ? "transactional, " : "plain, ") + benchmarkTarget.name();
       this.producers = producers;
       this.inTransaction = inTransaction;
     }
@@ -118,34 +117,35 @@ record TransactionBenchmark(Setup setup, int turns) {
     void turn(ClientLoad load, int threads, boolean counts) throws Exception {
       String topic = "bench-" + System.nanoTime();
       long visibleBefore = producers.create(topic);
-      Duration cpuBefore = target.cpu();
-      Measurement measured =
+      Duration cpuBefore = benchmarkTarget.cpu();
+      LoadResult measured =
           load.measure(
               threads,
               () -> inTransaction ? producers.sendInTransaction(topic) : producers.send(topic));
       long visibleAtEnd = producers.visible(topic) - visibleBefore;
-      awaitQuiet();
+      awaitIdle();
       if (!counts) {
-        rates.add(Setup.format("warm-up %,.0f", measured.perSecond()));
+        rates.add(BenchmarkSetup.format("warm-up %,.0f", measured.perSecond()));
         return;
       }
-      cpu = cpu.plus(target.cpu()).minus(cpuBefore);
+      cpu = cpu.plus(benchmarkTarget.cpu()).minus(cpuBefore);
       sent.add(measured);
       visible.add(measured.withOperations(visibleAtEnd));
       neverVisible += measured.operations() - (producers.visible(topic) - visibleBefore);
-      rates.add(Setup.format("%,.0f", measured.perSecond()));
+      rates.add(BenchmarkSetup.format("%,.0f", measured.perSecond()));
     }
 
     /**
-     * Waits until the server has finished its remaining work. Transaction decisions are one-way requests, and the RocketMQ broker keeps processing them for seconds.
+     * Waits until the server has finished its remaining work. Transaction decisions are one-way
+     * requests, and the RocketMQ broker keeps processing them for seconds.
      */
-    private void awaitQuiet() throws InterruptedException {
-      long deadline = System.nanoTime() + MOST_LEFT.toNanos();
-      Duration before = target.cpu();
-      Duration used = SAMPLE;
-      while (used.compareTo(QUIET) > 0 && System.nanoTime() < deadline) {
-        TimeUnit.NANOSECONDS.sleep(SAMPLE.toNanos());
-        Duration now = target.cpu();
+    private void awaitIdle() throws InterruptedException {
+      long deadline = System.nanoTime() + IDLE_WAIT_TIMEOUT.toNanos();
+      Duration before = benchmarkTarget.cpu();
+      Duration used = SAMPLE_INTERVAL;
+      while (used.compareTo(MAX_IDLE_CPU_TIME) > 0 && System.nanoTime() < deadline) {
+        TimeUnit.NANOSECONDS.sleep(SAMPLE_INTERVAL.toNanos());
+        Duration now = benchmarkTarget.cpu();
         used = now.minus(before);
         before = now;
       }
@@ -153,12 +153,12 @@ record TransactionBenchmark(Setup setup, int turns) {
 
     @Override
     public String toString() {
-      Measurement sum = sent.sum();
-      return Setup.format(
+      LoadResult sum = sent.sum();
+      return BenchmarkSetup.format(
           "%-36s %s%n  turns: %s%n  consumers could read %,.0f/s by the end of the turn,"
               + " %.1f %% not when it was quiet",
           name,
-          sum.beside(cpu),
+          sum.formatWithCpu(cpu),
           String.join(" ", rates),
           visible.sum().perSecond(),
           100.0 * neverVisible / sum.operations());

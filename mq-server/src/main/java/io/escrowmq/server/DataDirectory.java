@@ -3,7 +3,7 @@ package io.escrowmq.server;
 import io.escrowmq.node.EscrowNode;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.node.ServiceUnit;
-import io.escrowmq.server.files.OwnerOnly;
+import io.escrowmq.server.files.OwnerOnlyPermissions;
 import io.escrowmq.server.files.ScratchFolder;
 import io.escrowmq.server.settings.EscrowSettings;
 import java.io.IOException;
@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares the server's data directory: checks it before anything is opened in it, and denies access to the machine's other accounts, which could otherwise read messages and users' secrets.
+ * Prepares the server's data directory: checks it before anything is opened in it, and denies
+ * access to the machine's other accounts, which could otherwise read messages and users' secrets.
  */
 final class DataDirectory {
 
@@ -29,53 +30,57 @@ final class DataDirectory {
 
   /**
    * Creates the directory if it is missing and verifies that files can be created in it.
+   *
    * @param engine the name of the storage engine, whose store is in a subdirectory of that name
    * @throws NodeStartException if the directory is not writable
    */
   static void prepare(Path directory, String engine) {
     try {
-      OwnerOnly.create(directory);
+      OwnerOnlyPermissions.create(directory);
       Files.delete(Files.createTempFile(directory, ".probe", ""));
       if (EndpointsFile.owner(directory).isEmpty()) {
         EndpointsFile.remove(directory); // stale file of a killed process
       }
-      close(directory, engine);
-      ScratchFolder.useForNativeParts(directory);
+      restrictAccess(directory, engine);
+      ScratchFolder.useForNativeLibraries(directory);
     } catch (IOException e) {
       throw new NodeStartException(
           "The data directory is not writable",
           directory.toAbsolutePath().normalize().toString(),
           e.toString(),
           e.toString().contains(ServiceUnit.READ_ONLY)
-              ? ServiceUnit.letWrite(directory.toAbsolutePath().normalize())
-              : "Give this user write permission on the directory, or choose another" + " directory with --escrowmq.data-dir=<directory>.",
+              ? ServiceUnit.writeAccessRemedy(directory.toAbsolutePath().normalize())
+              : "Give this user write permission on the directory, or choose another"
+                  + " directory with --escrowmq.data-dir=<directory>.",
           e);
     }
   }
 
   /**
-   * Restricts the directory to its owner. If the directory also contains unrelated files, or its permissions cannot be changed, only the store and the logs are restricted.
+   * Restricts the directory to its owner. If the directory also contains unrelated files, or its
+   * permissions cannot be changed, only the store and the logs are restricted.
    */
-  private static void close(Path directory, String engine) throws IOException {
+  private static void restrictAccess(Path directory, String engine) throws IOException {
     List<String> engines = EscrowNode.engines();
-    if (hasOnlyOurs(directory, engines) && tightened(directory)) {
+    if (hasOnlyServerFiles(directory, engines) && tryRestrictToOwner(directory)) {
       return;
     }
     Path store = directory.resolve(engine);
     if (engines.contains(engine)) {
-      OwnerOnly.create(store);
-      if (!tightened(store)) {
+      OwnerOnlyPermissions.create(store);
+      if (!tryRestrictToOwner(store)) {
         log.warn("{}: other accounts of this machine can read the messages in it", store);
       }
     }
     Path logs = directory.resolve(LOGS);
     if (Files.isDirectory(logs)) {
-      boolean _ = tightened(logs);
+      boolean _ = tryRestrictToOwner(logs);
     }
   }
 
-  private static boolean hasOnlyOurs(Path directory, List<String> engines) throws IOException {
-    Set<String> ours =
+  private static boolean hasOnlyServerFiles(Path directory, List<String> engines)
+      throws IOException {
+    Set<String> serverFiles =
         Set.of(
             EndpointsFile.NAME,
             EndpointsFile.NAME + ".tmp",
@@ -86,26 +91,29 @@ final class DataDirectory {
     try (Stream<Path> files = Files.list(directory)) {
       return files
           .map(file -> file.getFileName().toString())
-          .allMatch(name -> ours.contains(name) || engines.contains(name));
+          .allMatch(name -> serverFiles.contains(name) || engines.contains(name));
     }
   }
 
   /**
-   * Removes the permissions of other accounts. Returns false if this account may not change the permissions, as is common on volumes that another account owns.
+   * Removes the permissions of other accounts. Returns false if this account may not change the
+   * permissions, as is common on volumes that another account owns.
    */
-  private static boolean tightened(Path directory) throws IOException {
-    if (OwnerOnly.rightsOfOthers(directory).isEmpty()) {
+  private static boolean tryRestrictToOwner(Path directory) throws IOException {
+    if (OwnerOnlyPermissions.permissionsOfOthers(directory).isEmpty()) {
       return true;
     }
     String before = PosixFilePermissions.toString(Files.getPosixFilePermissions(directory));
     try {
-      OwnerOnly.tighten(directory);
+      OwnerOnlyPermissions.tighten(directory);
     } catch (IOException e) {
       log.debug("cannot change the permissions of {}, which remain {}", directory, before, e);
       return false;
     }
     log.info(
-        "{}: permissions {} changed to rwx------, only this account can read it", directory, before);
+        "{}: permissions {} changed to rwx------, only this account can read it",
+        directory,
+        before);
     return true;
   }
 }

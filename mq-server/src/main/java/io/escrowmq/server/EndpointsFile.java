@@ -12,7 +12,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The file {@code <data-dir>/endpoints.json}, which lists the addresses of a running server for scripts and the command line client. The file is created atomically when the server is ready, and deleted on graceful shutdown.
+ * The file {@code <data-dir>/endpoints.json}, which lists the addresses of a running server for
+ * scripts and the command line client. The file is created atomically when the server is ready, and
+ * deleted on graceful shutdown.
  */
 final class EndpointsFile {
 
@@ -23,18 +25,14 @@ final class EndpointsFile {
    */
   static final String URL = "url";
 
-  /**
-   * The key of the REST API's certificate, if there is one, written as DER in Base64.
-   */
+  /** The key of the REST API's certificate, if there is one, written as DER in Base64. */
   static final String CERTIFICATE = "certificate";
 
   private static final JsonMapper JSON = new JsonMapper();
 
   private EndpointsFile() {}
 
-  /**
-   * Writes the addresses by role, the process id and the version.
-   */
+  /** Writes the addresses by role, the process id and the version. */
   static void write(Path directory, Map<String, String> addresses, String version)
       throws IOException {
     Map<String, Object> content = new LinkedHashMap<>(addresses);
@@ -50,9 +48,10 @@ final class EndpointsFile {
   }
 
   /**
-   * Whether the file exists in the directory. False before the server is ready and after shutdown has begun.
+   * Whether the file exists in the directory. False before the server is ready and after shutdown
+   * has begun.
    */
-  static boolean isIn(Path directory) {
+  static boolean existsIn(Path directory) {
     return Files.exists(directory.resolve(NAME));
   }
 
@@ -60,9 +59,7 @@ final class EndpointsFile {
     Files.deleteIfExists(directory.resolve(NAME));
   }
 
-  /**
-   * Returns the id of another live process that serves the directory, if there is one.
-   */
+  /** Returns the id of another live process that serves the directory, if there is one. */
   static OptionalLong owner(Path directory) {
     Path file = directory.resolve(NAME);
     if (!Files.isReadable(file)) {

@@ -1,7 +1,7 @@
 package io.escrowmq.server;
 
 import io.escrowmq.commandline.Cli;
-import io.escrowmq.node.Surroundings;
+import io.escrowmq.node.NodeEnvironment;
 import io.escrowmq.spi.storage.TimeSource;
 import java.io.IOException;
 import java.util.Arrays;
@@ -11,7 +11,10 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * The main class. {@code java -jar mq-server.jar [--key=value ...]} runs a server until SIGTERM, {@code java -jar mq-server.jar cli ...} runs the command line client, and {@code java -jar mq-server.jar rehearsal [--key=value ...]} runs a warm-up for the JVM's class cache (see {@link Rehearsal}). The exit code is 1 if the server did not start.
+ * The main class. {@code java -jar mq-server.jar [--key=value ...]} runs a server until SIGTERM,
+ * {@code java -jar mq-server.jar cli ...} runs the command line client, and {@code java -jar
+ * mq-server.jar rehearsal [--key=value ...]} runs a warm-up for the JVM's class cache (see {@link
+ * WarmUp}). The exit code is 1 if the server did not start.
  */
 @SpringBootApplication(proxyBeanMethods = false)
 public class EscrowServer {
@@ -22,16 +25,16 @@ public class EscrowServer {
       System.exit(Cli.run(Arrays.copyOfRange(args, 1, args.length)));
     }
     if (args.length > 0 && args[0].equals("rehearsal")) {
-      System.exit(rehearse(Arrays.copyOfRange(args, 1, args.length)));
+      System.exit(warmUp(Arrays.copyOfRange(args, 1, args.length)));
     }
-    var _ = run(Surroundings.ofMachine(), args);
+    var _ = run(NodeEnvironment.ofMachine(), args);
   }
 
-  private static int rehearse(String... args) {
+  private static int warmUp(String... args) {
     try {
-      for (String[] server : List.of(args, Rehearsal.replicated(args))) {
-        try (ConfigurableApplicationContext context = run(Surroundings.ofMachine(), server)) {
-          Rehearsal.on(context.getBean(NodeLifecycle.class).require());
+      for (String[] server : List.of(args, WarmUp.replicated(args))) {
+        try (ConfigurableApplicationContext context = run(NodeEnvironment.ofMachine(), server)) {
+          WarmUp.runOn(context.getBean(NodeLifecycle.class).require());
         }
       }
       return 0;
@@ -44,9 +47,10 @@ public class EscrowServer {
   /**
    * Starts the server, which runs until its context is closed. Exits the process if startup fails.
    */
-  public static ConfigurableApplicationContext run(Surroundings surroundings, String... args) {
+  public static ConfigurableApplicationContext run(
+      NodeEnvironment nodeEnvironment, String... args) {
     try {
-      return application(surroundings).run(args);
+      return application(nodeEnvironment).run(args);
     } catch (RuntimeException e) {
       StartFailure.print(e);
       System.exit(1);
@@ -54,17 +58,15 @@ public class EscrowServer {
     }
   }
 
-  /**
-   * Returns the application with its failure reporting, for tests.
-   */
+  /** Returns the application with its failure reporting, for tests. */
   static SpringApplication application() {
-    return application(Surroundings.ofMachine());
+    return application(NodeEnvironment.ofMachine());
   }
 
-  private static SpringApplication application(Surroundings surroundings) {
+  private static SpringApplication application(NodeEnvironment nodeEnvironment) {
     SpringApplication application = new SpringApplication(EscrowServer.class);
-    NodeStart start = new NodeStart(surroundings);
-    application.addInitializers(new LibraryWarnings(TimeSource.system()), start);
+    NodeStarter start = new NodeStarter(nodeEnvironment);
+    application.addInitializers(new RaftWarningFilter(TimeSource.system()), start);
     application.addListeners(start);
     return application;
   }

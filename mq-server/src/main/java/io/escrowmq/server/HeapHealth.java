@@ -13,20 +13,23 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
 /**
- * Reports whether the heap has enough free space. Usage is measured after garbage collection, because a healthy heap is also full before a collection. Logs one warning when usage crosses the threshold. Thread-safe.
+ * Reports whether the heap has enough free space. Usage is measured after garbage collection,
+ * because a healthy heap is also full before a collection. Logs one warning when usage crosses the
+ * threshold. Thread-safe.
  */
 final class HeapHealth implements HealthIndicator, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(HeapHealth.class);
   private static final int PERCENT = 100;
   private static final String REMEDY =
-      "Give the server more memory (-Xmx), or check /actuator/prometheus for metrics that" + " grow.";
+      "Give the server more memory (-Xmx), or check /actuator/prometheus for metrics that"
+          + " grow.";
 
-  private final int mostPercent;
+  private final int maxPercent;
   private final NotificationListener listener;
 
-  HeapHealth(int mostPercent) {
-    this.mostPercent = mostPercent;
+  HeapHealth(int maxPercent) {
+    this.maxPercent = maxPercent;
     this.listener = (event, handback) -> LOG.warn("{} {}", reason(), REMEDY);
     for (MemoryPoolMXBean pool : pools()) {
       pool.setCollectionUsageThreshold(limit(pool));
@@ -38,9 +41,9 @@ final class HeapHealth implements HealthIndicator, AutoCloseable {
   public Health health() {
     // The pool's own threshold flag does not change until the next collection, even if the limit
     // has changed.
-    boolean isShort =
+    boolean exceeded =
         pools().stream().anyMatch(pool -> pool.getCollectionUsage().getUsed() >= limit(pool));
-    return isShort
+    return exceeded
         ? Health.down().withDetail("reason", reason()).withDetail("remedy", REMEDY).build()
         : Health.up().build();
   }
@@ -53,16 +56,14 @@ final class HeapHealth implements HealthIndicator, AutoCloseable {
   private String reason() {
     return ("the server is short of memory: more than %s %% of its heap of %s MiB are in use after"
             + " a garbage collection.")
-        .formatted(mostPercent, Runtime.getRuntime().maxMemory() >> 20);
+        .formatted(maxPercent, Runtime.getRuntime().maxMemory() >> 20);
   }
 
   private long limit(MemoryPoolMXBean pool) {
-    return Math.max(1, pool.getUsage().getMax() / PERCENT * mostPercent);
+    return Math.max(1, pool.getUsage().getMax() / PERCENT * maxPercent);
   }
 
-  /**
-   * Returns the pools that hold long-lived objects. The usual collectors have one.
-   */
+  /** Returns the pools that hold long-lived objects. The usual collectors have one. */
   private static List<MemoryPoolMXBean> pools() {
     return ManagementFactory.getMemoryPoolMXBeans().stream()
         .filter(pool -> pool.getType() == MemoryType.HEAP)

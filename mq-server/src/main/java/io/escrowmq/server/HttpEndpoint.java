@@ -16,21 +16,19 @@ import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.stereotype.Component;
 
 /**
- * Describes how other programs connect to the REST API: whether it uses TLS, and the certificate that identifies it. Local clients need the certificate because it rarely names a loopback address.
+ * Describes how other programs connect to the REST API: whether it uses TLS, and the certificate
+ * that identifies it. Local clients need the certificate because it rarely names a loopback
+ * address.
  */
 @Component
 public record HttpEndpoint(ServerProperties server, ObjectProvider<SslBundles> bundles) {
 
-  /**
-   * Returns {@code http} or {@code https}.
-   */
+  /** Returns {@code http} or {@code https}. */
   public String scheme() {
     return Ssl.isEnabled(server.getSsl()) ? "https" : "http";
   }
 
-  /**
-   * Returns the REST API's key and trust material; empty without TLS.
-   */
+  /** Returns the REST API's key and trust material; empty without TLS. */
   public Optional<SslBundle> tls() {
     @Nullable Ssl ssl = server.getSsl();
     return ssl != null && Ssl.isEnabled(ssl)
@@ -38,14 +36,12 @@ public record HttpEndpoint(ServerProperties server, ObjectProvider<SslBundles> b
         : Optional.empty();
   }
 
-  /**
-   * Returns the REST API's entries for {@link EndpointsFile}. The address is {@code host:port}.
-   */
+  /** Returns the REST API's entries for {@link EndpointsFile}. The address is {@code host:port}. */
   Map<String, String> entries(String address) {
     Map<String, String> entries = new HashMap<>();
     entries.put(EndpointsFile.URL, scheme() + "://" + address);
     tls()
-        .map(WebBundle::shown)
+        .map(WebBundle::certificateOf)
         .ifPresent(certificate -> {
           try {
             byte[] encoded = certificate.getEncoded();

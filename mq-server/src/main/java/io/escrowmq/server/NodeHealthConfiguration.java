@@ -19,28 +19,26 @@ import org.springframework.context.annotation.Configuration;
 class NodeHealthConfiguration {
 
   /**
-   * The percentage of the heap that may be in use after a collection. Above this level, the JVM spends most of its time collecting garbage.
+   * The percentage of the heap that may be in use after a collection. Above this level, the JVM
+   * spends most of its time collecting garbage.
    */
-  private static final int MOST_HEAP_PERCENT = 90;
+  private static final int MAX_HEAP_PERCENT = 90;
 
-  /**
-   * Reports whether the store is writable and, if not, the reason and the remedy.
-   */
+  /** Reports whether the store is writable and, if not, the reason and the remedy. */
   @Bean
   HealthIndicator storageHealthIndicator(NodeLifecycle lifecycle) {
     return () -> health(lifecycle, NodeHealthConfiguration::storage);
   }
 
-  /**
-   * Reports the health of the listeners and of the node as a whole.
-   */
+  /** Reports the health of the listeners and of the node as a whole. */
   @Bean
   HealthIndicator nodeHealthIndicator(NodeLifecycle lifecycle) {
     return () -> health(lifecycle, NodeHealthConfiguration::node);
   }
 
   /**
-   * Reports certificates that expire soon or cannot be used. The status stays UP, because the server keeps running.
+   * Reports certificates that expire soon or cannot be used. The status stays UP, because the
+   * server keeps running.
    */
   @Bean
   HealthIndicator certificatesHealthIndicator(CertificateWatch certificates) {
@@ -55,7 +53,7 @@ class NodeHealthConfiguration {
 
   @Bean
   HeapHealth heapHealthIndicator() {
-    return new HeapHealth(MOST_HEAP_PERCENT);
+    return new HeapHealth(MAX_HEAP_PERCENT);
   }
 
   private static Health health(NodeLifecycle lifecycle, Function<RunningServer, Health> view) {
@@ -64,7 +62,7 @@ class NodeHealthConfiguration {
         .map(view)
         .orElseGet(() ->
             Health.down()
-                .withDetail("reason", lifecycle.absence())
+                .withDetail("reason", lifecycle.unavailableReason())
                 .withDetail("remedy", "Wait until it is ready, or start it.")
                 .build());
   }

@@ -14,51 +14,50 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.stereotype.Component;
 
 /**
- * Waits for the node after the HTTP listener has started, and stops the node before the listener stops. The health endpoint can therefore report DOWN with a reason while the node recovers its log or finishes accepted work. Thread-safe.
+ * Waits for the node after the HTTP listener has started, and stops the node before the listener
+ * stops. The health endpoint can therefore report DOWN with a reason while the node recovers its
+ * log or finishes accepted work. Thread-safe.
  */
 @Component
 public final class NodeLifecycle implements SmartLifecycle {
 
   private static final Logger log = LoggerFactory.getLogger(NodeLifecycle.class);
 
-  private final NodeStart start;
+  private final NodeStarter start;
   private volatile @Nullable RunningServer node;
   private volatile boolean stopped;
 
-  NodeLifecycle(NodeStart start) {
+  NodeLifecycle(NodeStarter start) {
     this.start = start;
   }
 
-  /**
-   * Returns the node while it is running.
-   */
+  /** Returns the node while it is running. */
   public Optional<RunningServer> node() {
     return Optional.ofNullable(node);
   }
 
   /**
    * Returns the running node.
-   * @throws BrokerException with {@link ErrorCode#NOT_SERVING} if the node has not started yet or has stopped
+   *
+   * @throws BrokerException with {@link ErrorCode#NOT_SERVING} if the node has not started yet or
+   *     has stopped
    */
   public RunningServer require() {
     return node()
         .orElseThrow(() ->
-            new BrokerException(ErrorCode.NOT_SERVING, absence(), "Try again when it is ready."));
+            new BrokerException(
+                ErrorCode.NOT_SERVING, unavailableReason(), "Try again when it is ready."));
   }
 
-  /**
-   * Returns the brokers that currently run on the server.
-   */
+  /** Returns the brokers that currently run on the server. */
   public static List<BrokerServices> brokers(RunningServer server) {
     return server instanceof EscrowCluster cluster
-        ? cluster.brokers().stream().flatMap(it -> cluster.brokerHere(it).stream()).toList()
-        : List.of(server.door());
+        ? cluster.brokers().stream().flatMap(it -> cluster.localBroker(it).stream()).toList()
+        : List.of(server.services());
   }
 
-  /**
-   * Returns the reason why no node is running.
-   */
-  String absence() {
+  /** Returns the reason why no node is running. */
+  String unavailableReason() {
     return stopped ? "the server has stopped" : "the server is starting";
   }
 

@@ -22,7 +22,8 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * Announces once that the server is ready, with its addresses: in one line of output for operators and in a file for programs.
+ * Announces once that the server is ready, with its addresses: in one line of output for operators
+ * and in a file for programs.
  */
 @Component
 record ReadyAnnouncer(
@@ -40,7 +41,8 @@ record ReadyAnnouncer(
   }
 
   /**
-   * Removes the endpoints file before the node drains, so that no new clients are directed to this server.
+   * Removes the endpoints file before the node drains, so that no new clients are directed to this
+   * server.
    */
   @EventListener
   void stopping(ContextClosedEvent event) {
@@ -59,7 +61,7 @@ record ReadyAnnouncer(
    */
   @EventListener
   void renewed(CertificateRenewed event) {
-    if (EndpointsFile.isIn(settings.dataDir())) {
+    if (EndpointsFile.existsIn(settings.dataDir())) {
       lifecycle.node().ifPresent(node -> write(addresses.of(node)));
     }
   }
@@ -77,9 +79,9 @@ record ReadyAnnouncer(
   private void announce(RunningServer node) {
     Map<String, String> listening = addresses.of(node);
     if (node instanceof EscrowCluster cluster) {
-      cluster.reachableAt(addresses.advertisedHttp());
+      cluster.announceAdminAddress(addresses.advertisedHttp());
     }
-    sendFirstRequests(node);
+    sendWarmUpRequests(node);
     write(listening);
     String where =
         listening.entrySet().stream()
@@ -96,24 +98,26 @@ record ReadyAnnouncer(
   }
 
   /**
-   * Sends the warm-up requests, except those that would be rejected for lack of TLS or credentials, because rejections are logged and counted.
+   * Sends the warm-up requests, except those that would be rejected for lack of TLS or credentials,
+   * because rejections are logged and counted.
    */
-  private void sendFirstRequests(RunningServer node) {
+  private void sendWarmUpRequests(RunningServer node) {
     boolean open = !settings.security().enabled();
     if (http.tls().isEmpty()) {
-      FirstRequests.toRestApi(addresses.httpHost(), addresses.httpPort(), open);
+      WarmUpRequests.toRestApi(addresses.httpHost(), addresses.httpPort(), open);
     }
     @Nullable InetSocketAddress nameServer = node.endpoints().get("nameServer");
     // The name server request uses the remoting protocol.
     Map<String, String> remoting = settings.protocols().getOrDefault("remoting", Map.of());
     boolean plain = !"enforced".equals(remoting.get("tls"));
     if (nameServer != null && plain && open) {
-      FirstRequests.toNameServer(nameServer);
+      WarmUpRequests.toNameServer(nameServer);
     }
   }
 
   /**
-   * Returns the time since the JVM started. The process may be older: it may have begun as a shell that built the server.
+   * Returns the time since the JVM started. The process may be older: it may have begun as a shell
+   * that built the server.
    */
   private static long sinceStartMs() {
     return TimeSource.system().nowMs() - ManagementFactory.getRuntimeMXBean().getStartTime();

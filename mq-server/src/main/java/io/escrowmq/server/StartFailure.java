@@ -1,7 +1,7 @@
 package io.escrowmq.server;
 
 import io.escrowmq.node.NodeStartException;
-import io.escrowmq.server.files.Problems;
+import io.escrowmq.server.files.SettingsProblems;
 import io.escrowmq.server.settings.SettingsBinder;
 import io.escrowmq.spi.storage.StorageException;
 import java.io.IOException;
@@ -15,15 +15,14 @@ import org.springframework.context.ApplicationContextException;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * Formats a startup failure as one clear error with the problem, its location, the cause and the remedy. Expected failures have no stack trace.
+ * Formats a startup failure as one clear error with the problem, its location, the cause and the
+ * remedy. Expected failures have no stack trace.
  */
 final class StartFailure {
 
   private StartFailure() {}
 
-  /**
-   * Prints the error to standard error, with the stack trace if the error is unexpected.
-   */
+  /** Prints the error to standard error, with the stack trace if the error is unexpected. */
   static void print(Throwable failure) {
     System.err.println(text(failure));
     if (expected(failure) == null) {
@@ -32,15 +31,15 @@ final class StartFailure {
     System.err.flush();
   }
 
-  /**
-   * Returns the text of the error, which lists all problems if there are several.
-   */
+  /** Returns the text of the error, which lists all problems if there are several. */
   static String text(Throwable failure) {
     @Nullable NodeStartException expected = expected(failure);
     return expected == null
         ? unexpected(failure)
         : "EscrowMQ did not start\n"
-            + Problems.all(expected).map(Problems::describe).collect(Collectors.joining("\n\n"));
+            + SettingsProblems.all(expected)
+                .map(SettingsProblems::describe)
+                .collect(Collectors.joining("\n\n"));
   }
 
   private static String unexpected(Throwable failure) {
@@ -80,7 +79,8 @@ final class StartFailure {
   }
 
   /**
-   * Recognizes a failure of the REST API to start. The framework's cause names the invalid setting, usually a TLS file.
+   * Recognizes a failure of the REST API to start. The framework's cause names the invalid setting,
+   * usually a TLS file.
    */
   private static @Nullable NodeStartException restApi(Throwable failure) {
     @Nullable Throwable cause = failure.getCause();

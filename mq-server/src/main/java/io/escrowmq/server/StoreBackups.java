@@ -2,8 +2,8 @@ package io.escrowmq.server;
 
 import io.escrowmq.node.EscrowCluster;
 import io.escrowmq.node.RunningServer;
+import io.escrowmq.node.backup.BackupManager;
 import io.escrowmq.node.backup.BackupState;
-import io.escrowmq.node.backup.Backups;
 import io.escrowmq.server.settings.EscrowSettings;
 import io.escrowmq.spi.storage.StorageContext;
 import java.io.IOException;
@@ -18,12 +18,12 @@ import org.springframework.stereotype.Component;
 public final class StoreBackups implements SmartLifecycle {
 
   private final NodeLifecycle lifecycle;
-  private final Backups backups;
+  private final BackupManager backupManager;
   private volatile boolean running;
 
   StoreBackups(NodeLifecycle lifecycle, EscrowSettings settings) {
     this.lifecycle = lifecycle;
-    this.backups = new Backups(settings.backupDirectory(), StorageContext.system());
+    this.backupManager = new BackupManager(settings.backupDirectory(), StorageContext.system());
   }
 
   /**
@@ -33,21 +33,19 @@ public final class StoreBackups implements SmartLifecycle {
     RunningServer server = lifecycle.require();
     return server instanceof EscrowCluster && server.snapshots().isEmpty()
         ? Optional.empty()
-        : Optional.of(backups.begin(server, to, verify));
+        : Optional.of(backupManager.begin(server, to, verify));
   }
 
-  /**
-   * Finds a running or existing backup by its id.
-   */
+  /** Finds a running or existing backup by its id. */
   public Optional<BackupState> find(String id) throws IOException {
-    return backups.find(id);
+    return backupManager.find(id);
   }
 
   @Override
   public void start() {
     RunningServer server = lifecycle.node().orElse(null);
     if (server != null) {
-      backups.clean(server);
+      backupManager.clean(server);
     }
     running = true;
   }
@@ -55,7 +53,7 @@ public final class StoreBackups implements SmartLifecycle {
   @Override
   public void stop() {
     running = false;
-    backups.close();
+    backupManager.close();
   }
 
   @Override

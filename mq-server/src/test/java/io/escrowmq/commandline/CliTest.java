@@ -49,7 +49,7 @@ final class CliTest {
   @Test
   void aTableKeepsControlCharactersOffTheTerminal() {
     StringWriter out = new StringWriter();
-    new Table("KEY").row("a\u001b[2Jb\nc").print(new PrintWriter(out, true));
+    new ConsoleTable("KEY").row("a\u001b[2Jb\nc").print(new PrintWriter(out, true));
     assertThat(out.toString().lines()).containsExactly("KEY", "a [2Jb c");
   }
 }

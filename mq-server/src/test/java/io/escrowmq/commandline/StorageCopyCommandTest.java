@@ -192,7 +192,7 @@ final class StorageCopyCommandTest {
     StringWriter text = new StringWriter();
     ManualTimeSource time = new ManualTimeSource();
     CopyProgress progress = new CopyProgress(new PrintWriter(text), time, true);
-    progress.begins("copying");
+    progress.onPhase("copying");
     for (int i = 1; i <= 1024; i++) {
       progress.progress(CopyStep.MESSAGES, i, 2048);
       time.advanceMs(1);

@@ -10,7 +10,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.requests.CheckChannel;
 import io.escrowmq.tx.requests.DecisionRequest;
-import io.escrowmq.tx.requests.Handle;
+import io.escrowmq.tx.requests.TxHandle;
 import io.escrowmq.tx.rules.CheckPolicy;
 import java.time.Duration;
 import java.util.Comparator;
@@ -24,15 +24,26 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Scans the transactions that are due for a check-back, in the store's own order ({@code Escrow.due}). Only two cursors and one page are kept in memory, however many transactions are open. <p>The <em>front</em> cursor follows the clock and visits each newly due hold once. A hold that cannot be checked at that time (no producer is connected, or the group's rate limit is reached) stays due behind the front and causes no write. A <em>sweep</em> revisits those holds: at startup, when a member of a group connects, as soon as a group with a backlog has tokens, and periodically in any case. A checked hold gets a new time ahead of the front. No transaction is therefore missed, and none is checked too often. <p>Before each step of the two cursors, the scheduler processes the {@link Agenda}, which holds the next transactions of each group separately. One group's check-back therefore does not wait until the scan has passed all transactions of another group.
+ * Scans the transactions that are due for a check-back, in the store's own order ({@code
+ * Escrow.due}). Only two cursors and one page are kept in memory, however many transactions are
+ * open.
+ *
+ * <p>The <em>front</em> cursor follows the clock and visits each newly due hold once. A hold that
+ * cannot be checked at that time (no producer is connected, or the group's rate limit is reached)
+ * stays due behind the front and causes no write. A <em>sweep</em> revisits those holds: at
+ * startup, when a member of a group connects, as soon as a group with a backlog has tokens, and
+ * periodically in any case. A checked hold gets a new time ahead of the front. No transaction is
+ * therefore missed, and none is checked too often.
+ *
+ * <p>Before each step of the two cursors, the scheduler processes the {@link GroupCheckSchedule},
+ * which holds the next transactions of each group separately. One group's check-back therefore does
+ * not wait until the scan has passed all transactions of another group.
  */
 final class CheckScheduler implements AutoCloseable {
 
   private static final int FIRST_PAGE = 256;
 
-  /**
-   * The maximum page size, about 2 MB. Engines scan their memory once for each page.
-   */
+  /** The maximum page size, about 2 MB. Engines scan their memory once for each page. */
   private static final int MAX_PAGE = 4096;
 
   private static final int MAX_ENTRIES_PER_RUN = 20_000;
@@ -44,20 +55,18 @@ final class CheckScheduler implements AutoCloseable {
   private static final long MAX_SWEEP_GAP_MS = 600_000;
   private static final int SWEEP_GAP_FACTOR = 10;
 
-  /**
-   * How long closing waits for a round that is in progress.
-   */
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  /** How long closing waits for a round that is in progress. */
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Comparator<HoldEntry> DUE_ORDER =
       Comparator.comparingLong(HoldEntry::wakeAtMs).thenComparing(HoldEntry::id);
 
   private final Storage storage;
   private final TimeSource time;
-  private final EventRelay events;
-  private final GroupPaces paces;
-  private final Questions questions;
-  private final DecidedRows decidedRows;
+  private final TransactionEventReporter events;
+  private final GroupCheckPacers pacers;
+  private final CheckBackSender sender;
+  private final CommitMarkerCleaner commitMarkerCleaner;
   private final AtomicBoolean sweepSoon = new AtomicBoolean();
   private final Thread thread = Thread.ofPlatform().name("tx-checks").unstarted(this::loop);
   private final Sweep sweep = new Sweep();
@@ -72,41 +81,39 @@ final class CheckScheduler implements AutoCloseable {
   CheckScheduler(
       Storage storage,
       TimeSource time,
-      Parts parts,
-      Consumer<Handle> outdated,
+      CheckContext context,
+      Consumer<TxHandle> outdated,
       Function<DecisionRequest, CompletionStage<Ended>> decider) {
     this.storage = storage;
     this.time = time;
-    this.events = parts.events();
-    this.paces = new GroupPaces(parts.policy(), parts.channel());
-    this.questions = new Questions(storage, parts, paces, outdated, decider);
-    this.decidedRows = new DecidedRows(storage, time, events);
+    this.events = context.events();
+    this.pacers = new GroupCheckPacers(context.policy(), context.channel());
+    this.sender = new CheckBackSender(storage, context, pacers, outdated, decider);
+    this.commitMarkerCleaner = new CommitMarkerCleaner(storage, time, events);
   }
 
-  record Parts(
-      Decisions decisions,
+  record CheckContext(
+      TransactionStateMachine transactionStateMachine,
       CheckPolicy policy,
       CheckChannel channel,
-      EventRelay events,
-      Agenda agenda) {}
+      TransactionEventReporter events,
+      GroupCheckSchedule groupCheckSchedule) {}
 
   /**
    * @param settled completes when all work that the run started has finished
    * @param pauseMs the delay until the next run
    */
-  record Run(CompletableFuture<Void> settled, long pauseMs) {}
+  record RunResult(CompletableFuture<Void> settled, long pauseMs) {}
 
-  /**
-   * The state of the scan over the holds that stayed due behind the front.
-   */
+  /** The state of the scan over the holds that stayed due behind the front. */
   private static final class Sweep {
     private boolean active;
     private boolean urgent;
     private Optional<HoldEntry> cursor = Optional.empty();
     private long startedMs;
     private long nextMs = Long.MIN_VALUE;
-    private long nobody;
-    private volatile long lastNobody;
+    private long withoutProducer;
+    private volatile long lastWithoutProducer;
   }
 
   void start() {
@@ -119,7 +126,7 @@ final class CheckScheduler implements AutoCloseable {
     LockSupport.unpark(thread);
     if (thread.isAlive()) {
       try {
-        if (!thread.join(PATIENCE)) {
+        if (!thread.join(CLOSE_TIMEOUT)) {
           thread.interrupt(); // the store is unresponsive, or only serves another server
         }
       } catch (InterruptedException e) {
@@ -132,7 +139,7 @@ final class CheckScheduler implements AutoCloseable {
    * Reports that a member of the group connected. Cheap if the group has no waiting transactions.
    */
   void memberArrived(String producerGroup) {
-    if (paces.stopWaiting(producerGroup)) {
+    if (pacers.stopWaiting(producerGroup)) {
       // One flag serves all groups, because the sweep queries the channel for the connected groups
       // anyway.
       sweepSoon.set(true);
@@ -141,25 +148,27 @@ final class CheckScheduler implements AutoCloseable {
   }
 
   /**
-   * Reports that the clock was set back. Check-backs that were scheduled before will soon be moved earlier.
+   * Reports that the clock was set back. Check-backs that were scheduled before will soon be moved
+   * earlier.
    */
-  void clockPutBack(ClockStep step) {
-    questions.correction().begin(step);
+  void onClockSetBack(ClockStep step) {
+    sender.correction().begin(step);
     LockSupport.unpark(thread);
   }
 
-  void answeredUnknown(Handle handle) {
-    questions.answeredUnknown(handle);
+  void answeredUnknown(TxHandle txHandle) {
+    sender.answeredUnknown(txHandle);
   }
 
   /**
-   * Returns the number of due transactions of groups without a connected member, as of the last sweep.
+   * Returns the number of due transactions of groups without a connected member, as of the last
+   * sweep.
    */
   long waitingForProducer() {
-    return sweep.lastNobody;
+    return sweep.lastWithoutProducer;
   }
 
-  Run runDue(long nowMs) {
+  RunResult runDue(long nowMs) {
     if (front.isEmpty() || nowMs < lastRunMs) {
       // This is the first run, or the clock stepped back. The sweep handles the holds that are
       // already due, so that newly due holds do not wait for them.
@@ -167,36 +176,38 @@ final class CheckScheduler implements AutoCloseable {
       sweepSoon.set(true);
     }
     lastRunMs = nowMs;
-    paces.beginRun();
-    if (!questions.begin(nowMs)) {
-      return new Run(questions.takeRunning(), FRONT_PAUSE_MS);
+    pacers.beginRun();
+    if (!sender.begin(nowMs)) {
+      return new RunResult(sender.takeRunning(), FRONT_PAUSE_MS);
     }
-    boolean agendaDone = questions.follow(nowMs);
+    boolean agendaDone = sender.processSchedule(nowMs);
     boolean frontDone = advanceFront(nowMs);
     boolean sweepDone = sweep(nowMs);
-    CompletableFuture<Boolean> tidied = decidedRows.tidy(nowMs);
+    CompletableFuture<Boolean> tidied = commitMarkerCleaner.cleanUp(nowMs);
     boolean busy = !agendaDone || !frontDone || !sweepDone || unfinished();
-    CompletableFuture<Void> settled = CompletableFuture.allOf(questions.takeRunning(), tidied);
-    if (!frontDone && !questions.full()) {
-      return new Run(settled, FRONT_PAUSE_MS);
+    CompletableFuture<Void> settled = CompletableFuture.allOf(sender.takeRunning(), tidied);
+    if (!frontDone && !sender.isFull()) {
+      return new RunResult(settled, FRONT_PAUSE_MS);
     }
-    return new Run(settled, busy ? BUSY_PAUSE_MS : IDLE_PAUSE_MS);
+    return new RunResult(settled, busy ? BUSY_PAUSE_MS : IDLE_PAUSE_MS);
   }
 
   private boolean unfinished() {
-    return paces.anyBacklog() || decidedRows.unfinished() || questions.correction().unfinished();
+    return pacers.anyBacklog()
+        || commitMarkerCleaner.unfinished()
+        || sender.correction().unfinished();
   }
 
   private boolean advanceFront(long nowMs) {
     int limit = FIRST_PAGE;
-    for (int seen = 0; seen < MAX_ENTRIES_PER_RUN && !questions.full(); seen += limit) {
+    for (int seen = 0; seen < MAX_ENTRIES_PER_RUN && !sender.isFull(); seen += limit) {
       limit = seen == 0 ? FIRST_PAGE : Math.min(2 * limit, MAX_PAGE);
       List<HoldEntry> page = due(front, nowMs, limit);
       for (HoldEntry entry : page) {
-        if (questions.full()) {
+        if (sender.isFull()) {
           return false;
         }
-        questions.visit(entry, nowMs);
+        sender.visit(entry, nowMs);
         front = Optional.of(entry);
       }
       if (page.size() < limit) {
@@ -206,17 +217,15 @@ final class CheckScheduler implements AutoCloseable {
     return false;
   }
 
-  /**
-   * Advances the sweep. Returns true if no sweep is in progress afterwards.
-   */
+  /** Advances the sweep. Returns true if no sweep is in progress afterwards. */
   private boolean sweep(long nowMs) {
     if (!sweep.active && !beginSweep(nowMs)) {
       return true;
     }
     int limit = FIRST_PAGE;
-    for (int seen = 0; seen < MAX_ENTRIES_PER_RUN && !questions.full(); seen += limit) {
+    for (int seen = 0; seen < MAX_ENTRIES_PER_RUN && !sender.isFull(); seen += limit) {
       limit = seen == 0 ? FIRST_PAGE : Math.min(2 * limit, MAX_PAGE);
-      if (!sweep.urgent && paces.allBackloggedAreOut(nowMs)) {
+      if (!sweep.urgent && pacers.allBackloggedAreThrottled(nowMs)) {
         return false;
       }
       if (sweepPage(nowMs, limit)) {
@@ -227,20 +236,18 @@ final class CheckScheduler implements AutoCloseable {
     return false;
   }
 
-  /**
-   * Sweeps one page. Returns true if no hold remains behind the front.
-   */
+  /** Sweeps one page. Returns true if no hold remains behind the front. */
   private boolean sweepPage(long nowMs, int limit) {
     List<HoldEntry> page = due(sweep.cursor, nowMs, limit);
     for (HoldEntry entry : page) {
-      if (questions.full()) {
+      if (sender.isFull()) {
         return false;
       }
       if (beyondFront(entry)) {
         return true;
       }
-      if (questions.visit(entry, nowMs) == Questions.Visit.NOBODY) {
-        sweep.nobody++;
+      if (sender.visit(entry, nowMs) == CheckBackSender.VisitResult.NOBODY) {
+        sweep.withoutProducer++;
       }
       sweep.cursor = Optional.of(entry);
     }
@@ -250,15 +257,15 @@ final class CheckScheduler implements AutoCloseable {
   private boolean beginSweep(long nowMs) {
     boolean urgent = sweepSoon.getAndSet(false);
     boolean overdue = nowMs >= sweep.nextMs || sweep.nextMs - nowMs > MAX_SWEEP_GAP_MS;
-    if (!urgent && !overdue && !paces.anyBacklog()) {
+    if (!urgent && !overdue && !pacers.anyBacklog()) {
       return false;
     }
     sweep.active = true;
     sweep.urgent = urgent;
     sweep.cursor = Optional.empty();
     sweep.startedMs = nowMs;
-    sweep.nobody = 0;
-    paces.beginSweep();
+    sweep.withoutProducer = 0;
+    pacers.beginSweep();
     return true;
   }
 
@@ -267,9 +274,9 @@ final class CheckScheduler implements AutoCloseable {
     long gapMs = Math.clamp(tookMs * SWEEP_GAP_FACTOR, MIN_SWEEP_GAP_MS, MAX_SWEEP_GAP_MS);
     sweep.active = false;
     sweep.nextMs = nowMs + gapMs;
-    sweep.lastNobody = sweep.nobody;
+    sweep.lastWithoutProducer = sweep.withoutProducer;
     sweep.cursor = Optional.empty();
-    paces.endSweep();
+    pacers.endSweep();
   }
 
   private boolean beyondFront(HoldEntry entry) {
@@ -280,12 +287,15 @@ final class CheckScheduler implements AutoCloseable {
     return storage.escrow().due(HoldKind.TRANSACTION, after, nowMs + 1, limit);
   }
 
-  /**
-   * Returns a cursor that precedes all holds that become due at the given time.
-   */
+  /** Returns a cursor that precedes all holds that become due at the given time. */
   static HoldEntry justBefore(long nowMs) {
     return new HoldEntry(
-        new HoldId(0, 0), JointTransactions.QUEUE, HoldKind.TRANSACTION, 0, nowMs, Bytes.EMPTY);
+        new HoldId(0, 0),
+        MultiMessageCoordinator.QUEUE,
+        HoldKind.TRANSACTION,
+        0,
+        nowMs,
+        Bytes.EMPTY);
   }
 
   private void loop() {
@@ -296,7 +306,7 @@ final class CheckScheduler implements AutoCloseable {
       } catch (StorageException.Closed e) {
         return;
       } catch (RuntimeException e) {
-        events.checkError("A round of transaction checks was aborted", Stages.unwrapped(e));
+        events.checkError("A round of transaction checks was aborted", GuardedStages.unwrapped(e));
         pauseMs = ERROR_PAUSE_MS;
       }
       if (!closed && !sweepSoon.get()) {

@@ -11,18 +11,20 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * An optimistic read-decide-write loop: reads the store, applies rules, writes, and starts over after a conflicting write. This is safe with any number of loops and servers, because each write has preconditions on the state from which it was decided. Callers never block: reads run on virtual threads, and the continuation of a write runs on the thread that completes it. Thread-safe.
+ * An optimistic read-decide-write loop: reads the store, applies rules, writes, and starts over
+ * after a conflicting write. This is safe with any number of loops and servers, because each write
+ * has preconditions on the state from which it was decided. Callers never block: reads run on
+ * virtual threads, and the continuation of a write runs on the thread that completes it.
+ * Thread-safe.
  */
 public final class DecisionLoop {
 
-  /**
-   * The maximum number of concurrent reads. Further reads wait.
-   */
-  private static final int MOST_READS = 128;
+  /** The maximum number of concurrent reads. Further reads wait. */
+  private static final int MAX_CONCURRENT_READS = 128;
 
   private final Function<WriteBatch, CompletionStage<WriteReceipt>> writer;
   private final Executor reader;
-  private final Semaphore reads = new Semaphore(MOST_READS);
+  private final Semaphore reads = new Semaphore(MAX_CONCURRENT_READS);
 
   DecisionLoop(Storage storage) {
     this(storage::write, task -> Thread.ofVirtual().name("tx-read").start(task));
@@ -40,39 +42,33 @@ public final class DecisionLoop {
    * @param writer writes a batch and waits for its receipt
    */
   public static <F, R> R runBlocking(
-      Function<WriteBatch, WriteReceipt> writer, Supplier<F> look, Rules<F, R> rules) {
+      Function<WriteBatch, WriteReceipt> writer, Supplier<F> reader, Rules<F, R> rules) {
     DecisionLoop loop =
         new DecisionLoop(writer.andThen(CompletableFuture::completedFuture), Runnable::run);
-    return Stages.await(loop.run(look, rules));
+    return GuardedStages.await(loop.run(reader, rules));
   }
 
-  /**
-   * The next step in handling a request.
-   */
+  /** The next step in handling a request. */
   public sealed interface Step<R> {
 
-    /**
-     * Completes the request with a value.
-     */
-    record Answer<R>(R value) implements Step<R> {}
+    /** Completes the request with a value. */
+    record Complete<R>(R value) implements Step<R> {}
 
-    /**
-     * Writes a batch, and derives the next step from its receipt.
-     */
+    /** Writes a batch, and derives the next step from its receipt. */
     record Write<R>(WriteBatch batch, Function<WriteReceipt, Step<R>> then) implements Step<R> {}
 
     /**
      * Look again: somebody else was first.
      *
-     * @param mostTries after so many the request fails
+     * @param maxAttempts after so many the request fails
      * @param exhausted supplies the result after the last try, or throws
      */
-    record Again<R>(int mostTries, Supplier<R> exhausted) implements Step<R> {
+    record Retry<R>(int maxAttempts, Supplier<R> exhausted) implements Step<R> {
 
       /** A retry that ends in an {@link IllegalStateException} with the given message. */
-      Again(int mostTries, String hopeless) {
+      Retry(int maxAttempts, String hopeless) {
         this(
-            mostTries,
+            maxAttempts,
             () -> {
               throw new IllegalStateException(hopeless);
             });
@@ -81,7 +77,8 @@ public final class DecisionLoop {
   }
 
   /**
-   * The rules for one kind of request. They must not block, and an exception from them fails the request.
+   * The rules for one kind of request. They must not block, and an exception from them fails the
+   * request.
    */
   @FunctionalInterface
   public interface Rules<F, R> {
@@ -107,35 +104,38 @@ public final class DecisionLoop {
   }
 
   /**
-   * @param look reads the state that the rules need; may block
+   * @param reader reads the state that the rules need; may block
    */
-  <F, R> CompletionStage<R> run(Supplier<F> look, Rules<F, R> rules) {
-    return lookAndDecide(look, rules, 1);
+  <F, R> CompletionStage<R> run(Supplier<F> reader, Rules<F, R> rules) {
+    return readAndDecide(reader, rules, 1);
   }
 
   /**
-   * Runs the loop, starting with a state that is already known. If that state is stale, the first write fails.
+   * Runs the loop, starting with a state that is already known. If that state is stale, the first
+   * write fails.
    */
-  <F, R> CompletionStage<R> run(F known, Supplier<F> look, Rules<F, R> rules) {
-    return take(rules.decide(known, 1), look, rules, 1);
+  <F, R> CompletionStage<R> run(F known, Supplier<F> reader, Rules<F, R> rules) {
+    return execute(rules.decide(known, 1), reader, rules, 1);
   }
 
-  private <F, R> CompletionStage<R> lookAndDecide(Supplier<F> look, Rules<F, R> rules, int tries) {
-    return read(look).thenCompose(known -> take(rules.decide(known, tries), look, rules, tries));
+  private <F, R> CompletionStage<R> readAndDecide(
+      Supplier<F> reader, Rules<F, R> rules, int tries) {
+    return read(reader)
+        .thenCompose(known -> execute(rules.decide(known, tries), reader, rules, tries));
   }
 
-  private <F, R> CompletionStage<R> take(
-      Step<R> step, Supplier<F> look, Rules<F, R> rules, int tries) {
+  private <F, R> CompletionStage<R> execute(
+      Step<R> step, Supplier<F> reader, Rules<F, R> rules, int tries) {
     return switch (step) {
-      case Step.Answer<R> answer -> CompletableFuture.completedFuture(answer.value());
+      case Step.Complete<R> complete -> CompletableFuture.completedFuture(complete.value());
       case Step.Write<R> write ->
           writer
               .apply(write.batch())
-              .thenCompose(receipt -> take(write.then().apply(receipt), look, rules, tries));
-      case Step.Again<R> again ->
-          tries < again.mostTries()
-              ? lookAndDecide(look, rules, tries + 1)
-              : CompletableFuture.completedFuture(again.exhausted().get());
+              .thenCompose(receipt -> execute(write.then().apply(receipt), reader, rules, tries));
+      case Step.Retry<R> retry ->
+          tries < retry.maxAttempts()
+              ? readAndDecide(reader, rules, tries + 1)
+              : CompletableFuture.completedFuture(retry.exhausted().get());
     };
   }
 }

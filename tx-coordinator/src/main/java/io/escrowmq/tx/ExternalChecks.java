@@ -17,7 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends check-backs to the {@link ExternalCheck} of a producer group if it has one, and to the group's connected members otherwise. Every response is applied through the coordinator like any other decision. An unreachable check is paused with exponential backoff, and no attempt is counted. A slow check has a bounded number of in-flight requests, each with a timeout, and delays no other group. Thread-safe.
+ * Sends check-backs to the {@link ExternalCheck} of a producer group if it has one, and to the
+ * group's connected members otherwise. Every response is applied through the coordinator like any
+ * other decision. An unreachable check is paused with exponential backoff, and no attempt is
+ * counted. A slow check has a bounded number of in-flight requests, each with a timeout, and delays
+ * no other group. Thread-safe.
  */
 public final class ExternalChecks implements CheckChannel, AutoCloseable {
 
@@ -27,14 +31,15 @@ public final class ExternalChecks implements CheckChannel, AutoCloseable {
   private static final Duration MAX_LATER = Duration.ofDays(1);
 
   /**
-   * The time within which {@link ExternalCheck#ask} must complete. A check that exceeds it counts as unreachable.
+   * The time within which {@link ExternalCheck#ask} must complete. A check that exceeds it counts
+   * as unreachable.
    */
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
   private final CheckChannel members;
   private final TimeSource time;
-  private final Duration patience;
-  private final Map<String, Line> lines = new HashMap<>();
+  private final Duration timeout;
+  private final Map<String, CheckEndpoint> endpoints = new HashMap<>();
   private volatile Function<DecisionRequest, CompletionStage<Ended>> decider =
       _ -> CompletableFuture.completedFuture(new Ended.StillOpen());
 
@@ -43,18 +48,18 @@ public final class ExternalChecks implements CheckChannel, AutoCloseable {
    * @param members the channel for all other groups
    */
   public ExternalChecks(Map<String, ExternalCheck> checks, CheckChannel members, TimeSource time) {
-    this(checks, members, time, PATIENCE);
+    this(checks, members, time, DEFAULT_TIMEOUT);
   }
 
   /**
-   * @param patience the timeout of a check-back, after which its slot is freed
+   * @param timeout the timeout of a check-back, after which its slot is freed
    */
   public ExternalChecks(
-      Map<String, ExternalCheck> checks, CheckChannel members, TimeSource time, Duration patience) {
+      Map<String, ExternalCheck> checks, CheckChannel members, TimeSource time, Duration timeout) {
     this.members = members;
     this.time = time;
-    this.patience = patience;
-    checks.forEach((group, check) -> lines.put(group, new Line(check)));
+    this.timeout = timeout;
+    checks.forEach((group, check) -> endpoints.put(group, new CheckEndpoint(check)));
   }
 
   /**
@@ -64,28 +69,26 @@ public final class ExternalChecks implements CheckChannel, AutoCloseable {
     decider = coordinator;
   }
 
-  /**
-   * The in-flight count and the backoff state of one check.
-   */
-  private static final class Line {
+  /** The in-flight count and the backoff state of one check. */
+  private static final class CheckEndpoint {
     private final ExternalCheck check;
-    private int underWay;
+    private int inFlight;
     private long pauseMs;
     private long pausedUntilMs;
 
-    Line(ExternalCheck check) {
+    CheckEndpoint(ExternalCheck check) {
       this.check = check;
     }
 
-    synchronized boolean open(long steadyMs) {
+    synchronized boolean isAvailable(long steadyMs) {
       return pauseMs == 0 || steadyMs >= pausedUntilMs;
     }
 
     synchronized boolean begin() {
-      if (underWay >= check.maxConcurrent()) {
+      if (inFlight >= check.maxConcurrent()) {
         return false;
       }
-      underWay++;
+      inFlight++;
       return true;
     }
 
@@ -93,12 +96,12 @@ public final class ExternalChecks implements CheckChannel, AutoCloseable {
      * Ends a request. Returns the length of the pause if this failure started one, and 0 otherwise.
      */
     synchronized long end(boolean reached, long steadyMs) {
-      underWay--;
+      inFlight--;
       if (reached) {
         pauseMs = 0;
         return 0;
       }
-      if (!open(steadyMs)) {
+      if (!isAvailable(steadyMs)) {
         return 0;
       }
       pauseMs = Math.clamp(pauseMs * 2, FIRST_PAUSE_MS, MAX_PAUSE_MS);
@@ -107,76 +110,77 @@ public final class ExternalChecks implements CheckChannel, AutoCloseable {
     }
   }
 
-  /**
-   * Whether the producer group has an external check.
-   */
+  /** Whether the producer group has an external check. */
   public boolean has(String producerGroup) {
-    return lines.containsKey(producerGroup);
+    return endpoints.containsKey(producerGroup);
   }
 
   @Override
   public boolean reachable(String producerGroup) {
-    Line line = lines.get(producerGroup);
-    return line == null ? members.reachable(producerGroup) : line.open(time.steadyMs());
+    CheckEndpoint endpoint = endpoints.get(producerGroup);
+    return endpoint == null
+        ? members.reachable(producerGroup)
+        : endpoint.isAvailable(time.steadyMs());
   }
 
   @Override
-  public CompletionStage<Asked> ask(Question question) {
-    Line line = lines.get(question.producerGroup());
-    if (line == null) {
-      return members.ask(question);
+  public CompletionStage<CheckSendResult> ask(CheckRequest checkRequest) {
+    CheckEndpoint endpoint = endpoints.get(checkRequest.producerGroup());
+    if (endpoint == null) {
+      return members.ask(checkRequest);
     }
-    if (!line.open(time.steadyMs())) {
-      return CompletableFuture.completedFuture(new Asked.NotWritten());
+    if (!endpoint.isAvailable(time.steadyMs())) {
+      return CompletableFuture.completedFuture(new CheckSendResult.NotWritten());
     }
-    if (!line.begin()) {
-      return CompletableFuture.completedFuture(new Asked.Busy());
+    if (!endpoint.begin()) {
+      return CompletableFuture.completedFuture(new CheckSendResult.Busy());
     }
-    return Stages.guarded(() -> line.check.ask(question))
+    return GuardedStages.guarded(() -> endpoint.check.ask(checkRequest))
         .toCompletableFuture()
-        .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
         .handle((answer, error) -> {
-          long pauseMs = line.end(error == null, time.steadyMs());
+          long pauseMs = endpoint.end(error == null, time.steadyMs());
           if (error != null && pauseMs > 0) {
             log.warn(
                 "Transactions of producer group {} cannot be checked by {}; it is left alone for"
                     + " {} ms, nothing is counted: {}",
-                question.producerGroup(),
-                line.check.name(),
+                checkRequest.producerGroup(),
+                endpoint.check.name(),
                 pauseMs,
-                String.valueOf(Stages.unwrapped(error)));
+                String.valueOf(GuardedStages.unwrapped(error)));
           }
           return error == null
-              ? answered(line.check, question, answer)
-              : CompletableFuture.<Asked>completedFuture(new Asked.NotWritten());
+              ? answered(endpoint.check, checkRequest, answer)
+              : CompletableFuture.<CheckSendResult>completedFuture(
+                  new CheckSendResult.NotWritten());
         })
         .thenCompose(Function.identity());
   }
 
   @Override
   public void close() {
-    lines.values().forEach(line -> line.check.close());
+    endpoints.values().forEach(endpoint -> endpoint.check.close());
   }
 
-  private CompletionStage<Asked> answered(
-      ExternalCheck check, Question question, ExternalCheck.Answer answer) {
+  private CompletionStage<CheckSendResult> answered(
+      ExternalCheck check, CheckRequest checkRequest, ExternalCheck.Answer answer) {
     return switch (answer) {
       case ExternalCheck.Answer.Unknown _ ->
-          CompletableFuture.completedFuture(new Asked.Written(check.name()));
+          CompletableFuture.completedFuture(new CheckSendResult.Written(check.name()));
       case ExternalCheck.Answer.Later later ->
           CompletableFuture.completedFuture(
-              new Asked.Later(
+              new CheckSendResult.Later(
                   check.name(),
                   later.after().compareTo(MAX_LATER) > 0 ? MAX_LATER : later.after()));
       case ExternalCheck.Answer.Decided decided ->
           decider
               .apply(
                   new DecisionRequest(
-                      question.handle(),
-                      question.producerGroup(),
+                      checkRequest.handle(),
+                      checkRequest.producerGroup(),
                       decided.decision(),
                       new DecisionMaker(check.kind(), check.name(), "")))
-              .thenApply(_ -> new Asked.Written(check.name()));
+              .thenApply(_ -> new CheckSendResult.Written(check.name()));
     };
   }
 }

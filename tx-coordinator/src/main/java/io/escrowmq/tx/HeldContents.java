@@ -5,7 +5,7 @@ import io.escrowmq.spi.storage.HeldMessage;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Storage;
-import io.escrowmq.tx.requests.Handle;
+import io.escrowmq.tx.requests.TxHandle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,35 +17,35 @@ public final class HeldContents {
   private static final int MAX_BYTES = 1 << 20;
 
   private final Storage storage;
-  private final Handles handles;
-  private final JointRows members;
+  private final HandleGenerator handleGenerator;
+  private final MultiMessageRows members;
 
-  HeldContents(Storage storage, Handles handles) {
+  HeldContents(Storage storage, HandleGenerator handleGenerator) {
     this.storage = storage;
-    this.handles = handles;
-    this.members = new JointRows(storage);
+    this.handleGenerator = handleGenerator;
+    this.members = new MultiMessageRows(storage);
   }
 
   /** See {@link io.escrowmq.spi.protocol.transactions.TransactionContents#of}. */
-  public List<Part> of(Handle handle, int from, int contents) {
+  public List<Part> of(TxHandle txHandle, int from, int contents) {
     Optional<HeldMessage> held =
         storage
             .escrow()
-            .get(handle.holdId())
+            .get(txHandle.holdId())
             .filter(it -> HoldReader.ofHeld(it.entry()) instanceof TransactionState.Open);
     if (held.isEmpty()) {
       return List.of();
     }
-    if (!held.get().entry().queue().equals(JointTransactions.QUEUE)) {
-      return from > 0 ? List.of() : List.of(alone(held.get()));
+    if (!held.get().entry().queue().equals(MultiMessageCoordinator.QUEUE)) {
+      return from > 0 ? List.of() : List.of(singlePart(held.get()));
     }
     List<Part> parts = new ArrayList<>();
     int bytes = 0;
-    for (Map.Entry<Integer, JointRows.Member> member :
-        members.read(handle).members().tailMap(from).entrySet()) {
+    for (Map.Entry<Integer, MultiMessageRows.Member> member :
+        members.read(txHandle).members().tailMap(from).entrySet()) {
       Optional<Message> message =
           parts.size() < contents && bytes < MAX_BYTES
-              ? read(handles.member(handle, member.getKey()))
+              ? read(handleGenerator.member(txHandle, member.getKey()))
               : Optional.empty();
       bytes += message.map(Message::size).orElse(0);
       parts.add(
@@ -59,17 +59,15 @@ public final class HeldContents {
     return parts;
   }
 
-  /**
-   * Returns the first message of a multi-message transaction that has the given key.
-   */
-  Optional<HoldId> firstWith(Handle transaction, String word) {
+  /** Returns the first message of a multi-message transaction that has the given key. */
+  Optional<HoldId> firstWith(TxHandle transaction, String key) {
     return members.read(transaction).members().keySet().stream()
-        .map(sequence -> handles.member(transaction, sequence))
-        .filter(id -> read(id).filter(message -> message.keys().contains(word)).isPresent())
+        .map(sequence -> handleGenerator.member(transaction, sequence))
+        .filter(id -> read(id).filter(message -> message.keys().contains(key)).isPresent())
         .findFirst();
   }
 
-  private static Part alone(HeldMessage held) {
+  private static Part singlePart(HeldMessage held) {
     long deliverAtMs =
         HoldAttributes.decode(held.entry().attributes())
             .map(HoldAttributes::deliverAtMs)

@@ -12,20 +12,26 @@ import java.nio.charset.CharacterCodingException;
 import java.util.Optional;
 
 /**
- * The attributes that the coordinator stores with a held message. The layout is big-endian and is drawn in {@code docs/formats/transaction-attributes.md}: int8 0x54, int8 version, int8 decided, int8 parked, int32 attempts, int64 held at, int64 first check at, int64 deliver at, int64 last asked at, then group, unique key, sender and last asked, each as uint8 length and UTF-8.
+ * The attributes that the coordinator stores with a held message. The layout is big-endian and is
+ * drawn in {@code docs/formats/transaction-attributes.md}: int8 0x54, int8 version, int8 decided,
+ * int8 parked, int32 attempts, int64 held at, int64 first check at, int64 deliver at, int64 last
+ * asked at, then group, unique key, sender and last asked, each as uint8 length and UTF-8.
+ *
  * @param producerGroup the group that may decide the transaction
  * @param uniqueKey the unique key, shortened if it is long; empty if there is none
  * @param sender the client id of the instance that sent the half message
  * @param attempts the number of check-backs that were written to a connection
  * @param heldAtMs when the half message arrived, in milliseconds since the epoch
  * @param firstCheckAtMs when the first check-back is due, in milliseconds since the epoch
- * @param deliverAtMs the earliest time of visibility after a commit, in milliseconds since the epoch; 0 for immediately
+ * @param deliverAtMs the earliest time of visibility after a commit, in milliseconds since the
+ *     epoch; 0 for immediately
  * @param decided set on a committed message that waits for its delivery time
  * @param parked the reason why check-backs have stopped
  * @param lastAsked the client id that received the last check-back; empty if there was none
  * @param lastAskedAtMs the time of the last check-back; 0 if there was none
  * @param own the message's overrides of the rules of its topic, group and cluster
- * @param agesFromMs the time from which the transaction's age counts: its arrival or its last re-arming, in milliseconds since the epoch
+ * @param agesFromMs the time from which the transaction's age counts: its arrival or its last
+ *     re-arming, in milliseconds since the epoch
  */
 record HoldAttributes(
     String producerGroup,
@@ -45,14 +51,10 @@ record HoldAttributes(
   private static final byte MAGIC = 0x54;
   private static final byte VERSION = 1;
 
-  /**
-   * Version 1, followed by the message's own rules.
-   */
+  /** Version 1, followed by the message's own rules. */
   private static final byte VERSION_WITH_RULES = 2;
 
-  /**
-   * Version 2, followed by the time from which the age counts.
-   */
+  /** Version 2, followed by the time from which the age counts. */
   private static final byte VERSION_REARMED = 3;
 
   private static final int RULES_BYTES = 3 * Integer.BYTES;
@@ -61,7 +63,8 @@ record HoldAttributes(
   private static final int KEPT_CHARACTERS = 40;
 
   /**
-   * Returns the attributes of a new hold. Strings that are too long are shortened but stay recognizable.
+   * Returns the attributes of a new hold. Strings that are too long are shortened but stay
+   * recognizable.
    */
   static HoldAttributes fresh(HalfMessage half, MessageRules own, long nowMs, long firstCheckAtMs) {
     return new HoldAttributes(
@@ -89,15 +92,14 @@ record HoldAttributes(
   }
 
   /**
-   * Resets the attempts and the age. Otherwise, an old transaction would be given up again immediately.
+   * Resets the attempts and the age. Otherwise, an old transaction would be given up again
+   * immediately.
    */
   HoldAttributes rearmed(long nowMs) {
     return changed(0, decided, Optional.empty(), lastAsked, lastAskedAtMs, nowMs);
   }
 
-  /**
-   * Adjusts all times to a clock that was set back, except for the delivery time.
-   */
+  /** Adjusts all times to a clock that was set back, except for the delivery time. */
   HoldAttributes earlier(ClockStep step, long nowMs) {
     long heldEarlierMs = step.earlierMs(heldAtMs, nowMs);
     return new HoldAttributes(
@@ -116,9 +118,7 @@ record HoldAttributes(
         agesFromMs - step.earlierMs(agesFromMs, nowMs));
   }
 
-  /**
-   * Whether the half message has the same group and unique key.
-   */
+  /** Whether the half message has the same group and unique key. */
   boolean sameOrigin(HalfMessage half) {
     return producerGroup.equals(half.producerGroup())
         && uniqueKey.equals(shortened(half.uniqueKey().orElse("")));
@@ -157,9 +157,7 @@ record HoldAttributes(
     return Bytes.wrap(out.array());
   }
 
-  /**
-   * Returns the stored code of a decision. Codes must never be changed or reused.
-   */
+  /** Returns the stored code of a decision. Codes must never be changed or reused. */
   private static int code(Decision decision) {
     return switch (decision) {
       case COMMIT -> 1;
@@ -176,7 +174,8 @@ record HoldAttributes(
   }
 
   /**
-   * Returns the oldest format version that can represent these attributes, so that older software can read holds that use no newer feature.
+   * Returns the oldest format version that can represent these attributes, so that older software
+   * can read holds that use no newer feature.
    */
   private byte version() {
     if (agesFromMs != heldAtMs) {
@@ -185,9 +184,7 @@ record HoldAttributes(
     return own.equals(MessageRules.NONE) ? VERSION : VERSION_WITH_RULES;
   }
 
-  /**
-   * Decodes the attributes. Returns empty if a different feature wrote the hold.
-   */
+  /** Decodes the attributes. Returns empty if a different feature wrote the hold. */
   static Optional<HoldAttributes> decode(Bytes bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes.toArray());
     if (in.remaining() < FIXED_BYTES + 4 || in.get() != MAGIC) {
@@ -259,9 +256,7 @@ record HoldAttributes(
     }
   }
 
-  /**
-   * Returns the text itself or, if it is long, its prefix and a digest. Equal texts stay equal.
-   */
+  /** Returns the text itself or, if it is long, its prefix and a digest. Equal texts stay equal. */
   static String shortened(String text) {
     byte[] utf8 = text.getBytes(UTF_8);
     if (utf8.length <= MAX_TEXT_BYTES) {
@@ -270,6 +265,6 @@ record HoldAttributes(
     }
     return new String(text.substring(0, KEPT_CHARACTERS).getBytes(UTF_8), UTF_8)
         + "#"
-        + Handles.digest(utf8);
+        + HandleGenerator.digest(utf8);
   }
 }

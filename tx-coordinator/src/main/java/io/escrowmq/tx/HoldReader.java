@@ -5,22 +5,18 @@ import io.escrowmq.spi.storage.HeldMessage;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Storage;
-import io.escrowmq.tx.requests.Handle;
+import io.escrowmq.tx.requests.TxHandle;
 import java.util.Optional;
 
-/**
- * Reads the state of a transaction from the store. Blocks. Thread-safe.
- */
+/** Reads the state of a transaction from the store. Blocks. Thread-safe. */
 record HoldReader(Storage storage) {
 
-  /**
-   * A decided hold is never held again, so a second read always gives a definite result.
-   */
-  private static final int LOOKS = 3;
+  /** A decided hold is never held again, so a second read always gives a definite result. */
+  private static final int MAX_READS = 3;
 
-  TransactionState read(Handle handle) {
-    for (int look = 0; look < LOOKS; look++) {
-      Optional<HeldMessage> held = storage.escrow().get(handle.holdId());
+  TransactionState read(TxHandle txHandle) {
+    for (int attempt = 0; attempt < MAX_READS; attempt++) {
+      Optional<HeldMessage> held = storage.escrow().get(txHandle.holdId());
       if (held.isPresent()) {
         TransactionState state = ofHeld(held.get().entry());
         return state instanceof TransactionState.Open open
@@ -28,13 +24,13 @@ record HoldReader(Storage storage) {
                 open.queue(), open.attributes(), held.get().message().keys())
             : state;
       }
-      HoldStatus status = storage.escrow().status(handle.holdId());
+      HoldStatus status = storage.escrow().status(txHandle.holdId());
       switch (status.state()) {
         case RELEASED -> {
           return new TransactionState.Decided(Decision.COMMIT);
         }
         case DISCARDED -> {
-          return ofDiscarded(handle);
+          return ofDiscarded(txHandle);
         }
         case UNKNOWN -> {
           return new TransactionState.Nothing();
@@ -45,7 +41,7 @@ record HoldReader(Storage storage) {
       }
     }
     throw new IllegalStateException(
-        "the store reports " + handle + " as held but does not return it: verify the store");
+        "the store reports " + txHandle + " as held but does not return it: verify the store");
   }
 
   static TransactionState ofHeld(HoldEntry entry) {
@@ -59,13 +55,16 @@ record HoldReader(Storage storage) {
   }
 
   /**
-   * A committed message that was recalled before its delivery time is discarded, but still counts as committed.
+   * A committed message that was recalled before its delivery time is discarded, but still counts
+   * as committed.
    */
-  private TransactionState ofDiscarded(Handle handle) {
+  private TransactionState ofDiscarded(TxHandle txHandle) {
     boolean committed =
         storage
             .tables()
-            .get(Decisions.DECIDED_TABLE, Decisions.rowKey(handle.holdId()))
+            .get(
+                TransactionStateMachine.DECIDED_TABLE,
+                TransactionStateMachine.rowKey(txHandle.holdId()))
             .isPresent();
     return new TransactionState.Decided(committed ? Decision.COMMIT : Decision.ROLLBACK);
   }

@@ -6,14 +6,18 @@ import io.escrowmq.spi.storage.HoldId;
 import java.util.zip.CRC32C;
 
 /**
- * The common prefix of all handles of a unique key: 47 bits that depend only on the key, namely the time at which an official client generated the key, and a checksum. The holds of a key are therefore adjacent in a store and can be found without scanning others. Holds of the same moment are adjacent too, which is cheaper: stores keep their entries by id in sorted files or trees, where access to neighbors costs a fraction of random access. The prefix is not secret from anyone who knows the key.
+ * The common prefix of all handles of a unique key: 47 bits that depend only on the key, namely the
+ * time at which an official client generated the key, and a checksum. The holds of a key are
+ * therefore adjacent in a store and can be found without scanning others. Holds of the same moment
+ * are adjacent too, which is cheaper: stores keep their entries by id in sorted files or trees,
+ * where access to neighbors costs a fraction of random access. The prefix is not secret from anyone
+ * who knows the key.
+ *
  * @param bits the prefix, which is not negative
  */
 record KeyPrefix(long bits) {
 
-  /**
-   * The number of bits in a handle's first number that do not depend on the key.
-   */
+  /** The number of bits in a handle's first number that do not depend on the key. */
   private static final int REST_BITS = 16;
 
   private static final long REST_MASK = (1L << REST_BITS) - 1;
@@ -21,7 +25,9 @@ record KeyPrefix(long bits) {
   private static final int HEX = 16;
 
   /**
-   * The length of a key that an official client generated, with an address of 4 or of 16 bytes. The key ends with 8 hexadecimal digits of milliseconds since the beginning of the month and 4 digits of a counter (source: Apache RocketMQ 5.x client, unique message id).
+   * The length of a key that an official client generated, with an address of 4 or of 16 bytes. The
+   * key ends with 8 hexadecimal digits of milliseconds since the beginning of the month and 4
+   * digits of a counter (source: Apache RocketMQ 5.x client, unique message id).
    */
   private static final int SHORT_ID = 32;
 
@@ -29,51 +35,45 @@ record KeyPrefix(long bits) {
   private static final int TIME_FROM_END = 12;
   private static final int COUNTER_FROM_END = 4;
 
-  /**
-   * Returns the prefix of a key, which may already be shortened for a hold's attributes.
-   */
+  /** Returns the prefix of a key, which may already be shortened for a hold's attributes. */
   static KeyPrefix of(String uniqueKey) {
     String key = HoldAttributes.shortened(uniqueKey);
     CRC32C sum = new CRC32C();
     sum.update(key.getBytes(UTF_8));
-    long time = madeAt(key);
+    long time = timestampOf(key);
     // A key without a timestamp gets an arbitrary position.
     long begin = (time < 0 ? sum.getValue() : time) >>> 1;
     return new KeyPrefix(begin << SUM_BITS | sum.getValue() & (1L << SUM_BITS) - 1);
   }
 
-  /**
-   * Whether a key has the form of the ids that official clients assign to messages.
-   */
-  static boolean isMadeByClient(String key) {
-    return madeAt(key) >= 0;
+  /** Whether a key has the form of the ids that official clients assign to messages. */
+  static boolean isClientGenerated(String key) {
+    return timestampOf(key) >= 0;
   }
 
   /**
-   * Returns the first number of a handle: this prefix, followed by the low bits of the given number.
+   * Returns the first number of a handle: this prefix, followed by the low bits of the given
+   * number.
    */
-  long before(long rest) {
+  long prependTo(long rest) {
     return bits << REST_BITS | rest & REST_MASK;
   }
 
-  /**
-   * Returns the greatest id below all ids with this prefix.
-   */
+  /** Returns the greatest id below all ids with this prefix. */
   HoldId predecessor() {
     return bits == 0 ? new HoldId(0, 0) : new HoldId((bits << REST_BITS) - 1, -1);
   }
 
-  /**
-   * Whether the id belongs to a handle with this prefix.
-   */
-  boolean isOf(HoldId id) {
+  /** Whether the id belongs to a handle with this prefix. */
+  boolean matches(HoldId id) {
     return id.high() >>> REST_BITS == bits;
   }
 
   /**
-   * Returns the key's 32-bit timestamp, or -1 if the key does not have the form of an official client's id.
+   * Returns the key's 32-bit timestamp, or -1 if the key does not have the form of an official
+   * client's id.
    */
-  private static long madeAt(String key) {
+  private static long timestampOf(String key) {
     int length = key.length();
     if (length != SHORT_ID && length != LONG_ID) {
       return -1;

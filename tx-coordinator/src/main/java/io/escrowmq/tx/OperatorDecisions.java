@@ -14,37 +14,35 @@ import io.escrowmq.tx.DecisionLoop.Step;
 import io.escrowmq.tx.audit.AuditTrail;
 import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.DecisionRequest;
-import io.escrowmq.tx.requests.Handle;
+import io.escrowmq.tx.requests.TxHandle;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Applies operators' decisions. Each needs a reason and, if the four-eyes rule is enabled, two operators. A proposal is a row of the store, written in one batch with its audit record, and a second operator must confirm it. The decision itself goes through the coordinator like any other. Blocks; throws {@link io.escrowmq.spi.storage.StorageException}. Thread-safe.
+ * Applies operators' decisions. Each needs a reason and, if the four-eyes rule is enabled, two
+ * operators. A proposal is a row of the store, written in one batch with its audit record, and a
+ * second operator must confirm it. The decision itself goes through the coordinator like any other.
+ * Blocks; throws {@link io.escrowmq.spi.storage.StorageException}. Thread-safe.
  */
 public final class OperatorDecisions {
 
-  /**
-   * The maximum length of a reason, in characters.
-   */
+  /** The maximum length of a reason, in characters. */
   public static final int MAX_REASON = 500;
 
-  /**
-   * The maximum length of an operator's name, in characters.
-   */
+  /** The maximum length of an operator's name, in characters. */
   public static final int MAX_OPERATOR = 128;
 
-  /**
-   * The table of decisions that wait for a second operator, keyed by hold id.
-   */
+  /** The table of decisions that wait for a second operator, keyed by hold id. */
   public static final String PROPOSALS_TABLE = "tx-proposals";
 
-  private static final int MAX_TRIES = 5;
+  private static final int MAX_ATTEMPTS = 5;
   private static final int MAX_LISTED = 1000;
 
   /**
-   * Limits the cleanup after a decision, so that a series of decisions does not scan all proposals each time.
+   * Limits the cleanup after a decision, so that a series of decisions does not scan all proposals
+   * each time.
    */
   private static final int MAX_SWEPT = 16;
 
@@ -67,14 +65,13 @@ public final class OperatorDecisions {
 
   /**
    * The configuration of the four-eyes rule.
+   *
    * @param required true if a decision needs a second, different operator
    * @param window how long a proposal waits for the second operator
    */
   public record FourEyes(boolean required, Duration window) {
 
-    /**
-     * A single operator decides.
-     */
+    /** A single operator decides. */
     public static final FourEyes OFF = new FourEyes(false, Duration.ofMinutes(30));
 
     public FourEyes {
@@ -86,196 +83,201 @@ public final class OperatorDecisions {
 
   /**
    * Decides, proposes or confirms.
+   *
    * @param operator the operator's name, 1 to {@link #MAX_OPERATOR} characters
    * @param reason the reason, 1 to {@link #MAX_REASON} characters and not blank
    */
-  public Verdict decide(Handle handle, Decision decision, String operator, String reason) {
+  public Verdict decide(TxHandle txHandle, Decision decision, String operator, String reason) {
     check(operator, reason);
     if (!fourEyes.required()) {
-      return end(handle, decision, operator, reason);
+      return end(txHandle, decision, operator, reason);
     }
     DecisionMaker voter = DecisionMaker.operator(operator, reason);
     Vote vote =
-        Stages.await(
-            loop.run(() -> look(handle), (known, _) -> vote(handle, decision, voter, known)));
+        GuardedStages.await(
+            loop.run(
+                () -> readState(txHandle),
+                (voteState, _) -> vote(txHandle, decision, voter, voteState)));
     return switch (vote) {
       case Vote.Waiting it -> it.verdict();
       // The transaction is decided or unknown. The coordinator reports that and records any
       // conflict, but cannot decide anything.
-      case Vote.Closed _ -> end(handle, decision, operator, reason);
+      case Vote.Closed _ -> end(txHandle, decision, operator, reason);
       case Vote.Agreed it -> {
         Proposal proposal = it.row().proposal();
         String both =
             reason + " (proposed by " + proposal.operator() + ": " + proposal.reason() + ")";
-        Verdict verdict = end(handle, decision, it.row().confirmedBy(), both);
-        discardOutdated(handle);
+        Verdict verdict = end(txHandle, decision, it.row().confirmedBy(), both);
+        discardOutdated(txHandle);
         yield verdict;
       }
     };
   }
 
   /**
-   * Resumes check-backs for a parked transaction. One operator is enough, because nothing is decided.
+   * Resumes check-backs for a parked transaction. One operator is enough, because nothing is
+   * decided.
+   *
    * @return false if the transaction is not parked
    */
-  public boolean rearm(Handle handle, String operator, String reason) {
+  public boolean rearm(TxHandle txHandle, String operator, String reason) {
     check(operator, reason);
-    return Stages.await(coordinator.rearm(handle, DecisionMaker.operator(operator, reason)));
+    return GuardedStages.await(
+        coordinator.rearm(txHandle, DecisionMaker.operator(operator, reason)));
   }
 
   /**
    * Withdraws a proposal of any operator.
+   *
    * @return false if there is no proposal
    */
-  public boolean withdraw(Handle handle, String operator, String reason) {
+  public boolean withdraw(TxHandle txHandle, String operator, String reason) {
     check(operator, reason);
-    Optional<TableRow> row = storage.tables().get(PROPOSALS_TABLE, key(handle));
+    Optional<TableRow> row = storage.tables().get(PROPOSALS_TABLE, key(txHandle));
     if (row.isEmpty()) {
       return false;
     }
     Proposal proposal = ProposalRow.decode(row.get().value()).proposal();
-    return Stages.await(
+    return GuardedStages.await(
             storage.write(
                 WriteBatch.of(
                     require(row.get()),
                     new Mutation.Delete(PROPOSALS_TABLE, row.get().key()),
                     audit(
                         AuditTrail.Event.WITHDRAWN,
-                        subject(handle),
+                        subject(txHandle),
                         DecisionMaker.operator(operator, reason),
                         proposal))))
         .applied();
   }
 
-  /**
-   * Returns the transaction's proposal, unless it has expired.
-   */
-  public Optional<Proposal> proposal(Handle handle) {
+  /** Returns the transaction's proposal, unless it has expired. */
+  public Optional<Proposal> proposal(TxHandle txHandle) {
     return storage
         .tables()
-        .get(PROPOSALS_TABLE, key(handle))
+        .get(PROPOSALS_TABLE, key(txHandle))
         .map(row -> ProposalRow.decode(row.value()))
         .filter(row -> !row.expired(time.nowMs()))
         .map(ProposalRow::proposal);
   }
 
   /**
-   * Returns at most 1000 unexpired proposals. Proposals for transactions that were decided in the meantime are omitted.
+   * Returns at most 1000 unexpired proposals. Proposals for transactions that were decided in the
+   * meantime are omitted.
    */
   public List<Proposal> proposals() {
     return rows().stream()
         .map(row -> ProposalRow.decode(row.value()))
         .filter(row -> !row.expired(time.nowMs()))
         .map(ProposalRow::proposal)
-        .filter(it -> reader.read(Handle.parse(it.handle())) instanceof TransactionState.Open)
+        .filter(it -> reader.read(TxHandle.parse(it.handle())) instanceof TransactionState.Open)
         .toList();
   }
 
-  /**
-   * The result of an operator's request under the four-eyes rule.
-   */
+  /** The result of an operator's request under the four-eyes rule. */
   private sealed interface Vote {
 
-    /**
-     * The transaction is not decided yet.
-     */
+    /** The transaction is not decided yet. */
     record Waiting(Verdict verdict) implements Vote {}
 
-    /**
-     * The transaction is already decided or unknown.
-     */
+    /** The transaction is already decided or unknown. */
     record Closed() implements Vote {}
 
-    /**
-     * Two operators agree on the decision.
-     */
+    /** Two operators agree on the decision. */
     record Agreed(ProposalRow row) implements Vote {}
   }
 
-  private record Known(TransactionState state, Optional<TableRow> row) {}
+  private record VoteState(TransactionState state, Optional<TableRow> row) {}
 
-  private Known look(Handle handle) {
-    TransactionState state = reader.read(handle);
-    return new Known(state, storage.tables().get(PROPOSALS_TABLE, key(handle)));
+  private VoteState readState(TxHandle txHandle) {
+    TransactionState state = reader.read(txHandle);
+    return new VoteState(state, storage.tables().get(PROPOSALS_TABLE, key(txHandle)));
   }
 
-  private Step<Vote> vote(Handle handle, Decision decision, DecisionMaker voter, Known known) {
-    if (!(known.state() instanceof TransactionState.Open open)) {
-      return new Step.Answer<>(new Vote.Closed());
+  private Step<Vote> vote(
+      TxHandle txHandle, Decision decision, DecisionMaker voter, VoteState voteState) {
+    if (!(voteState.state() instanceof TransactionState.Open open)) {
+      return new Step.Complete<>(new Vote.Closed());
     }
     Optional<ProposalRow> pending =
-        known
+        voteState
             .row()
             .map(it -> ProposalRow.decode(it.value()))
             .filter(it -> !it.expired(time.nowMs()));
     if (pending.isEmpty()) {
-      Proposal proposal = proposed(handle, decision, voter);
+      Proposal proposal = proposed(txHandle, decision, voter);
       Vote vote = new Vote.Waiting(new Verdict.Proposed(proposal));
-      return put(new ProposalRow(proposal, ""), known, open, voter, vote);
+      return put(new ProposalRow(proposal, ""), voteState, open, voter, vote);
     }
     Proposal proposal = pending.get().proposal();
     if (proposal.decision() != decision) {
-      return new Step.Answer<>(new Vote.Waiting(new Verdict.OtherProposed(proposal)));
+      return new Step.Complete<>(new Vote.Waiting(new Verdict.OtherProposed(proposal)));
     }
     if (!pending.get().confirmedBy().isEmpty()) {
-      return new Step.Answer<>(new Vote.Agreed(pending.get()));
+      return new Step.Complete<>(new Vote.Agreed(pending.get()));
     }
     if (proposal.operator().equals(voter.identity())) {
-      return new Step.Answer<>(new Vote.Waiting(new Verdict.SecondOperatorNeeded(proposal)));
+      return new Step.Complete<>(new Vote.Waiting(new Verdict.SecondOperatorNeeded(proposal)));
     }
     // Stores both names before deciding, so that a later reader of the row sees that both operators
     // agreed.
     ProposalRow confirmed = new ProposalRow(proposal, voter.identity());
-    return put(confirmed, known, open, voter, new Vote.Agreed(confirmed));
+    return put(confirmed, voteState, open, voter, new Vote.Agreed(confirmed));
   }
 
-  private Proposal proposed(Handle handle, Decision decision, DecisionMaker voter) {
+  private Proposal proposed(TxHandle txHandle, Decision decision, DecisionMaker voter) {
     long nowMs = time.nowMs();
     long untilMs = nowMs + fourEyes.window().toMillis();
     return new Proposal(
-        handle.toString(), decision, voter.identity(), voter.reason(), nowMs, untilMs);
+        txHandle.toString(), decision, voter.identity(), voter.reason(), nowMs, untilMs);
   }
 
   /**
-   * Writes the row with its audit record, unless the row changed or the transaction was decided in the meantime.
+   * Writes the row with its audit record, unless the row changed or the transaction was decided in
+   * the meantime.
    */
   private Step<Vote> put(
-      ProposalRow row, Known known, TransactionState.Open open, DecisionMaker voter, Vote vote) {
-    Handle handle = Handle.parse(row.proposal().handle());
-    long version = known.row().map(TableRow::version).orElse(Mutation.Require.ABSENT);
+      ProposalRow row,
+      VoteState voteState,
+      TransactionState.Open open,
+      DecisionMaker voter,
+      Vote vote) {
+    TxHandle txHandle = TxHandle.parse(row.proposal().handle());
+    long version = voteState.row().map(TableRow::version).orElse(Mutation.Require.ABSENT);
     AuditTrail.Event event =
         row.confirmedBy().isEmpty() ? AuditTrail.Event.PROPOSED : AuditTrail.Event.CONFIRMED;
     return new Step.Write<>(
         WriteBatch.of(
-            new Mutation.RequireHeld(handle.holdId()),
-            new Mutation.Require(PROPOSALS_TABLE, key(handle), version),
-            new Mutation.Put(PROPOSALS_TABLE, key(handle), row.encode()),
-            audit(event, Decisions.subject(handle, open), voter, row.proposal())),
+            new Mutation.RequireHeld(txHandle.holdId()),
+            new Mutation.Require(PROPOSALS_TABLE, key(txHandle), version),
+            new Mutation.Put(PROPOSALS_TABLE, key(txHandle), row.encode()),
+            audit(event, TransactionStateMachine.subject(txHandle, open), voter, row.proposal())),
         receipt ->
             receipt.applied()
-                ? new Step.Answer<>(vote)
-                : new Step.Again<>(
-                    MAX_TRIES,
-                    "other operators are deciding " + handle + " at the same time; check its state and retry"));
+                ? new Step.Complete<>(vote)
+                : new Step.Retry<>(
+                    MAX_ATTEMPTS,
+                    "other operators are deciding "
+                        + txHandle
+                        + " at the same time; check its state and retry"));
   }
 
-  private Verdict end(Handle handle, Decision decision, String operator, String reason) {
+  private Verdict end(TxHandle txHandle, Decision decision, String operator, String reason) {
     return verdict(
-        Stages.await(
+        GuardedStages.await(
             coordinator.end(
                 new DecisionRequest(
-                    handle, "", decision, DecisionMaker.operator(operator, reason)))));
+                    txHandle, "", decision, DecisionMaker.operator(operator, reason)))));
   }
 
-  /**
-   * Converts the coordinator's result to the verdict that operators see.
-   */
+  /** Converts the coordinator's result to the verdict that operators see. */
   public static Verdict verdict(Ended ended) {
     return switch (ended) {
       case Ended.Decided it ->
-          new Verdict.Decided(DecisionRequest.meant(it.decision()).orElseThrow(), it.repeated());
+          new Verdict.Decided(
+              DecisionRequest.fromProducerDecision(it.decision()).orElseThrow(), it.repeated());
       case Ended.Conflict it ->
-          new Verdict.Conflict(DecisionRequest.meant(it.recorded()).orElseThrow());
+          new Verdict.Conflict(DecisionRequest.fromProducerDecision(it.recorded()).orElseThrow());
       // Reveals nothing about another group's transaction.
       case Ended.NotFound _, Ended.WrongGroup _ -> new Verdict.NotFound();
       case Ended.StillOpen _ ->
@@ -283,10 +285,8 @@ public final class OperatorDecisions {
     };
   }
 
-  /**
-   * Deletes the proposal of the decided transaction, and some expired proposals.
-   */
-  private void discardOutdated(Handle decided) {
+  /** Deletes the proposal of the decided transaction, and some expired proposals. */
+  private void discardOutdated(TxHandle decided) {
     storage.tables().get(PROPOSALS_TABLE, key(decided)).ifPresent(this::discard);
     storage.tables().scan(PROPOSALS_TABLE, Bytes.EMPTY, Optional.empty(), MAX_SWEPT).stream()
         .filter(row -> ProposalRow.decode(row.value()).expired(time.nowMs()))
@@ -294,7 +294,7 @@ public final class OperatorDecisions {
   }
 
   private void discard(TableRow row) {
-    Stages.await(
+    GuardedStages.await(
         storage.write(
             WriteBatch.of(require(row), new Mutation.Delete(PROPOSALS_TABLE, row.key()))));
   }
@@ -303,10 +303,10 @@ public final class OperatorDecisions {
     return storage.tables().scan(PROPOSALS_TABLE, Bytes.EMPTY, Optional.empty(), MAX_LISTED);
   }
 
-  private AuditTrail.Subject subject(Handle handle) {
-    return reader.read(handle) instanceof TransactionState.Open open
-        ? Decisions.subject(handle, open)
-        : new AuditTrail.Subject(handle.toString(), "", "", "");
+  private AuditTrail.Subject subject(TxHandle txHandle) {
+    return reader.read(txHandle) instanceof TransactionState.Open open
+        ? TransactionStateMachine.subject(txHandle, open)
+        : new AuditTrail.Subject(txHandle.toString(), "", "", "");
   }
 
   private Mutation.Append audit(
@@ -329,12 +329,13 @@ public final class OperatorDecisions {
     return new Mutation.Require(PROPOSALS_TABLE, row.key(), row.version());
   }
 
-  private static Bytes key(Handle handle) {
-    return Decisions.rowKey(handle.holdId());
+  private static Bytes key(TxHandle txHandle) {
+    return TransactionStateMachine.rowKey(txHandle.holdId());
   }
 
   /**
-   * Throws {@link IllegalArgumentException} if the name or the reason is blank or too long for the audit record.
+   * Throws {@link IllegalArgumentException} if the name or the reason is blank or too long for the
+   * audit record.
    */
   public static void check(String operator, String reason) {
     if (operator.isBlank() || operator.length() > MAX_OPERATOR) {

@@ -13,7 +13,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The key from which handles are derived. It is generated once per store and kept in the store, so that handles survive restarts and are the same on every server of that store.
+ * The key from which handles are derived. It is generated once per store and kept in the store, so
+ * that handles survive restarts and are the same on every server of that store.
  */
 public final class ServerSecret {
 
@@ -26,6 +27,7 @@ public final class ServerSecret {
 
   /**
    * Derives a key for another purpose, which reveals nothing about the secret. Blocks.
+   *
    * @return empty if the store never had a coordinator
    */
   public static Optional<byte[]> derived(Tables tables, String purpose) {
@@ -43,7 +45,7 @@ public final class ServerSecret {
   }
 
   /** Reads the secret, creating it if this is the first start on the store. Blocks. */
-  public static byte[] load(Storage storage, Randomness random) {
+  public static byte[] load(Storage storage, RandomBytesSource random) {
     Optional<TableRow> row = storage.tables().get(TABLE, KEY);
     if (row.isEmpty()) {
       // Another server may create the secret concurrently. The precondition lets only one write

@@ -14,16 +14,16 @@ import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.DecisionLoop.Step;
-import io.escrowmq.tx.Decisions.EndStep;
+import io.escrowmq.tx.TransactionStateMachine.EndStep;
 import io.escrowmq.tx.requests.CheckChannel;
 import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.DecisionRequest;
 import io.escrowmq.tx.requests.HalfMessage;
 import io.escrowmq.tx.requests.HalfOutcome;
-import io.escrowmq.tx.requests.Handle;
 import io.escrowmq.tx.requests.TransactionEvent;
+import io.escrowmq.tx.requests.TxHandle;
 import io.escrowmq.tx.rules.CheckPolicy;
-import io.escrowmq.tx.rules.RuleBook;
+import io.escrowmq.tx.rules.CheckRuleRegistry;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,138 +33,144 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Holds half messages, decides each exactly once, and sends check-backs to producers for undecided ones. Thread-safe; {@link #prepare} and {@link #end} never block and may be called on event loops. Their stages complete on an engine thread or a virtual thread (do not block there), and fail with a {@link io.escrowmq.spi.storage.StorageException} if the store rejected the write. After {@code Unavailable} the outcome is unknown, and retrying the same call is always safe.
+ * Holds half messages, decides each exactly once, and sends check-backs to producers for undecided
+ * ones. Thread-safe; {@link #prepare} and {@link #end} never block and may be called on event
+ * loops. Their stages complete on an engine thread or a virtual thread (do not block there), and
+ * fail with a {@link io.escrowmq.spi.storage.StorageException} if the store rejected the write.
+ * After {@code Unavailable} the outcome is unknown, and retrying the same call is always safe.
  */
 public final class TransactionCoordinator implements AutoCloseable {
 
   private static final int RECENT_HALF_LIMIT = 20_000;
   private static final int MAX_INCARNATIONS = 10_000;
-  private static final int MAX_TRIES = 5;
+  private static final int MAX_ATTEMPTS = 5;
   private static final int OLDEST_SCAN_LIMIT = 10_000;
   private static final Step<Ended> COMMITTED = decided(Decision.COMMIT);
   private static final Step<Ended> ROLLED_BACK = decided(Decision.ROLLBACK);
 
   private final Storage storage;
   private final TimeSource time;
-  private final Handles handles;
-  private final Decisions decisions;
-  private final Approvals approvals;
-  private final Recent<TransactionState.Open> recent = new Recent<>(RECENT_HALF_LIMIT);
+  private final HandleGenerator handleGenerator;
+  private final TransactionStateMachine transactionStateMachine;
+  private final DecisionAuthorizer decisionAuthorizer;
+  private final RecentHandleCache<TransactionState.Open> recentHandleCache =
+      new RecentHandleCache<>(RECENT_HALF_LIMIT);
   private final DecisionLoop loop;
   private final TransactionEffects effects;
   private final CheckScheduler scheduler;
-  private final JointTransactions joint;
-  private final RuleBook rules;
+  private final MultiMessageCoordinator multiMessage;
+  private final CheckRuleRegistry rules;
 
   private TransactionCoordinator(
       Storage storage,
       TimeSource time,
-      Handles handles,
-      CheckScheduler.Parts parts,
-      RuleBook rules) {
+      HandleGenerator handleGenerator,
+      CheckScheduler.CheckContext context,
+      CheckRuleRegistry rules) {
     this.storage = storage;
     this.rules = rules;
     this.time = time;
-    this.handles = handles;
-    this.decisions = parts.decisions();
+    this.handleGenerator = handleGenerator;
+    this.transactionStateMachine = context.transactionStateMachine();
     this.loop = new DecisionLoop(storage);
-    this.effects = new TransactionEffects(time, parts.events(), parts.agenda());
-    this.approvals =
-        new Approvals(
+    this.effects = new TransactionEffects(time, context.events(), context.groupCheckSchedule());
+    this.decisionAuthorizer =
+        new DecisionAuthorizer(
             new HoldReader(storage),
             new TransactionRegister(
-                storage, time, new CursorSeal(handles), new HeldContents(storage, handles)));
-    this.scheduler = new CheckScheduler(storage, time, parts, recent::remove, this::end);
-    this.joint = new JointTransactions(storage, time, handles, decisions, effects, loop);
+                storage,
+                time,
+                new CursorCipher(handleGenerator),
+                new HeldContents(storage, handleGenerator)));
+    this.scheduler =
+        new CheckScheduler(storage, time, context, recentHandleCache::remove, this::end);
+    this.multiMessage =
+        new MultiMessageCoordinator(
+            storage, time, handleGenerator, transactionStateMachine, effects, loop);
   }
 
   /**
-   * Opens a coordinator on the store. Creates the store's secret if there is none, and blocks for that. No check-backs are sent until {@link #start()}.
+   * Opens a coordinator on the store. Creates the store's secret if there is none, and blocks for
+   * that. No check-backs are sent until {@link #start()}.
+   *
    * @param channel the channel to producers; not called before {@link #start()} or {@link #runDue}
    * @param listener receives the events, see {@link TransactionEvent}
    */
   public static TransactionCoordinator open(
       Storage storage,
       TimeSource time,
-      Randomness random,
+      RandomBytesSource random,
       CheckPolicy policy,
       CheckChannel channel,
       Consumer<TransactionEvent> listener) {
-    Handles handles = new Handles(ServerSecret.load(storage, random), random);
-    EventRelay events = new EventRelay(time, listener);
-    RuleBook rules = RuleBook.open(storage, time, policy);
-    CheckScheduler.Parts parts =
-        new CheckScheduler.Parts(
-            new Decisions(rules, storage.maintenance().clock()),
+    HandleGenerator handleGenerator =
+        new HandleGenerator(ServerSecret.load(storage, random), random);
+    TransactionEventReporter events = new TransactionEventReporter(time, listener);
+    CheckRuleRegistry rules = CheckRuleRegistry.open(storage, time, policy);
+    CheckScheduler.CheckContext context =
+        new CheckScheduler.CheckContext(
+            new TransactionStateMachine(rules, storage.maintenance().clock()),
             policy,
             channel,
             events,
-            new Agenda(undecided(storage)));
-    return new TransactionCoordinator(storage, time, handles, parts, rules);
+            new GroupCheckSchedule(undecided(storage)));
+    return new TransactionCoordinator(storage, time, handleGenerator, context, rules);
   }
 
-  /**
-   * Returns the register, for queries about open and decided transactions.
-   */
+  /** Returns the register, for queries about open and decided transactions. */
   public TransactionRegister register() {
-    return approvals.register();
+    return decisionAuthorizer.register();
   }
 
   public HeldContents contents() {
-    return new HeldContents(storage, handles);
+    return new HeldContents(storage, handleGenerator);
   }
 
-  /**
-   * Returns the rules with which groups and topics override those of the cluster.
-   */
-  public RuleBook rules() {
+  /** Returns the rules with which groups and topics override those of the cluster. */
+  public CheckRuleRegistry rules() {
     return rules;
   }
 
   /**
-   * Starts sending check-backs for due transactions, including those from before a restart. Call once.
+   * Starts sending check-backs for due transactions, including those from before a restart. Call
+   * once.
    */
   public void start() {
     scheduler.start();
   }
 
-  /**
-   * Stops sending check-backs. Writes in progress complete on their own. Idempotent.
-   */
+  /** Stops sending check-backs. Writes in progress complete on their own. Idempotent. */
   @Override
   public void close() {
     scheduler.close();
   }
 
-  /**
-   * Holds a half message. A repeated call for the same message returns the first hold.
-   */
+  /** Holds a half message. A repeated call for the same message returns the first hold. */
   public CompletionStage<HalfOutcome> prepare(HalfMessage half) {
-    return Stages.guarded(() -> {
-      Handle handle =
+    return GuardedStages.guarded(() -> {
+      TxHandle txHandle =
           half.uniqueKey().isEmpty()
-              ? handles.fresh()
-              : handles.of(half, half.uniqueKey().get(), 0);
+              ? handleGenerator.fresh()
+              : handleGenerator.of(half, half.uniqueKey().get(), 0);
       // Nearly all half messages are new, so the hold is written without reading first.
-      Decisions.Held held = decisions.hold(half, handle, time.nowMs());
+      TransactionStateMachine.Held held =
+          transactionStateMachine.hold(half, txHandle, time.nowMs());
       return storage
           .write(held.batch())
           .thenCompose(receipt -> {
             Outcome outcome = receipt.outcome(0);
             return isTaken(outcome)
-                ? loop.run(() -> place(half, handle), (place, _) -> hold(half, place))
+                ? loop.run(() -> lookUp(half, txHandle), (lookup, _) -> hold(half, lookup))
                 : CompletableFuture.completedFuture(prepared(held, outcome));
           });
     });
   }
 
-  public JointTransactions joint() {
-    return joint;
+  public MultiMessageCoordinator multiMessage() {
+    return multiMessage;
   }
 
-  /**
-   * Applies a producer's decision on its half message, like {@link #end(DecisionRequest)}.
-   */
+  /** Applies a producer's decision on its half message, like {@link #end(DecisionRequest)}. */
   public CompletionStage<Ended> end(EndRequest request, Optional<Approval> approval) {
     TransactionHandle handle = request.handle();
     return handle.queueOffset() < 0 || handle.commitLogOffset() < 0
@@ -173,17 +179,18 @@ public final class TransactionCoordinator implements AutoCloseable {
   }
 
   /**
-   * Ends a transaction, or reports why it cannot be ended. Repeating the call never changes a decision.
+   * Ends a transaction, or reports why it cannot be ended. Repeating the call never changes a
+   * decision.
    */
   public CompletionStage<Ended> end(DecisionRequest request) {
-    return Stages.guarded(() -> {
+    return GuardedStages.guarded(() -> {
       // An operator's decision bypasses the cache: operators identify a message by its keys, which
       // must be read for the audit record.
       Optional<TransactionState.Open> hint =
           request.decider().kind() == DecisionMaker.Kind.OPERATOR
               ? Optional.empty()
-              : recent.find(request.handle());
-      hint.ifPresent(open -> approvals.ask(request, open));
+              : recentHandleCache.find(request.handle());
+      hint.ifPresent(open -> decisionAuthorizer.authorize(request, open));
       if (request.decider().answersForGroup()) {
         effects.events().answered();
       }
@@ -196,10 +203,10 @@ public final class TransactionCoordinator implements AutoCloseable {
       }
       return hint.isPresent()
           ? decide(request, hint.get())
-          : loop.read(() -> approvals.read(request))
+          : loop.read(() -> decisionAuthorizer.read(request))
               .thenCompose(known ->
-                  known instanceof TransactionState.Open open && JointDecisions.isAnchor(open)
-                      ? joint.endAll(request, open)
+                  known instanceof TransactionState.Open open && MultiMessageBatches.isAnchor(open)
+                      ? multiMessage.endAll(request, open)
                       : decide(request, known));
     });
   }
@@ -207,20 +214,23 @@ public final class TransactionCoordinator implements AutoCloseable {
   private CompletionStage<TransactionState> approved(DecisionRequest request, boolean before) {
     return before || request.approval().isEmpty()
         ? CompletableFuture.completedFuture(new TransactionState.Nothing())
-        : loop.read(() -> approvals.read(request));
+        : loop.read(() -> decisionAuthorizer.read(request));
   }
 
   /**
    * Resumes check-backs for a parked transaction, and resets its attempts to zero.
+   *
    * @return false if the transaction is not parked
    */
-  public CompletionStage<Boolean> rearm(Handle handle, DecisionMaker decider) {
+  public CompletionStage<Boolean> rearm(TxHandle txHandle, DecisionMaker decider) {
     return loop.run(
-        () -> approvals.reader().read(handle), (known, _) -> rearm(handle, known, decider));
+        () -> decisionAuthorizer.reader().read(txHandle),
+        (known, _) -> rearm(txHandle, known, decider));
   }
 
   /**
-   * Returns the half message of a parked transaction by the first number of its handle, which is the number that clients have in a message id. Blocks to read the store.
+   * Returns the half message of a parked transaction by the first number of its handle, which is
+   * the number that clients have in a message id. Blocks to read the store.
    */
   public Optional<HeldMessage> parked(long a) {
     HoldId before = new HoldId(a, 0);
@@ -233,21 +243,25 @@ public final class TransactionCoordinator implements AutoCloseable {
   }
 
   /**
-   * Reports that a member of the producer group connected. The group's waiting transactions get check-backs soon.
+   * Reports that a member of the producer group connected. The group's waiting transactions get
+   * check-backs soon.
    */
   public void memberArrived(String producerGroup) {
     scheduler.memberArrived(producerGroup);
   }
 
   /**
-   * Reports that the wall clock was set back. Check-backs that were scheduled before are moved earlier by the same amount. The call is cheap, because the scheduler's thread does the work.
+   * Reports that the wall clock was set back. Check-backs that were scheduled before are moved
+   * earlier by the same amount. The call is cheap, because the scheduler's thread does the work.
    */
-  public void clockPutBack(ClockStep step) {
-    scheduler.clockPutBack(step);
+  public void onClockSetBack(ClockStep step) {
+    scheduler.onClockSetBack(step);
   }
 
   /**
-   * Sends the check-backs that are due at the given time, as the coordinator's own thread does once it is started. For tests and simulations; never call it on a started coordinator.
+   * Sends the check-backs that are due at the given time, as the coordinator's own thread does once
+   * it is started. For tests and simulations; never call it on a started coordinator.
+   *
    * @return completes when every check-back of this run was sent and recorded, or has failed
    */
   public CompletionStage<Void> runDue(long nowMs) {
@@ -266,9 +280,7 @@ public final class TransactionCoordinator implements AutoCloseable {
         .sum();
   }
 
-  /**
-   * Returns the gauges and counters of all held messages, by name. Blocks to read the store.
-   */
+  /** Returns the gauges and counters of all held messages, by name. Blocks to read the store. */
   public Map<String, Long> statistics() {
     Map<HoldGroup, Long> counts = storage.escrow().counts();
     Map<String, Long> statistics = new HashMap<>();
@@ -281,9 +293,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     return statistics;
   }
 
-  /**
-   * Whether a hold with the handle already existed and was not committed.
-   */
+  /** Whether a hold with the handle already existed and was not committed. */
   private static boolean isTaken(Outcome outcome) {
     return switch (outcome.result()) {
       case ALREADY_HELD, ALREADY_DISCARDED -> true;
@@ -293,57 +303,60 @@ public final class TransactionCoordinator implements AutoCloseable {
     };
   }
 
-  private HalfOutcome prepared(Decisions.Held held, Outcome outcome) {
+  private HalfOutcome prepared(TransactionStateMachine.Held held, Outcome outcome) {
     if (outcome.result() != Outcome.Result.APPLIED) {
-      return new HalfOutcome.AlreadyCommitted(held.handle());
+      return new HalfOutcome.AlreadyCommitted(held.txHandle());
     }
-    recent.put(held.handle(), held.open());
+    recentHandleCache.put(held.txHandle(), held.open());
     effects.held(held);
-    return new HalfOutcome.Prepared(held.handle(), held.open().queue());
+    return new HalfOutcome.Prepared(held.txHandle(), held.open().queue());
   }
 
   /**
-   * The result of looking up a repeated half message: its outcome, or the handle under which to hold it.
+   * The result of looking up a repeated half message: its outcome, or the handle under which to
+   * hold it.
    */
-  private record Place(Handle handle, Optional<HalfOutcome> outcome) {}
+  private record HalfMessageLookup(TxHandle txHandle, Optional<HalfOutcome> outcome) {}
 
-  private Place place(HalfMessage half, Handle first) {
-    Handle handle = first;
+  private HalfMessageLookup lookUp(HalfMessage half, TxHandle first) {
+    TxHandle txHandle = first;
     for (int incarnation = 1; incarnation <= MAX_INCARNATIONS; incarnation++) {
-      switch (approvals.reader().read(handle)) {
+      switch (decisionAuthorizer.reader().read(txHandle)) {
         case TransactionState.Open open -> {
           if (!open.attributes().sameOrigin(half)) {
             throw new IllegalStateException(
-                "two messages share the handle " + handle + "; send this one with another key");
+                "two messages share the handle " + txHandle + "; send this one with another key");
           }
-          return new Place(
-              handle, Optional.of(new HalfOutcome.AlreadyPrepared(handle, open.queue())));
+          return new HalfMessageLookup(
+              txHandle, Optional.of(new HalfOutcome.AlreadyPrepared(txHandle, open.queue())));
         }
         case TransactionState.Nothing _ -> {
-          return new Place(handle, Optional.empty());
+          return new HalfMessageLookup(txHandle, Optional.empty());
         }
         case TransactionState.Decided it -> {
           if (it.decision() == Decision.COMMIT) {
-            return new Place(handle, Optional.of(new HalfOutcome.AlreadyCommitted(handle)));
+            return new HalfMessageLookup(
+                txHandle, Optional.of(new HalfOutcome.AlreadyCommitted(txHandle)));
           }
-          handle = handles.of(half, half.uniqueKey().orElse(""), incarnation);
+          txHandle = handleGenerator.of(half, half.uniqueKey().orElse(""), incarnation);
         }
       }
     }
     throw new IllegalStateException(rolledBackTooOften(half));
   }
 
-  private Step<HalfOutcome> hold(HalfMessage half, Place place) {
-    if (place.outcome().isPresent()) {
-      return new Step.Answer<>(place.outcome().get());
+  private Step<HalfOutcome> hold(HalfMessage half, HalfMessageLookup lookup) {
+    if (lookup.outcome().isPresent()) {
+      return new Step.Complete<>(lookup.outcome().get());
     }
-    Decisions.Held held = decisions.hold(half, place.handle(), time.nowMs());
+    TransactionStateMachine.Held held =
+        transactionStateMachine.hold(half, lookup.txHandle(), time.nowMs());
     return new Step.Write<>(
         held.batch(),
         receipt ->
             isTaken(receipt.outcome(0))
-                ? new Step.Again<>(MAX_INCARNATIONS, rolledBackTooOften(half))
-                : new Step.Answer<>(prepared(held, receipt.outcome(0))));
+                ? new Step.Retry<>(MAX_INCARNATIONS, rolledBackTooOften(half))
+                : new Step.Complete<>(prepared(held, receipt.outcome(0))));
   }
 
   private static String rolledBackTooOften(HalfMessage half) {
@@ -354,27 +367,31 @@ public final class TransactionCoordinator implements AutoCloseable {
   private CompletionStage<Ended> decide(DecisionRequest request, TransactionState known) {
     return loop.run(
         known,
-        () -> approvals.read(request),
+        () -> decisionAuthorizer.read(request),
         (now, _) ->
-            switch (decisions.end(request, now, time.nowMs())) {
-              case EndStep.Reply reply -> new Step.Answer<>(reply.outcome());
+            switch (transactionStateMachine.end(request, now, time.nowMs())) {
+              case EndStep.Reply reply -> new Step.Complete<>(reply.outcome());
               case EndStep.Conflict it ->
                   effects.conflict(
-                      request, it.recorded(), new Ended.Conflict(Decisions.said(it.recorded())));
+                      request,
+                      it.recorded(),
+                      new Ended.Conflict(
+                          TransactionStateMachine.toProducerDecision(it.recorded())));
               case EndStep.Try it ->
                   new Step.Write<>(it.batch(), receipt -> decided(request, it, receipt.applied()));
             });
   }
 
   private static Step<Ended> decided(Decision decision) {
-    return new Step.Answer<>(new Ended.Decided(Decisions.said(decision), false));
+    return new Step.Complete<>(
+        new Ended.Decided(TransactionStateMachine.toProducerDecision(decision), false));
   }
 
   private Step<Ended> decided(DecisionRequest request, EndStep.Try step, boolean applied) {
-    recent.remove(request.handle());
+    recentHandleCache.remove(request.handle());
     if (!applied) {
-      return new Step.Again<>(
-          MAX_TRIES,
+      return new Step.Retry<>(
+          MAX_ATTEMPTS,
           "the store refuses to decide " + request.handle() + " and says it is undecided");
     }
     effects.decided(request, step.before());
@@ -382,17 +399,17 @@ public final class TransactionCoordinator implements AutoCloseable {
     return request.decision().orElseThrow() == Decision.COMMIT ? COMMITTED : ROLLED_BACK;
   }
 
-  private Step<Boolean> rearm(Handle handle, TransactionState known, DecisionMaker decider) {
+  private Step<Boolean> rearm(TxHandle txHandle, TransactionState known, DecisionMaker decider) {
     if (!(known instanceof TransactionState.Open open) || open.attributes().parked().isEmpty()) {
-      return new Step.Answer<>(false);
+      return new Step.Complete<>(false);
     }
     return new Step.Write<>(
-        decisions.rearm(handle, open, decider, time.nowMs()),
+        transactionStateMachine.rearm(txHandle, open, decider, time.nowMs()),
         receipt -> {
           if (receipt.applied()) {
-            effects.rearmed(handle, open.attributes(), decider);
+            effects.rearmed(txHandle, open.attributes(), decider);
           }
-          return new Step.Answer<>(receipt.applied());
+          return new Step.Complete<>(receipt.applied());
         });
   }
 

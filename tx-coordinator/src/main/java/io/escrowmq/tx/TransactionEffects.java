@@ -6,28 +6,34 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.DecisionLoop.Step;
 import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.DecisionRequest;
-import io.escrowmq.tx.requests.Handle;
+import io.escrowmq.tx.requests.TxHandle;
 
 /**
- * Applies the side effects of a stored change to a transaction: updates the check-back schedule and the metrics, and notifies listeners.
+ * Applies the side effects of a stored change to a transaction: updates the check-back schedule and
+ * the metrics, and notifies listeners.
  */
-record TransactionEffects(TimeSource time, EventRelay events, Agenda agenda) {
+record TransactionEffects(
+    TimeSource time, TransactionEventReporter events, GroupCheckSchedule groupCheckSchedule) {
 
-  void held(Decisions.Held held) {
+  void held(TransactionStateMachine.Held held) {
     HoldAttributes attributes = held.open().attributes();
-    agenda.opened(attributes.producerGroup(), held.handle(), attributes.firstCheckAtMs());
+    groupCheckSchedule.opened(
+        attributes.producerGroup(), held.txHandle(), attributes.firstCheckAtMs());
     events.prepared();
   }
 
   void decided(DecisionRequest request, HoldAttributes attributes) {
-    agenda.decided(attributes.producerGroup(), request.handle(), attributes.firstCheckAtMs());
+    groupCheckSchedule.decided(
+        attributes.producerGroup(), request.handle(), attributes.firstCheckAtMs());
     events.decided(
         request.decision().orElseThrow(), Math.max(0, time.nowMs() - attributes.heldAtMs()));
   }
 
   /**
    * Reports that a message was committed.
-   * @param visibleAtMs the delivery time, in milliseconds since the epoch; 0 if the message is visible immediately
+   *
+   * @param visibleAtMs the delivery time, in milliseconds since the epoch; 0 if the message is
+   *     visible immediately
    */
   void committed(HoldId message, long visibleAtMs) {
     if (visibleAtMs > 0) {
@@ -35,23 +41,22 @@ record TransactionEffects(TimeSource time, EventRelay events, Agenda agenda) {
     }
   }
 
-  /**
-   * Resumes check-backs for a parked transaction.
-   */
-  void rearmed(Handle handle, HoldAttributes attributes, DecisionMaker decider) {
-    agenda.add(attributes.producerGroup(), handle, time.nowMs());
-    events.rearmed(handle, decider);
+  /** Resumes check-backs for a parked transaction. */
+  void rearmed(TxHandle txHandle, HoldAttributes attributes, DecisionMaker decider) {
+    groupCheckSchedule.add(attributes.producerGroup(), txHandle, time.nowMs());
+    events.rearmed(txHandle, decider);
   }
 
   /**
-   * T8: keeps the recorded decision. The conflicting request is written to the audit trail before the response.
+   * T8: keeps the recorded decision. The conflicting request is written to the audit trail before
+   * the response.
    */
-  <R> Step<R> conflict(DecisionRequest request, Decision recorded, R answer) {
+  <R> Step<R> conflict(DecisionRequest request, Decision recorded, R response) {
     return new Step.Write<>(
-        Decisions.conflict(request, recorded, time.nowMs()),
+        TransactionStateMachine.conflict(request, recorded, time.nowMs()),
         _ -> {
           events.conflicted(request, recorded);
-          return new Step.Answer<>(answer);
+          return new Step.Complete<>(response);
         });
   }
 }

@@ -22,8 +22,8 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.audit.AuditEvents;
 import io.escrowmq.tx.audit.AuditReader;
 import io.escrowmq.tx.audit.AuditTrail;
-import io.escrowmq.tx.requests.Handle;
 import io.escrowmq.tx.requests.ParkReason;
+import io.escrowmq.tx.requests.TxHandle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,33 +32,33 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Answers queries about open and decided transactions. Nothing is kept in memory: undecided transactions are read from the store's holds, and decided ones from the audit trail. Each page scans a bounded number of both, so it may have fewer entries than requested, or none, without being the last; only the absence of a cursor marks the end. The key of a query is either a unique key, which is found without scanning other transactions, or one of the messages' keys, for which the undecided transactions are searched. Blocks. Thread-safe.
+ * Answers queries about open and decided transactions. Nothing is kept in memory: undecided
+ * transactions are read from the store's holds, and decided ones from the audit trail. Each page
+ * scans a bounded number of both, so it may have fewer entries than requested, or none, without
+ * being the last; only the absence of a cursor marks the end. The key of a query is either a unique
+ * key, which is found without scanning other transactions, or one of the messages' keys, for which
+ * the undecided transactions are searched. Blocks. Thread-safe.
  */
 public final class TransactionRegister {
 
-  /**
-   * The maximum number of holds or audit records that are scanned for one page.
-   */
-  public static final int MAX_LOOKED_AT = 20_000;
+  /** The maximum number of holds or audit records that are scanned for one page. */
+  public static final int MAX_SCANNED = 20_000;
 
-  /**
-   * The maximum number of entries or records in a page.
-   */
+  /** The maximum number of entries or records in a page. */
   public static final int MAX_LIMIT = 1000;
 
   private static final int SCAN_PAGE = 512;
 
   /**
-   * The number of holds that are searched for a message key in one call to the store, and the maximum for one page.
+   * The number of holds that are searched for a message key in one call to the store, and the
+   * maximum for one page.
    */
   private static final int SEARCH_PAGE = 10_000;
 
   private static final int MAX_SEARCHED = 10 * SEARCH_PAGE;
 
-  /**
-   * The cost of reading the members of a multi-message transaction, in scanned holds.
-   */
-  private static final int JOINT_COST = 20;
+  /** The cost of reading the members of a multi-message transaction, in scanned holds. */
+  private static final int MULTI_MESSAGE_COST = 20;
 
   private static final Optional<RegisterCursor> ENDED = Optional.empty();
   private static final int KEY_PAGE = 64;
@@ -68,32 +68,36 @@ public final class TransactionRegister {
   private final Storage storage;
   private final TimeSource time;
   private final AuditReader audit;
-  private final CursorSeal seal;
-  private final JointRows members;
+  private final CursorCipher cipher;
+  private final MultiMessageRows members;
   private final HeldContents contents;
 
-  TransactionRegister(Storage storage, TimeSource time, CursorSeal seal, HeldContents contents) {
+  TransactionRegister(
+      Storage storage, TimeSource time, CursorCipher cipher, HeldContents contents) {
     this.storage = storage;
     this.time = time;
-    this.seal = seal;
+    this.cipher = cipher;
     this.audit = new AuditReader(storage);
-    this.members = new JointRows(storage);
+    this.members = new MultiMessageRows(storage);
     this.contents = contents;
   }
 
   /**
-   * Lists transactions: first parked ones, then held ones, both in no particular order, then decided ones, newest first.
-   * @throws IllegalArgumentException if the cursor was not issued by this register, or the limit is not 1 to {@link #MAX_LIMIT}
+   * Lists transactions: first parked ones, then held ones, both in no particular order, then
+   * decided ones, newest first.
+   *
+   * @throws IllegalArgumentException if the cursor was not issued by this register, or the limit is
+   *     not 1 to {@link #MAX_LIMIT}
    */
   public Page list(Query query) {
     checkLimit(query.limit());
-    Walk walk = new Walk(query);
+    PageScan pageScan = new PageScan(query);
     Optional<RegisterCursor> at =
         Optional.of(query.cursor().map(this::cursor).orElse(RegisterCursor.FIRST));
-    while (at.isPresent() && walk.goesOn()) {
-      at = step(walk, at.get());
+    while (at.isPresent() && pageScan.shouldContinue()) {
+      at = step(pageScan, at.get());
     }
-    return new Page(walk.found, at.map(this::sealed));
+    return new Page(pageScan.found, at.map(this::sealed));
   }
 
   private static void checkLimit(int limit) {
@@ -103,18 +107,19 @@ public final class TransactionRegister {
   }
 
   private RegisterCursor cursor(String text) {
-    return RegisterCursor.parse(seal.open(text));
+    return RegisterCursor.parse(cipher.decrypt(text));
   }
 
   private String sealed(RegisterCursor cursor) {
-    return seal.seal(cursor.toString());
+    return cipher.encrypt(cursor.toString());
   }
 
   /**
-   * Returns a transaction with its events but without its proposal; empty if the store has no record of it.
+   * Returns a transaction with its events but without its proposal; empty if the store has no
+   * record of it.
    */
-  public Optional<Details> find(Handle handle) {
-    String id = handle.toString();
+  public Optional<Details> find(TxHandle txHandle) {
+    String id = txHandle.toString();
     AuditReader.Found newest = audit.byKey(id, MAX_EVENTS, Optional.empty());
     List<AuditEvent> events =
         newest.records().stream().filter(record -> record.handle().equals(id)).toList();
@@ -124,15 +129,15 @@ public final class TransactionRegister {
       return Optional.of(details(decided(decision.get()), events, complete));
     }
     Optional<TransactionEntry> open =
-        storage.escrow().get(handle.holdId()).flatMap(held -> open(held.entry()));
+        storage.escrow().get(txHandle.holdId()).flatMap(held -> open(held.entry()));
     if (open.isPresent()) {
       return Optional.of(details(open.get(), events, complete));
     }
-    return older(handle, newest.continuation())
+    return findOlderDecision(txHandle, newest.continuation())
         .map(record ->
             details(
                 decided(record), Stream.concat(events.stream(), Stream.of(record)).toList(), false))
-        .or(() -> forgotten(handle).map(entry -> details(entry, events, complete)));
+        .or(() -> withoutAuditRecord(txHandle).map(entry -> details(entry, events, complete)));
   }
 
   private Details details(TransactionEntry entry, List<AuditEvent> records, boolean complete) {
@@ -143,20 +148,22 @@ public final class TransactionRegister {
     return records.stream()
         .map(record ->
             record.decision().equals(Optional.of(Decision.COMMIT))
-                ? AuditEvents.withOffset(record, queueOffset(Handle.parse(record.handle())))
+                ? AuditEvents.withOffset(record, queueOffset(TxHandle.parse(record.handle())))
                 : record)
         .toList();
   }
 
   /**
-   * Finds a decision that is older than the conflict records that are shown. The decision was stored when the hold ended, unless the message was delayed; in that case all older records are scanned.
+   * Finds a decision that is older than the conflict records that are shown. The decision was
+   * stored when the hold ended, unless the message was delayed; in that case all older records are
+   * scanned.
    */
-  private Optional<AuditEvent> older(Handle handle, Optional<Bytes> continuation) {
+  private Optional<AuditEvent> findOlderDecision(TxHandle txHandle, Optional<Bytes> continuation) {
     if (continuation.isEmpty()) {
       return Optional.empty();
     }
-    String id = handle.toString();
-    long endedMs = storage.escrow().status(handle.holdId()).decidedAtMs();
+    String id = txHandle.toString();
+    long endedMs = storage.escrow().status(txHandle.holdId()).decidedAtMs();
     Optional<AuditEvent> found =
         endedMs < 0 ? Optional.empty() : decisionOf(id, audit.byKeyAt(id, endedMs, MAX_EVENTS));
     Optional<Bytes> next = continuation;
@@ -176,7 +183,9 @@ public final class TransactionRegister {
 
   /**
    * Returns the audit records of a time range.
-   * @throws IllegalArgumentException if the cursor was not issued by this register, or the limit is not 1 to {@link #MAX_LIMIT}
+   *
+   * @throws IllegalArgumentException if the cursor was not issued by this register, or the limit is
+   *     not 1 to {@link #MAX_LIMIT}
    */
   public Trail events(TrailQuery query) {
     checkLimit(query.limit());
@@ -188,8 +197,8 @@ public final class TransactionRegister {
     Optional<Long> cursor = query.cursor().map(text -> cursor(text).offset());
     AuditReader.Page page =
         query.newestFirst()
-            ? audit.backward(cursor.orElse(end), from, query.limit(), MAX_LOOKED_AT, wanted(query))
-            : audit.forward(cursor.orElse(from), end, query.limit(), MAX_LOOKED_AT, wanted(query));
+            ? audit.backward(cursor.orElse(end), from, query.limit(), MAX_SCANNED, wanted(query))
+            : audit.forward(cursor.orElse(from), end, query.limit(), MAX_SCANNED, wanted(query));
     return new Trail(
         events(page.records()),
         complete,
@@ -197,10 +206,11 @@ public final class TransactionRegister {
   }
 
   /**
-   * Returns the offset of the message that a decision made visible; -1 if it is unknown or the message is not visible.
+   * Returns the offset of the message that a decision made visible; -1 if it is unknown or the
+   * message is not visible.
    */
-  private long queueOffset(Handle handle) {
-    HoldStatus status = storage.escrow().status(handle.holdId());
+  private long queueOffset(TxHandle txHandle) {
+    HoldStatus status = storage.escrow().status(txHandle.holdId());
     return status.state() == HoldStatus.State.RELEASED ? status.queueOffset() : -1;
   }
 
@@ -208,95 +218,103 @@ public final class TransactionRegister {
     return record -> query.events().isEmpty() || query.events().contains(record.event());
   }
 
-  /**
-   * The state of a page that is being collected.
-   */
-  private static final class Walk {
+  /** The state of a page that is being collected. */
+  private static final class PageScan {
     final Query query;
     final List<TransactionEntry> found = new ArrayList<>();
-    int lookedAt;
+    int scanned;
     int searched;
 
-    Walk(Query query) {
+    PageScan(Query query) {
       this.query = query;
     }
 
-    boolean goesOn() {
-      return room() > 0 && lookedAt < MAX_LOOKED_AT && searched < MAX_SEARCHED;
+    boolean shouldContinue() {
+      return remaining() > 0 && scanned < MAX_SCANNED && searched < MAX_SEARCHED;
     }
 
-    int room() {
+    int remaining() {
       return query.limit() - found.size();
     }
 
-    boolean wants(State state) {
-      return TransactionRegister.wants(query, state);
+    boolean selects(State state) {
+      return TransactionRegister.selects(query, state);
     }
 
-    /**
-     * False if the searched key is also the entry's unique key, by which it was already found.
-     */
+    /** False if the searched key is also the entry's unique key, by which it was already found. */
     boolean isNew(TransactionEntry entry) {
       return query.key().filter(key -> sameKey(key, entry.key())).isEmpty();
     }
   }
 
   /**
-   * Whether the query selects the state. A query without states selects undecided transactions, or all if it has a key.
+   * Whether the query selects the state. A query without states selects undecided transactions, or
+   * all if it has a key.
    */
-  private static boolean wants(Query query, State state) {
+  private static boolean selects(Query query, State state) {
     return query.states().isEmpty()
         ? query.key().isPresent() || state == State.HELD || state == State.PARKED
         : query.states().contains(state);
   }
 
-  private Optional<RegisterCursor> step(Walk walk, RegisterCursor at) {
+  private Optional<RegisterCursor> step(PageScan pageScan, RegisterCursor at) {
     Optional<RegisterCursor> onward =
         switch (at.source()) {
-          case PARKED -> walk.wants(State.PARKED) ? held(walk, HoldKind.PARKED, at) : ENDED;
-          case HELD -> walk.wants(State.HELD) ? held(walk, HoldKind.TRANSACTION, at) : ENDED;
-          case DECIDED -> decided(walk, at);
+          case PARKED ->
+              pageScan.selects(State.PARKED) ? held(pageScan, HoldKind.PARKED, at) : ENDED;
+          case HELD ->
+              pageScan.selects(State.HELD) ? held(pageScan, HoldKind.TRANSACTION, at) : ENDED;
+          case DECIDED -> decided(pageScan, at);
           case PARKED_BY_WORD ->
-              walk.wants(State.PARKED) ? byWord(walk, HoldKind.PARKED, at) : ENDED;
+              pageScan.selects(State.PARKED) ? byMessageKey(pageScan, HoldKind.PARKED, at) : ENDED;
           case HELD_BY_WORD ->
-              walk.wants(State.HELD) ? byWord(walk, HoldKind.TRANSACTION, at) : ENDED;
+              pageScan.selects(State.HELD)
+                  ? byMessageKey(pageScan, HoldKind.TRANSACTION, at)
+                  : ENDED;
           case MEMBERS_BY_WORD ->
-              walk.wants(State.PARKED) || walk.wants(State.HELD)
-                  ? byWord(walk, HoldKind.MEMBER, at)
+              pageScan.selects(State.PARKED) || pageScan.selects(State.HELD)
+                  ? byMessageKey(pageScan, HoldKind.MEMBER, at)
                   : ENDED;
         };
     return onward.or(at::nextSource);
   }
 
-  private Optional<RegisterCursor> decided(Walk walk, RegisterCursor at) {
-    if (!walk.wants(State.COMMITTED) && !walk.wants(State.ROLLED_BACK)) {
+  private Optional<RegisterCursor> decided(PageScan pageScan, RegisterCursor at) {
+    if (!pageScan.selects(State.COMMITTED) && !pageScan.selects(State.ROLLED_BACK)) {
       return ENDED;
     }
-    return walk.query.key().isPresent() ? byKey(walk, at) : byTime(walk, at);
+    return pageScan.query.key().isPresent() ? byKey(pageScan, at) : byTime(pageScan, at);
   }
 
   /**
-   * Finds transactions that have the key among their messages' keys. The order of the holds does not help, so the store scans them. The search is skipped for a client-generated id and, if very many transactions are undecided, for a key that already matched as a unique key.
+   * Finds transactions that have the key among their messages' keys. The order of the holds does
+   * not help, so the store scans them. The search is skipped for a client-generated id and, if very
+   * many transactions are undecided, for a key that already matched as a unique key.
    */
-  private Optional<RegisterCursor> byWord(Walk walk, HoldKind kind, RegisterCursor at) {
-    Optional<String> word = walk.query.key().filter(key -> !KeyPrefix.isMadeByClient(key));
-    if (word.isEmpty() || (walk.searched == 0 && !walk.found.isEmpty() && isCrowded())) {
+  private Optional<RegisterCursor> byMessageKey(
+      PageScan pageScan, HoldKind kind, RegisterCursor at) {
+    Optional<String> messageKey =
+        pageScan.query.key().filter(key -> !KeyPrefix.isClientGenerated(key));
+    if (messageKey.isEmpty()
+        || (pageScan.searched == 0 && !pageScan.found.isEmpty() && hasTooManyHolds())) {
       return ENDED;
     }
-    Escrow.Matches some = storage.escrow().withKey(kind, word.get(), at.hold(), SEARCH_PAGE);
-    walk.searched += SEARCH_PAGE;
-    for (HoldEntry hold : some.holds()) {
-      (kind == HoldKind.MEMBER ? anchorOf(hold, word.get()) : Optional.of(hold))
-          .flatMap(entry -> open(entry).filter(it -> walk.isNew(it) && matches(walk, entry, it)))
-          .ifPresent(walk.found::add);
-      if (walk.room() == 0) {
+    Escrow.Matches result =
+        storage.escrow().withKey(kind, messageKey.get(), at.hold(), SEARCH_PAGE);
+    pageScan.searched += SEARCH_PAGE;
+    for (HoldEntry hold : result.holds()) {
+      (kind == HoldKind.MEMBER ? anchorOf(hold, messageKey.get()) : Optional.of(hold))
+          .flatMap(
+              entry -> open(entry).filter(it -> pageScan.isNew(it) && matches(pageScan, entry, it)))
+          .ifPresent(pageScan.found::add);
+      if (pageScan.remaining() == 0) {
         return Optional.of(RegisterCursor.hold(at.source(), hold.id()));
       }
     }
-    return some.next().map(id -> RegisterCursor.hold(at.source(), id));
+    return result.next().map(id -> RegisterCursor.hold(at.source(), id));
   }
 
-  private boolean isCrowded() {
+  private boolean hasTooManyHolds() {
     return storage.escrow().counts().entrySet().stream()
             .filter(it -> it.getKey().kind() != HoldKind.DELAY)
             .mapToLong(Map.Entry::getValue)
@@ -307,33 +325,34 @@ public final class TransactionRegister {
   /**
    * Returns the anchor of the member's transaction, but only for the first member that has the key.
    */
-  private Optional<HoldEntry> anchorOf(HoldEntry member, String word) {
-    return JointDecisions.transactionOf(member.attributes())
-        .filter(it -> contents.firstWith(it, word).filter(member.id()::equals).isPresent())
+  private Optional<HoldEntry> anchorOf(HoldEntry member, String messageKey) {
+    return MultiMessageBatches.transactionOf(member.attributes())
+        .filter(it -> contents.firstWith(it, messageKey).filter(member.id()::equals).isPresent())
         .flatMap(transaction -> storage.escrow().get(transaction.holdId()))
         .map(HeldMessage::entry);
   }
 
   /**
-   * Scans one page of holds, and returns empty if there are no more. With a unique key, scans only the adjacent holds whose handles can belong to that key.
+   * Scans one page of holds, and returns empty if there are no more. With a unique key, scans only
+   * the adjacent holds whose handles can belong to that key.
    */
-  private Optional<RegisterCursor> held(Walk walk, HoldKind kind, RegisterCursor at) {
-    Optional<KeyPrefix> prefix = walk.query.key().map(KeyPrefix::of);
+  private Optional<RegisterCursor> held(PageScan pageScan, HoldKind kind, RegisterCursor at) {
+    Optional<KeyPrefix> prefix = pageScan.query.key().map(KeyPrefix::of);
     Optional<HoldId> after = at.hold().or(() -> prefix.map(KeyPrefix::predecessor));
     // The first page is small, so that a caller that needs only a few entries does not wait for a
     // long one.
-    int size = prefix.isPresent() || walk.lookedAt == 0 ? KEY_PAGE : SCAN_PAGE;
+    int size = prefix.isPresent() || pageScan.scanned == 0 ? KEY_PAGE : SCAN_PAGE;
     List<HoldEntry> page = storage.escrow().scan(kind, after, size);
     for (HoldEntry entry : page) {
-      walk.lookedAt++;
-      if (prefix.isPresent() && !prefix.get().isOf(entry.id())) {
+      pageScan.scanned++;
+      if (prefix.isPresent() && !prefix.get().matches(entry.id())) {
         return Optional.empty();
       }
       open(entry)
-          .filter(it -> walk.query.key().filter(key -> !sameKey(key, it.key())).isEmpty())
-          .filter(it -> matches(walk, entry, it))
-          .ifPresent(walk.found::add);
-      if (!walk.goesOn()) {
+          .filter(it -> pageScan.query.key().filter(key -> !sameKey(key, it.key())).isEmpty())
+          .filter(it -> matches(pageScan, entry, it))
+          .ifPresent(pageScan.found::add);
+      if (!pageScan.shouldContinue()) {
         return Optional.of(RegisterCursor.hold(at.source(), entry.id()));
       }
     }
@@ -342,53 +361,51 @@ public final class TransactionRegister {
         : Optional.of(RegisterCursor.hold(at.source(), page.getLast().id()));
   }
 
-  private Optional<RegisterCursor> byTime(Walk walk, RegisterCursor at) {
+  private Optional<RegisterCursor> byTime(PageScan pageScan, RegisterCursor at) {
     long below = at.position().isEmpty() ? audit.bounds().max() : at.offset();
     AuditReader.Page page =
         audit.backward(
             below,
             0,
-            walk.room(),
-            MAX_LOOKED_AT - walk.lookedAt,
-            record -> matches(walk.query, record));
-    page.records().forEach(record -> walk.found.add(decided(record)));
-    walk.lookedAt = MAX_LOOKED_AT;
+            pageScan.remaining(),
+            MAX_SCANNED - pageScan.scanned,
+            record -> matches(pageScan.query, record));
+    page.records().forEach(record -> pageScan.found.add(decided(record)));
+    pageScan.scanned = MAX_SCANNED;
     return page.next().map(RegisterCursor::audit);
   }
 
-  private Optional<RegisterCursor> byKey(Walk walk, RegisterCursor at) {
-    String key = walk.query.key().orElseThrow();
-    int page = Math.min(KEY_PAGE, walk.room());
+  private Optional<RegisterCursor> byKey(PageScan pageScan, RegisterCursor at) {
+    String key = pageScan.query.key().orElseThrow();
+    int page = Math.min(KEY_PAGE, pageScan.remaining());
     AuditReader.Found found = audit.byKey(HoldAttributes.shortened(key), page, at.continuation());
-    walk.lookedAt += KEY_PAGE;
+    pageScan.scanned += KEY_PAGE;
     found.records().stream()
-        .filter(record -> matches(walk.query, record))
-        .forEach(record -> walk.found.add(decided(record)));
+        .filter(record -> matches(pageScan.query, record))
+        .forEach(record -> pageScan.found.add(decided(record)));
     return found.continuation().map(RegisterCursor::key);
   }
 
-  private boolean matches(Walk walk, HoldEntry hold, TransactionEntry entry) {
-    Query query = walk.query;
-    return wants(query, entry.state())
+  private boolean matches(PageScan pageScan, HoldEntry hold, TransactionEntry entry) {
+    Query query = pageScan.query;
+    return selects(query, entry.state())
         && query.producerGroup().filter(it -> !it.equals(entry.producerGroup())).isEmpty()
         && oldEnough(query, entry.heldAtMs())
-        && query.topic().filter(it -> !isFor(walk, hold, it)).isEmpty();
+        && query.topic().filter(it -> !isFor(pageScan, hold, it)).isEmpty();
   }
 
-  /**
-   * Whether any message of the transaction goes to the topic.
-   */
-  private boolean isFor(Walk walk, HoldEntry hold, String topic) {
-    if (!hold.queue().equals(JointTransactions.QUEUE)) {
+  /** Whether any message of the transaction goes to the topic. */
+  private boolean isFor(PageScan pageScan, HoldEntry hold, String topic) {
+    if (!hold.queue().equals(MultiMessageCoordinator.QUEUE)) {
       return hold.queue().topic().equals(topic);
     }
-    walk.lookedAt += JOINT_COST;
-    return members.read(Handle.of(hold.id()).orElseThrow()).members().values().stream()
+    pageScan.scanned += MULTI_MESSAGE_COST;
+    return members.read(TxHandle.of(hold.id()).orElseThrow()).members().values().stream()
         .anyMatch(it -> it.queue().topic().equals(topic));
   }
 
   private boolean matches(Query query, AuditEvent record) {
-    return record.decision().map(it -> wants(query, state(it))).orElse(false)
+    return record.decision().map(it -> selects(query, state(it))).orElse(false)
         && query.producerGroup().filter(it -> !it.equals(record.producerGroup())).isEmpty()
         && query.topic().filter(it -> !AuditEvents.isFor(record, it)).isEmpty()
         && query.key().filter(it -> !isAbout(it, record)).isEmpty()
@@ -409,18 +426,19 @@ public final class TransactionRegister {
   }
 
   /**
-   * Returns the entry of an undecided transaction; empty for a committed delayed message or a hold of another feature.
+   * Returns the entry of an undecided transaction; empty for a committed delayed message or a hold
+   * of another feature.
    */
   private static Optional<TransactionEntry> open(HoldEntry hold) {
     Optional<HoldAttributes> attributes = HoldAttributes.decode(hold.attributes());
-    Optional<Handle> handle = Handle.of(hold.id());
-    if (attributes.isEmpty() || handle.isEmpty() || attributes.get().decided().isPresent()) {
+    Optional<TxHandle> txHandle = TxHandle.of(hold.id());
+    if (attributes.isEmpty() || txHandle.isEmpty() || attributes.get().decided().isPresent()) {
       return Optional.empty();
     }
     HoldAttributes it = attributes.get();
     return Optional.of(
         new TransactionEntry(
-            handle.get().toString(),
+            txHandle.get().toString(),
             it.parked().isPresent() ? State.PARKED : State.HELD,
             it.producerGroup(),
             it.uniqueKey(),
@@ -457,24 +475,25 @@ public final class TransactionRegister {
                 record.identity(),
                 record.reason(),
                 record.atMs(),
-                decision == Decision.COMMIT ? queueOffset(Handle.parse(record.handle())) : -1)));
+                decision == Decision.COMMIT ? queueOffset(TxHandle.parse(record.handle())) : -1)));
   }
 
   /**
-   * Returns the remaining information about a decided transaction whose audit record has been deleted.
+   * Returns the remaining information about a decided transaction whose audit record has been
+   * deleted.
    */
-  private Optional<TransactionEntry> forgotten(Handle handle) {
-    HoldStatus status = storage.escrow().status(handle.holdId());
+  private Optional<TransactionEntry> withoutAuditRecord(TxHandle txHandle) {
+    HoldStatus status = storage.escrow().status(txHandle.holdId());
     return switch (status.state()) {
       case HELD, UNKNOWN -> Optional.empty();
-      case RELEASED -> Optional.of(bare(handle, Decision.COMMIT, status));
-      case DISCARDED -> Optional.of(bare(handle, Decision.ROLLBACK, status));
+      case RELEASED -> Optional.of(bare(txHandle, Decision.COMMIT, status));
+      case DISCARDED -> Optional.of(bare(txHandle, Decision.ROLLBACK, status));
     };
   }
 
-  private static TransactionEntry bare(Handle handle, Decision decision, HoldStatus status) {
+  private static TransactionEntry bare(TxHandle txHandle, Decision decision, HoldStatus status) {
     return new TransactionEntry(
-        handle.toString(),
+        txHandle.toString(),
         state(decision),
         "",
         "",

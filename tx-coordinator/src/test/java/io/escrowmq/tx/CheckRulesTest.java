@@ -10,12 +10,12 @@ import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.Scope;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.TrailQuery;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.tx.requests.HalfOutcome;
-import io.escrowmq.tx.requests.Handle;
 import io.escrowmq.tx.requests.ParkReason;
+import io.escrowmq.tx.requests.TxHandle;
 import io.escrowmq.tx.rules.CheckPolicy;
+import io.escrowmq.tx.rules.CheckRuleRegistry;
 import io.escrowmq.tx.rules.CheckRules;
 import io.escrowmq.tx.rules.MessageRules;
-import io.escrowmq.tx.rules.RuleBook;
 import io.escrowmq.tx.rules.RuleRow;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 final class CheckRulesTest {
 
   private static final long STEP_MS = 1000;
-  private static final RuleBook.Beside ALONE = (_, _) -> List.of();
+  private static final CheckRuleRegistry.ExtraMutations ALONE = (_, _) -> List.of();
 
   private final Scene scene = new Scene();
 
@@ -42,7 +42,7 @@ final class CheckRulesTest {
 
   @Test
   void theTopicCountsBeforeTheGroupAndThatBeforeTheCluster() {
-    RuleBook book = scene.coordinator().rules();
+    CheckRuleRegistry book = scene.coordinator().rules();
     book.put(Scope.GROUP, Scene.GROUP, changes().first(20).limit(3).build(), "ann", ALONE);
     book.put(Scope.TOPIC, Scene.QUEUE.topic(), changes().first(40).build(), "ann", ALONE);
 
@@ -51,13 +51,13 @@ final class CheckRulesTest {
     assertThat(book.of(Scene.GROUP, Scene.QUEUE.topic()).limit()).isEqualTo(3);
     assertThat(book.of("other", "other")).isEqualTo(CheckRules.DEFAULT);
     scene.restart();
-    RuleBook again = scene.coordinator().rules();
+    CheckRuleRegistry again = scene.coordinator().rules();
     assertThat(again.of(Scene.GROUP, Scene.QUEUE.topic()))
         .isEqualTo(book.of(Scene.GROUP, Scene.QUEUE.topic()));
     assertThat(again.all()).isEqualTo(book.all()).hasSize(2);
 
-    Handle handle = scene.prepared("k");
-    assertThat(scene.hold(handle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 40_000);
+    TxHandle txHandle = scene.prepared("k");
+    assertThat(scene.hold(txHandle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 40_000);
     assertThat(again.remove(Scope.TOPIC, Scene.QUEUE.topic(), "ann", ALONE)).isTrue();
     assertThat(again.remove(Scope.TOPIC, Scene.QUEUE.topic(), "ann", ALONE)).isFalse();
     assertThat(scene.hold(scene.prepared("l")).wakeAtMs()).isEqualTo(scene.time.nowMs() + 20_000);
@@ -65,7 +65,7 @@ final class CheckRulesTest {
 
   @Test
   void everyChangeHasAnAuditRecordWithWhoWhenAndWhat() {
-    RuleBook book = scene.coordinator().rules();
+    CheckRuleRegistry book = scene.coordinator().rules();
     book.put(Scope.GROUP, Scene.GROUP, changes().limit(3).build(), "ann", ALONE);
     scene.time.advance(Duration.ofMinutes(1));
     book.put(Scope.GROUP, Scene.GROUP, changes().limit(5).build(), "bob", ALONE);
@@ -105,7 +105,7 @@ final class CheckRulesTest {
 
   @Test
   void aMessageHasTheLastWordAndKeepsItOverARestart() {
-    Handle handle =
+    TxHandle txHandle =
         ((HalfOutcome.Prepared)
                 scene.prepare(
                     scene.half(
@@ -118,18 +118,18 @@ final class CheckRulesTest {
     scene.restart();
     scene.producers.join(Scene.GROUP, "sender");
 
-    assertThat(times(handle, 60)).containsExactly(6, 13);
-    assertThat(scene.attributes(handle).parked()).contains(ParkReason.CHECKS_USED_UP);
-    assertThat(scene.attributes(handle).own()).isEqualTo(new MessageRules(7, 2, -1));
+    assertThat(times(txHandle, 60)).containsExactly(6, 13);
+    assertThat(scene.attributes(txHandle).parked()).contains(ParkReason.CHECKS_USED_UP);
+    assertThat(scene.attributes(txHandle).own()).isEqualTo(new MessageRules(7, 2, -1));
   }
 
   @Test
   void aMessagesAgeEndsEvenIfNobodyIsThere() {
-    Handle handle =
+    TxHandle txHandle =
         ((HalfOutcome.Prepared) scene.prepare(scene.half("k", Map.of(MessageRules.MAX_AGE, "60"))))
             .handle();
-    times(handle, 120);
-    assertThat(scene.attributes(handle).parked()).contains(ParkReason.TOO_OLD);
+    times(txHandle, 120);
+    assertThat(scene.attributes(txHandle).parked()).contains(ParkReason.TOO_OLD);
   }
 
   @Test
@@ -143,10 +143,10 @@ final class CheckRulesTest {
             changes().first(1).interval(10).backoff(200).maxInterval(60).limit(0).build(),
             "ann",
             ALONE);
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     scene.producers.join(Scene.GROUP, "sender");
 
-    assertThat(times(handle, 260)).containsExactly(1, 11, 31, 71, 131, 191, 251);
+    assertThat(times(txHandle, 260)).containsExactly(1, 11, 31, 71, 131, 191, 251);
   }
 
   @Test
@@ -175,12 +175,12 @@ final class CheckRulesTest {
 
   @Test
   void onlyAGroupMayWantARollBackAndThenItIsOneDecisionLikeAnyOther() {
-    RuleBook book = scene.coordinator().rules();
+    CheckRuleRegistry book = scene.coordinator().rules();
     Rules unsafe = changes().limit(2).onGiveUp(OnGiveUp.ROLLBACK).build();
     assertThatThrownBy(() -> book.put(Scope.TOPIC, Scene.QUEUE.topic(), unsafe, "ann", ALONE))
         .hasMessageContaining("producer group");
     book.put(Scope.GROUP, Scene.GROUP, unsafe, "ann", ALONE);
-    Handle asked = scene.prepared("asked");
+    TxHandle asked = scene.prepared("asked");
     scene.prepare(scene.half("shop", "s1", Scene.QUEUE, "safe", 0));
     scene.producers.join(Scene.GROUP, "sender");
     scene.producers.join("shop", "s1");
@@ -199,7 +199,8 @@ final class CheckRulesTest {
   void whereDecisionsTakeTwoOperatorsNoRuleRollsBack() {
     Rules unsafe = changes().limit(2).onGiveUp(OnGiveUp.ROLLBACK).build();
     scene.coordinator().rules().put(Scope.GROUP, Scene.GROUP, unsafe, "ann", ALONE);
-    RuleBook later = RuleBook.open(scene.storage(), scene.time, CheckPolicy.DEFAULT.parkingOnly());
+    CheckRuleRegistry later =
+        CheckRuleRegistry.open(scene.storage(), scene.time, CheckPolicy.DEFAULT.parkingOnly());
 
     assertThat(later.of(Scene.GROUP, "any").onGiveUp()).isEqualTo(OnGiveUp.PARK);
     assertThat(later.of(Scene.GROUP, "any").limit()).isEqualTo(2);
@@ -210,18 +211,18 @@ final class CheckRulesTest {
 
   @Test
   void membersThatHadTheirShareAreAskedSoonAndNothingIsCounted() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     scene.producers.join(Scene.GROUP, "sender");
     scene.producers.makeBusy(Scene.GROUP);
-    assertThat(times(handle, 20)).isEmpty();
-    assertThat(scene.attributes(handle).attempts()).isZero();
+    assertThat(times(txHandle, 20)).isEmpty();
+    assertThat(scene.attributes(txHandle).attempts()).isZero();
     scene.producers.makeHear(Scene.GROUP);
-    assertThat(times(handle, 2)).hasSize(1);
+    assertThat(times(txHandle, 2)).hasSize(1);
   }
 
   @Test
   void valuesOutOfRangeAreRefused() {
-    RuleBook book = scene.coordinator().rules();
+    CheckRuleRegistry book = scene.coordinator().rules();
     for (Rules wrong :
         List.of(
             changes().interval(0).build(),
@@ -237,12 +238,12 @@ final class CheckRulesTest {
   }
 
   /** Seconds from now at which the transaction is asked about. */
-  private List<Integer> times(Handle handle, int seconds) {
+  private List<Integer> times(TxHandle txHandle, int seconds) {
     List<Integer> times = new ArrayList<>();
-    long before = scene.producers.deliveredFor(handle);
+    long before = scene.producers.deliveredFor(txHandle);
     for (int second = 1; second <= seconds; second++) {
       scene.pass(Duration.ofMillis(STEP_MS));
-      long now = scene.producers.deliveredFor(handle);
+      long now = scene.producers.deliveredFor(txHandle);
       for (long i = before; i < now; i++) {
         times.add(second);
       }

@@ -15,10 +15,10 @@ import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.tx.requests.HalfMessage;
 import io.escrowmq.tx.requests.HalfOutcome;
-import io.escrowmq.tx.requests.Handle;
+import io.escrowmq.tx.requests.TxHandle;
 import io.escrowmq.tx.rules.CheckPolicy;
+import io.escrowmq.tx.rules.CheckRuleRegistry;
 import io.escrowmq.tx.rules.CheckRules;
-import io.escrowmq.tx.rules.RuleBook;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -156,11 +156,11 @@ final class CheckSchedulerTest {
   @Test
   void oneUnreadableTransactionDoesNotDelayTheOthers() {
     scene.producers.join(Scene.GROUP, "sender");
-    holdGarbage(new Handle(1, 1), Bytes.of((byte) 1, (byte) 2));
+    holdGarbage(new TxHandle(1, 1), Bytes.of((byte) 1, (byte) 2));
     byte[] ofTheFuture = new byte[64];
     ofTheFuture[0] = 0x54;
     ofTheFuture[1] = 99;
-    holdGarbage(new Handle(1, 2), Bytes.wrap(ofTheFuture));
+    holdGarbage(new TxHandle(1, 2), Bytes.wrap(ofTheFuture));
     prepare(Scene.GROUP, 3);
 
     scene.pass(Duration.ofSeconds(10));
@@ -169,12 +169,12 @@ final class CheckSchedulerTest {
     assertThat(scene.figure("transaction-check-errors-total")).isEqualTo(2);
     scene.pass(Duration.ofSeconds(10));
     assertThat(scene.figure("transaction-check-errors-total")).isEqualTo(2);
-    assertThat(scene.hold(new Handle(1, 2)).attributes()).isEqualTo(Bytes.wrap(ofTheFuture));
+    assertThat(scene.hold(new TxHandle(1, 2)).attributes()).isEqualTo(Bytes.wrap(ofTheFuture));
   }
 
   @Test
   void aRestartResumesChecksWithTheirCount() {
-    Handle handle = prepare(Scene.GROUP, 1).getFirst();
+    TxHandle txHandle = prepare(Scene.GROUP, 1).getFirst();
     scene.producers.join(Scene.GROUP, "sender");
     scene.pass(Duration.ofSeconds(6));
     scene.restart();
@@ -185,7 +185,7 @@ final class CheckSchedulerTest {
 
     assertThat(scene.producers.delivered()).hasSize(2);
     assertThat(scene.producers.delivered().getLast().question().attempt()).isEqualTo(2);
-    assertThat(scene.attributes(handle).attempts()).isEqualTo(2);
+    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(2);
   }
 
   @Test
@@ -208,18 +208,18 @@ final class CheckSchedulerTest {
 
   @Test
   void aFailingChannelCountsAsNotWritten() {
-    Handle handle = prepare(Scene.GROUP, 1).getFirst();
+    TxHandle txHandle = prepare(Scene.GROUP, 1).getFirst();
     scene.producers.join(Scene.GROUP, "sender");
     scene.producers.breakDown(Scene.GROUP);
     scene.pass(Duration.ofMinutes(1));
     scene.pass(Duration.ofMinutes(1));
-    assertThat(scene.attributes(handle).attempts()).isZero();
+    assertThat(scene.attributes(txHandle).attempts()).isZero();
     assertThat(scene.figure("transaction-check-errors-total")).isPositive();
 
     scene.producers.makeHear(Scene.GROUP);
     scene.pass(Duration.ofMinutes(1));
 
-    assertThat(scene.attributes(handle).attempts()).isEqualTo(1);
+    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(1);
   }
 
   @Test
@@ -240,38 +240,38 @@ final class CheckSchedulerTest {
 
   @Test
   void aStalePageAsksNobodyTwice() {
-    Handle handle = prepare(Scene.GROUP, 1).getFirst();
+    TxHandle txHandle = prepare(Scene.GROUP, 1).getFirst();
     scene.producers.join(Scene.GROUP, "sender");
     scene.time.advance(Duration.ofSeconds(6));
-    EventRelay events = new EventRelay(scene.time, _ -> {});
-    Questions questions =
-        new Questions(
+    TransactionEventReporter events = new TransactionEventReporter(scene.time, _ -> {});
+    CheckBackSender checkBackSender =
+        new CheckBackSender(
             scene.storage(),
-            new CheckScheduler.Parts(
-                new Decisions(
-                    RuleBook.open(scene.storage(), scene.time, CheckPolicy.DEFAULT),
+            new CheckScheduler.CheckContext(
+                new TransactionStateMachine(
+                    CheckRuleRegistry.open(scene.storage(), scene.time, CheckPolicy.DEFAULT),
                     Optional.empty()),
                 CheckPolicy.DEFAULT,
                 scene.producers,
                 events,
-                new Agenda(0)),
-            new GroupPaces(CheckPolicy.DEFAULT, scene.producers),
+                new GroupCheckSchedule(0)),
+            new GroupCheckPacers(CheckPolicy.DEFAULT, scene.producers),
             _ -> {},
             scene.coordinator()::end);
-    HoldEntry stale = scene.hold(handle);
-    questions.visit(stale, scene.time.nowMs());
-    Scene.await(questions.takeRunning());
+    HoldEntry stale = scene.hold(txHandle);
+    checkBackSender.visit(stale, scene.time.nowMs());
+    Scene.await(checkBackSender.takeRunning());
 
-    questions.visit(stale, scene.time.nowMs());
-    Scene.await(questions.takeRunning());
+    checkBackSender.visit(stale, scene.time.nowMs());
+    Scene.await(checkBackSender.takeRunning());
 
     assertThat(scene.producers.delivered()).hasSize(1);
-    assertThat(scene.attributes(handle).attempts()).isEqualTo(1);
+    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(1);
   }
 
   @Test
   void whileAQuestionIsBeingRecordedItIsNotAskedAgain() {
-    Handle handle = prepare(Scene.GROUP, 1).getFirst();
+    TxHandle txHandle = prepare(Scene.GROUP, 1).getFirst();
     scene.producers.join(Scene.GROUP, "sender");
     scene.gate().shut();
     scene.time.advance(Duration.ofSeconds(6));
@@ -292,7 +292,7 @@ final class CheckSchedulerTest {
         .extracting(delivered -> delivered.question().attempt())
         .startsWith(1, 2)
         .doesNotHaveDuplicates();
-    assertThat(scene.attributes(handle).attempts()).isEqualTo(scene.producers.delivered().size());
+    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(scene.producers.delivered().size());
   }
 
   @Test
@@ -322,18 +322,18 @@ final class CheckSchedulerTest {
             inner -> new WithoutReschedules(inner, failing),
             UnaryOperator.identity(),
             RestartableStore.CHOSEN);
-    Handle handle = prepare(Scene.GROUP, 1).getFirst();
+    TxHandle txHandle = prepare(Scene.GROUP, 1).getFirst();
     scene.producers.join(Scene.GROUP, "sender");
     failing.set(1);
     scene.pass(Duration.ofSeconds(6));
-    assertThat(scene.attributes(handle).attempts()).isZero();
+    assertThat(scene.attributes(txHandle).attempts()).isZero();
 
     scene.pass(Duration.ofSeconds(10));
 
     assertThat(scene.producers.delivered())
         .extracting(delivered -> delivered.question().attempt())
         .containsExactly(1, 1);
-    assertThat(scene.attributes(handle).attempts()).isEqualTo(1);
+    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(1);
   }
 
   /** Fails so many writes that reschedule. */
@@ -382,7 +382,7 @@ final class CheckSchedulerTest {
     scene.time.stepWallTo(beforeMs - hourMs);
     scene
         .coordinator()
-        .clockPutBack(new ClockStep(hourMs, ManualTimeSource.START_MS, beforeMs - hourMs));
+        .onClockSetBack(new ClockStep(hourMs, ManualTimeSource.START_MS, beforeMs - hourMs));
     scene.runDue();
     scene.pass(Duration.ofSeconds(6).minusMillis(1));
     assertThat(scene.producers.delivered()).hasSize(2);
@@ -419,17 +419,17 @@ final class CheckSchedulerTest {
                 base.groupRatePerSecond(),
                 base.groupBurst(),
                 base.ramp()));
-    Handle handle = prepare(Scene.GROUP, 1).getFirst();
+    TxHandle txHandle = prepare(Scene.GROUP, 1).getFirst();
     scene.producers.join(Scene.GROUP, "sender");
     for (int i = 0; i < 40; i++) {
       scene.pass(Duration.ofSeconds(30));
     }
 
-    assertThat(scene.attributes(handle).attempts()).isEqualTo(40);
-    assertThat(scene.hold(handle).kind()).isEqualTo(HoldKind.TRANSACTION);
+    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(40);
+    assertThat(scene.hold(txHandle).kind()).isEqualTo(HoldKind.TRANSACTION);
   }
 
-  private List<Handle> prepare(String group, int count) {
+  private List<TxHandle> prepare(String group, int count) {
     int from = prepared;
     prepared += count;
     return IntStream.range(from, from + count)
@@ -442,14 +442,14 @@ final class CheckSchedulerTest {
     return scene.half(group, "sender", Scene.QUEUE, key, 0);
   }
 
-  private void holdGarbage(Handle handle, Bytes attributes) {
+  private void holdGarbage(TxHandle txHandle, Bytes attributes) {
     Scene.await(
         scene
             .storage()
             .write(
                 WriteBatch.of(
                     new Mutation.Hold(
-                        handle.holdId(),
+                        txHandle.holdId(),
                         Scene.QUEUE,
                         SampleMessages.message(Scene.QUEUE, "?"),
                         HoldKind.TRANSACTION,

@@ -52,7 +52,7 @@ final class DecisionLoopTest {
   void itEndsAfterTheTriesOfItsRules() {
     AtomicInteger looks = new AtomicInteger();
     CompletionStage<Integer> hopeless =
-        loop.run(looks::incrementAndGet, (_, _) -> new Step.Again<>(3, "no end"));
+        loop.run(looks::incrementAndGet, (_, _) -> new Step.Retry<>(3, "no end"));
 
     assertThatThrownBy(() -> Scene.await(hopeless))
         .hasCauseInstanceOf(IllegalStateException.class)
@@ -73,7 +73,7 @@ final class DecisionLoopTest {
             new Mutation.Put(TABLE, KEY, Bytes.utf8(Integer.toString(next)))),
         receipt ->
             receipt.applied()
-                ? new Step.Answer<>(next)
-                : new Step.Again<>(100, "after " + tries + " tries it still counts"));
+                ? new Step.Complete<>(next)
+                : new Step.Retry<>(100, "after " + tries + " tries it still counts"));
   }
 }

@@ -9,7 +9,7 @@ import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.ExternalCheck;
 import io.escrowmq.tx.requests.ExternalCheck.Answer;
 import io.escrowmq.tx.requests.HalfOutcome;
-import io.escrowmq.tx.requests.Handle;
+import io.escrowmq.tx.requests.TxHandle;
 import io.escrowmq.tx.rules.CheckPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,8 +41,8 @@ final class ExternalChecksTest {
 
   @Test
   void anAnswerDecidesAndIsAuditedWithTheWayItCame() {
-    Handle commit = prepared("c");
-    Handle rollback = prepared("r");
+    TxHandle commit = prepared("c");
+    TxHandle rollback = prepared("r");
     check.answers.put(commit, new Answer.Decided(Decision.COMMIT));
     check.answers.put(rollback, new Answer.Decided(Decision.ROLLBACK));
     pass(Duration.ofSeconds(6));
@@ -58,35 +58,35 @@ final class ExternalChecksTest {
 
   @Test
   void unknownIsAskedAgainByTheRulesAndCounted() {
-    Handle handle = prepared("k");
+    TxHandle txHandle = prepared("k");
     pass(Duration.ofSeconds(6));
-    assertThat(scene.attributes(handle).attempts()).isEqualTo(1);
-    assertThat(scene.hold(handle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 30_000);
+    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(1);
+    assertThat(scene.hold(txHandle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 30_000);
   }
 
   @Test
   void whoWantsToBeAskedLaterIsAskedLater() {
-    Handle handle = prepared("k");
-    check.answers.put(handle, new Answer.Later(Duration.ofMinutes(10)));
+    TxHandle txHandle = prepared("k");
+    check.answers.put(txHandle, new Answer.Later(Duration.ofMinutes(10)));
     pass(Duration.ofSeconds(6));
-    assertThat(scene.hold(handle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 600_000);
-    check.answers.put(handle, new Answer.Later(Duration.ofDays(400)));
+    assertThat(scene.hold(txHandle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 600_000);
+    check.answers.put(txHandle, new Answer.Later(Duration.ofDays(400)));
     pass(Duration.ofMinutes(10));
-    assertThat(scene.hold(handle).wakeAtMs())
+    assertThat(scene.hold(txHandle).wakeAtMs())
         .isEqualTo(scene.time.nowMs() + Duration.ofDays(1).toMillis());
   }
 
   @Test
   void aCheckThatIsAwayForADayCountsNothingAndSettlesAllWhenItIsBack() {
-    List<Handle> handles = new ArrayList<>();
+    List<TxHandle> txHandles = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
-      handles.add(prepared("k" + i));
+      txHandles.add(prepared("k" + i));
     }
     check.away = true;
     for (int i = 0; i < 24 * 12; i++) {
       pass(Duration.ofMinutes(5));
     }
-    assertThat(handles).allMatch(handle -> scene.attributes(handle).attempts() == 0);
+    assertThat(txHandles).allMatch(txHandle -> scene.attributes(txHandle).attempts() == 0);
     // Left alone for a minute at most, it was not asked for each transaction each time.
     assertThat(check.asked).isLessThan(24 * 12 * 4);
 
@@ -105,7 +105,7 @@ final class ExternalChecksTest {
     for (int i = 0; i < 100; i++) {
       prepared("slow" + i);
     }
-    Handle other = scene.prepared("other");
+    TxHandle other = scene.prepared("other");
     scene.producers.join(Scene.GROUP, "sender");
     scene.time.advance(Duration.ofSeconds(6));
     CompletionStage<Void> run = scene.coordinator().runDue(scene.time.nowMs());
@@ -146,13 +146,13 @@ final class ExternalChecksTest {
 
   @Test
   void groupsWithoutACheckAreAskedAsEver() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     pass(Duration.ofSeconds(6));
-    assertThat(scene.attributes(handle).attempts()).isZero();
+    assertThat(scene.attributes(txHandle).attempts()).isZero();
     scene.producers.join(Scene.GROUP, "sender");
     scene.coordinator().memberArrived(Scene.GROUP);
     pass(Duration.ofSeconds(1));
-    assertThat(scene.producers.deliveredFor(handle)).isEqualTo(1);
+    assertThat(scene.producers.deliveredFor(txHandle)).isEqualTo(1);
     assertThat(check.asked).isZero();
   }
 
@@ -162,14 +162,14 @@ final class ExternalChecksTest {
     scene.pass(duration);
   }
 
-  private Handle prepared(String key) {
+  private TxHandle prepared(String key) {
     return ((HalfOutcome.Prepared)
             scene.prepare(scene.half(OUTSIDE, "sender", Scene.QUEUE, key, 0)))
         .handle();
   }
 
   private static final class FakeCheck implements ExternalCheck {
-    private final Map<Handle, Answer> answers = new HashMap<>();
+    private final Map<TxHandle, Answer> answers = new HashMap<>();
     private Answer otherwise = new Answer.Unknown();
     private Optional<List<CompletableFuture<Answer>>> slow = Optional.empty();
     private boolean away;
@@ -191,7 +191,7 @@ final class ExternalChecksTest {
     }
 
     @Override
-    public CompletionStage<Answer> ask(CheckChannel.Question question) {
+    public CompletionStage<Answer> ask(CheckChannel.CheckRequest checkRequest) {
       asked++;
       if (away) {
         return CompletableFuture.failedFuture(new IllegalStateException("away"));
@@ -200,7 +200,7 @@ final class ExternalChecksTest {
       if (slow.isPresent()) {
         slow.get().add(answer);
       } else {
-        answer.complete(answers.getOrDefault(question.handle(), otherwise));
+        answer.complete(answers.getOrDefault(checkRequest.handle(), otherwise));
       }
       return answer;
     }

@@ -1,7 +1,7 @@
 package io.escrowmq.tx;
 
 import io.escrowmq.tx.requests.CheckChannel;
-import io.escrowmq.tx.requests.Handle;
+import io.escrowmq.tx.requests.TxHandle;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 final class FakeProducers implements CheckChannel {
 
   /** A question that reached a member. */
-  record Delivered(Question question, String clientId) {}
+  record Delivered(CheckRequest question, String clientId) {}
 
   private final Map<String, Set<String>> members = new LinkedHashMap<>();
   private final List<Delivered> delivered = new ArrayList<>();
@@ -62,8 +62,8 @@ final class FakeProducers implements CheckChannel {
     return List.copyOf(delivered);
   }
 
-  public synchronized long deliveredFor(Handle handle) {
-    return delivered.stream().filter(it -> it.question().handle().equals(handle)).count();
+  public synchronized long deliveredFor(TxHandle txHandle) {
+    return delivered.stream().filter(it -> it.question().handle().equals(txHandle)).count();
   }
 
   public synchronized int reachableCalls() {
@@ -77,25 +77,25 @@ final class FakeProducers implements CheckChannel {
   }
 
   @Override
-  public synchronized CompletionStage<Asked> ask(Question question) {
-    Set<String> group = members.getOrDefault(question.producerGroup(), Set.of());
-    if (broken.contains(question.producerGroup())) {
+  public synchronized CompletionStage<CheckSendResult> ask(CheckRequest checkRequest) {
+    Set<String> group = members.getOrDefault(checkRequest.producerGroup(), Set.of());
+    if (broken.contains(checkRequest.producerGroup())) {
       throw new IllegalStateException("the channel is broken, as the test wants it");
     }
-    if (busy.contains(question.producerGroup())) {
-      return CompletableFuture.completedFuture(new Asked.Busy());
+    if (busy.contains(checkRequest.producerGroup())) {
+      return CompletableFuture.completedFuture(new CheckSendResult.Busy());
     }
-    if (group.isEmpty() || deaf.contains(question.producerGroup())) {
-      return CompletableFuture.completedFuture(new Asked.NotWritten());
+    if (group.isEmpty() || deaf.contains(checkRequest.producerGroup())) {
+      return CompletableFuture.completedFuture(new CheckSendResult.NotWritten());
     }
-    String chosen = choose(group, question);
-    delivered.add(new Delivered(question, chosen));
-    return CompletableFuture.completedFuture(new Asked.Written(chosen));
+    String chosen = choose(group, checkRequest);
+    delivered.add(new Delivered(checkRequest, chosen));
+    return CompletableFuture.completedFuture(new CheckSendResult.Written(chosen));
   }
 
-  private static String choose(Set<String> group, Question question) {
-    Optional<String> avoid = question.avoidClientId();
-    String preferred = question.preferredClientId();
+  private static String choose(Set<String> group, CheckRequest checkRequest) {
+    Optional<String> avoid = checkRequest.avoidClientId();
+    String preferred = checkRequest.preferredClientId();
     if (group.contains(preferred) && !avoid.equals(Optional.of(preferred))) {
       return preferred;
     }

@@ -54,13 +54,13 @@ enum JointSabotage {
         switch (this) {
           case SKIP_ANCHOR -> mutation instanceof Mutation.RequireHeld;
           case SKIP_REGISTER_VERSION ->
-              mutation instanceof Mutation.Require it && it.table().equals(JointRows.TABLE);
+              mutation instanceof Mutation.Require it && it.table().equals(MultiMessageRows.TABLE);
           case FORGET_TO_DISCARD -> mutation instanceof Mutation.Discard;
           case NO_AUDIT ->
               mutation instanceof Mutation.Append it && it.queue().equals(AuditTrail.QUEUE);
           case FORGET_MEMBERS ->
               mutation instanceof Mutation.Put it
-                  && it.table().equals(JointRows.TABLE)
+                  && it.table().equals(MultiMessageRows.TABLE)
                   && it.value().size() > 1;
           default -> false;
         };

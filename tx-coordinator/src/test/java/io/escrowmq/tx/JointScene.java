@@ -12,8 +12,8 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
-import io.escrowmq.tx.requests.Handle;
-import io.escrowmq.tx.requests.JointMessage;
+import io.escrowmq.tx.requests.MultiMessageEntry;
+import io.escrowmq.tx.requests.TxHandle;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -37,8 +37,8 @@ final class JointScene implements AutoCloseable {
     scene.close();
   }
 
-  JointTransactions joint() {
-    return scene.coordinator().joint();
+  MultiMessageCoordinator joint() {
+    return scene.coordinator().multiMessage();
   }
 
   /** The answer, or the text of the refusal. */
@@ -58,22 +58,22 @@ final class JointScene implements AutoCloseable {
   }
 
   /** Opens one and gives its handle. */
-  Handle opened(String key) {
-    return Handle.parse(((Opened) open(Scene.GROUP, key)).transactionId());
+  TxHandle opened(String key) {
+    return TxHandle.parse(((Opened) open(Scene.GROUP, key)).transactionId());
   }
 
-  Object add(Handle transaction, int sequence, QueueId queue, String body) {
+  Object add(TxHandle transaction, int sequence, QueueId queue, String body) {
     return answer(joint().add(message(Scene.GROUP, transaction, sequence, queue, body, 0)));
   }
 
   /** A message that is found by keys. */
-  Object add(Handle transaction, int sequence, QueueId queue, String body, String keys) {
-    JointMessage plain = message(Scene.GROUP, transaction, sequence, queue, body, 0);
+  Object add(TxHandle transaction, int sequence, QueueId queue, String body, String keys) {
+    MultiMessageEntry plain = message(Scene.GROUP, transaction, sequence, queue, body, 0);
     String properties = MessageProperties.append(plain.properties(), MessageProperties.KEYS, keys);
     return answer(
         joint()
             .add(
-                new JointMessage(
+                new MultiMessageEntry(
                     transaction,
                     plain.producerGroup(),
                     sequence,
@@ -84,31 +84,36 @@ final class JointScene implements AutoCloseable {
                     plain.message().toBuilder().propertiesText(properties).build())));
   }
 
-  Ended commit(Handle transaction, Integer... named) {
+  Ended commit(TxHandle transaction, Integer... named) {
     return end(transaction, Decision.COMMIT, Optional.of(new TreeSet<>(List.of(named))));
   }
 
-  Ended rollback(Handle transaction) {
+  Ended rollback(TxHandle transaction) {
     return end(transaction, Decision.ROLLBACK, Optional.empty());
   }
 
-  Ended end(Handle transaction, Decision decision, Optional<SortedSet<Integer>> named) {
+  Ended end(TxHandle transaction, Decision decision, Optional<SortedSet<Integer>> named) {
     return Scene.await(joint().end(request(transaction, Scene.GROUP, decision, named)));
   }
 
   static EndRequest request(
-      Handle transaction, String group, Decision decision, Optional<SortedSet<Integer>> named) {
+      TxHandle transaction, String group, Decision decision, Optional<SortedSet<Integer>> named) {
     return new EndRequest(
-        transaction.toString(), group, "sender", Decisions.said(decision), named, false);
+        transaction.toString(),
+        group,
+        "sender",
+        TransactionStateMachine.toProducerDecision(decision),
+        named,
+        false);
   }
 
   List<String> visible(QueueId queue) {
     return scene.visible(queue).stream().map(SampleMessages::textOf).toList();
   }
 
-  static JointMessage message(
+  static MultiMessageEntry message(
       String group,
-      Handle transaction,
+      TxHandle transaction,
       int sequence,
       QueueId queue,
       String body,
@@ -121,7 +126,7 @@ final class JointScene implements AutoCloseable {
             .preparedTransactionOffset(transaction.a())
             .propertiesText(properties)
             .build();
-    return new JointMessage(
+    return new MultiMessageEntry(
         transaction,
         group,
         sequence,

@@ -15,8 +15,8 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.DecisionRequest;
-import io.escrowmq.tx.requests.Handle;
-import io.escrowmq.tx.requests.JointMessage;
+import io.escrowmq.tx.requests.MultiMessageEntry;
+import io.escrowmq.tx.requests.TxHandle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -55,8 +55,8 @@ final class JointSimulation implements AutoCloseable {
   /** What the map says about one transaction. */
   private static final class Model {
     private final String key;
-    private final Handle handle;
-    private final SortedMap<Integer, JointMessage> members = new TreeMap<>();
+    private final TxHandle txHandle;
+    private final SortedMap<Integer, MultiMessageEntry> members = new TreeMap<>();
     private Optional<Decision> decision = Optional.empty();
     private SortedSet<Integer> committed = new TreeSet<>();
 
@@ -69,9 +69,9 @@ final class JointSimulation implements AutoCloseable {
     /** Sends both decisions, at random. */
     private boolean liar;
 
-    private Model(String key, Handle handle, boolean liar) {
+    private Model(String key, TxHandle txHandle, boolean liar) {
       this.key = key;
-      this.handle = handle;
+      this.txHandle = txHandle;
       this.liar = liar;
     }
   }
@@ -118,8 +118,8 @@ final class JointSimulation implements AutoCloseable {
     dice.addAll(Collections.nCopies(weight, event));
   }
 
-  private JointTransactions server() {
-    return (random.nextBoolean() ? scene.coordinator() : second).joint();
+  private MultiMessageCoordinator server() {
+    return (random.nextBoolean() ? scene.coordinator() : second).multiMessage();
   }
 
   private Object open(String key) {
@@ -131,7 +131,7 @@ final class JointSimulation implements AutoCloseable {
     String key = "key-" + all.size();
     Opened opened = (Opened) open(key);
     assertThat(opened.repeated()).isFalse();
-    all.add(new Model(key, Handle.parse(opened.transactionId()), random.nextInt(4) == 0));
+    all.add(new Model(key, TxHandle.parse(opened.transactionId()), random.nextInt(4) == 0));
   }
 
   private void openAgain() {
@@ -143,8 +143,8 @@ final class JointSimulation implements AutoCloseable {
         .as("an opened key names one transaction")
         .isEqualTo(
             it.decision.isEmpty()
-                ? new Opened(it.handle.toString(), true)
-                : JointRefusals.decided(it.key, it.decision.get()).getMessage());
+                ? new Opened(it.txHandle.toString(), true)
+                : MultiMessageErrors.decided(it.key, it.decision.get()).getMessage());
   }
 
   private void addOne() {
@@ -157,7 +157,8 @@ final class JointSimulation implements AutoCloseable {
         String body = it.key + " " + sequence;
         judgeAdd(
             it,
-            JointScene.message(Scene.GROUP, it.handle, sequence, pick(QUEUES), body, deliverAtMs));
+            JointScene.message(
+                Scene.GROUP, it.txHandle, sequence, pick(QUEUES), body, deliverAtMs));
       }
     }
   }
@@ -172,12 +173,13 @@ final class JointSimulation implements AutoCloseable {
     }
   }
 
-  private void judgeAdd(Model it, JointMessage message) {
+  private void judgeAdd(Model it, MultiMessageEntry message) {
     Object outcome = JointScene.answer(server().add(message));
     if (it.decision.isPresent()) {
       assertThat(outcome)
           .as("added to " + it.key)
-          .isEqualTo(JointRefusals.decided(it.handle.toString(), it.decision.get()).getMessage());
+          .isEqualTo(
+              MultiMessageErrors.decided(it.txHandle.toString(), it.decision.get()).getMessage());
       return;
     }
     boolean there = it.members.putIfAbsent(message.sequence(), message) != null;
@@ -227,7 +229,7 @@ final class JointSimulation implements AutoCloseable {
     Model it = recent();
     SortedSet<Integer> tooMany = new TreeSet<>(it.members.keySet());
     tooMany.add(9);
-    Object outcome = end(it.handle, Scene.GROUP, Decision.COMMIT, Optional.of(tooMany));
+    Object outcome = end(it.txHandle, Scene.GROUP, Decision.COMMIT, Optional.of(tooMany));
     if (it.decision.isEmpty()) {
       assertThat(outcome).isEqualTo(new Ended.Incomplete(List.of(9)));
     } else {
@@ -235,28 +237,29 @@ final class JointSimulation implements AutoCloseable {
       assertThat(outcome).isEqualTo(refused(it, Decision.COMMIT));
     }
     if (it.decision.isEmpty()) {
-      assertThat(end(it.handle, "strangers", Decision.ROLLBACK, Optional.empty()))
-          .isEqualTo(JointRefusals.foreign(it.handle.toString(), "strangers").getMessage());
+      assertThat(end(it.txHandle, "strangers", Decision.ROLLBACK, Optional.empty()))
+          .isEqualTo(
+              MultiMessageErrors.wrongGroup(it.txHandle.toString(), "strangers").getMessage());
     }
-    Handle nobodys = new Handle(random.nextLong() >>> 1, random.nextLong() >>> 1);
+    TxHandle nobodys = new TxHandle(random.nextLong() >>> 1, random.nextLong() >>> 1);
     assertThat(end(nobodys, Scene.GROUP, Decision.COMMIT, Optional.empty()))
-        .isEqualTo(JointRefusals.notFound(nobodys.toString()).getMessage());
+        .isEqualTo(MultiMessageErrors.notFound(nobodys.toString()).getMessage());
   }
 
   private Object end(
-      Handle handle, String group, Decision decision, Optional<SortedSet<Integer>> named) {
-    return JointScene.answer(server().end(JointScene.request(handle, group, decision, named)));
+      TxHandle txHandle, String group, Decision decision, Optional<SortedSet<Integer>> named) {
+    return JointScene.answer(server().end(JointScene.request(txHandle, group, decision, named)));
   }
 
   private void end(Model it, Decision wanted, Optional<SortedSet<Integer>> named) {
-    judgeEnd(it, wanted, named, end(it.handle, Scene.GROUP, wanted, named));
+    judgeEnd(it, wanted, named, end(it.txHandle, Scene.GROUP, wanted, named));
   }
 
   private void judgeEnd(
       Model it, Decision wanted, Optional<SortedSet<Integer>> named, Object outcome) {
     if (it.decision.isEmpty()) {
       Ended.Decided decided = (Ended.Decided) outcome;
-      assertThat(decided.decision()).isEqualTo(Decisions.said(wanted));
+      assertThat(decided.decision()).isEqualTo(TransactionStateMachine.toProducerDecision(wanted));
       assertThat(decided.repeated()).isFalse();
       settled(it, wanted, named);
       return;
@@ -276,7 +279,7 @@ final class JointSimulation implements AutoCloseable {
   private static Ended refused(Model it, Decision wanted) {
     return it.decision.orElseThrow() == wanted
         ? new Ended.OtherMessages(List.copyOf(it.committed))
-        : new Ended.Conflict(Decisions.said(it.decision.get()));
+        : new Ended.Conflict(TransactionStateMachine.toProducerDecision(it.decision.get()));
   }
 
   private void settled(Model it, Decision decision, Optional<SortedSet<Integer>> named) {
@@ -285,7 +288,7 @@ final class JointSimulation implements AutoCloseable {
       it.committed =
           named.isPresent() ? new TreeSet<>(named.get()) : new TreeSet<>(it.members.keySet());
       for (int sequence : it.committed) {
-        JointMessage message = it.members.get(sequence);
+        MultiMessageEntry message = it.members.get(sequence);
         if (message.deliverAtMs() <= scene.time.nowMs()) {
           expected.get(message.queue()).add(it.key + " " + sequence);
         }
@@ -299,16 +302,16 @@ final class JointSimulation implements AutoCloseable {
     Model it = all.getLast();
     it.liar = true;
     if (random.nextBoolean()) {
-      judgeAdd(it, JointScene.message(Scene.GROUP, it.handle, 0, pick(QUEUES), it.key + " 0", 0));
+      judgeAdd(it, JointScene.message(Scene.GROUP, it.txHandle, 0, pick(QUEUES), it.key + " 0", 0));
     }
-    JointMessage extra =
-        JointScene.message(Scene.GROUP, it.handle, 1, pick(QUEUES), it.key + " 1", 0);
+    MultiMessageEntry extra =
+        JointScene.message(Scene.GROUP, it.txHandle, 1, pick(QUEUES), it.key + " 1", 0);
     Decision one = anyDecision();
     Decision other = anyDecision();
     scene.gate().shut();
     CompletableFuture<Ended> first = ending(scene.coordinator(), it, one);
     if (random.nextBoolean()) {
-      CompletableFuture<Added> adding = second.joint().add(extra).toCompletableFuture();
+      CompletableFuture<Added> adding = second.multiMessage().add(extra).toCompletableFuture();
       letGo();
       Ended ended = Scene.await(first);
       if (JointScene.answer(adding) instanceof Added) {
@@ -341,8 +344,8 @@ final class JointSimulation implements AutoCloseable {
   private static CompletableFuture<Ended> ending(
       TransactionCoordinator server, Model it, Decision decision) {
     return server
-        .joint()
-        .end(JointScene.request(it.handle, Scene.GROUP, decision, Optional.empty()))
+        .multiMessage()
+        .end(JointScene.request(it.txHandle, Scene.GROUP, decision, Optional.empty()))
         .toCompletableFuture();
   }
 
@@ -357,8 +360,8 @@ final class JointSimulation implements AutoCloseable {
     List<FakeProducers.Delivered> questions = scene.producers.delivered();
     for (; answered < questions.size(); answered++) {
       if (random.nextInt(3) > 0) {
-        Handle handle = questions.get(answered).question().handle();
-        all.stream().filter(it -> it.handle.equals(handle)).forEach(this::answer);
+        TxHandle txHandle = questions.get(answered).question().handle();
+        all.stream().filter(it -> it.txHandle.equals(txHandle)).forEach(this::answer);
       }
     }
   }
@@ -372,7 +375,10 @@ final class JointSimulation implements AutoCloseable {
             (random.nextBoolean() ? scene.coordinator() : second)
                 .end(
                     new DecisionRequest(
-                        it.handle, Scene.GROUP, truth, DecisionMaker.member("sender", "", true))));
+                        it.txHandle,
+                        Scene.GROUP,
+                        truth,
+                        DecisionMaker.member("sender", "", true))));
     if (it.decision.isEmpty()) {
       assertThat(outcome).isEqualTo(Scene.decided(truth));
       settled(it, truth, Optional.empty());
@@ -402,7 +408,7 @@ final class JointSimulation implements AutoCloseable {
 
   /** What the hold of a message is recognised by. */
   private static Bytes id(Model it, int sequence) {
-    return JointDecisions.attributes(it.handle, sequence);
+    return MultiMessageBatches.attributes(it.txHandle, sequence);
   }
 
   private void settle() {
@@ -418,7 +424,7 @@ final class JointSimulation implements AutoCloseable {
                   scene
                       .coordinator()
                       .rearm(
-                          Handle.of(entry.id()).orElseThrow(),
+                          TxHandle.of(entry.id()).orElseThrow(),
                           DecisionMaker.operator("bob", "again"))));
       scene.pass(Duration.ofSeconds(40));
       answerQuestions();
@@ -469,7 +475,7 @@ final class JointSimulation implements AutoCloseable {
                 Collectors.groupingBy(
                     json -> Simulation.field(json, "handle"), Collectors.counting()));
     for (Model it : all) {
-      assertThat(records.getOrDefault(it.handle.toString(), 0L))
+      assertThat(records.getOrDefault(it.txHandle.toString(), 0L))
           .as("I14: " + it.key)
           .isEqualTo(it.decision.isPresent() ? 1 : 0);
     }

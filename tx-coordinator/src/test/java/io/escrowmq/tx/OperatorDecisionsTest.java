@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Verdict;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.storage.Bytes;
-import io.escrowmq.tx.requests.Handle;
+import io.escrowmq.tx.requests.TxHandle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,12 +29,12 @@ final class OperatorDecisionsTest {
 
   @Test
   void oneOperatorDecidesWithAReasonThatIsAudited() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     scene.pass(Duration.ofDays(4));
 
     assertThat(
             desk(OperatorDecisions.FourEyes.OFF)
-                .decide(handle, Decision.COMMIT, "ann@host", "ticket 7"))
+                .decide(txHandle, Decision.COMMIT, "ann@host", "ticket 7"))
         .isEqualTo(new Verdict.Decided(Decision.COMMIT, false));
     assertThat(scene.visibleKeys(Scene.QUEUE)).containsExactly("k");
     assertThat(scene.audits("DECIDED"))
@@ -45,35 +45,35 @@ final class OperatorDecisionsTest {
 
   @Test
   void withoutAReasonOrANameNothingHappens() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     OperatorDecisions desk = desk(OperatorDecisions.FourEyes.OFF);
     for (String reason : List.of("", "  ", "x".repeat(501))) {
-      assertThatThrownBy(() -> desk.decide(handle, Decision.COMMIT, "ann", reason))
+      assertThatThrownBy(() -> desk.decide(txHandle, Decision.COMMIT, "ann", reason))
           .hasMessageContaining("reason");
-      assertThatThrownBy(() -> desk.rearm(handle, "ann", reason)).hasMessageContaining("reason");
+      assertThatThrownBy(() -> desk.rearm(txHandle, "ann", reason)).hasMessageContaining("reason");
     }
-    assertThatThrownBy(() -> desk.decide(handle, Decision.COMMIT, " ", "why"))
+    assertThatThrownBy(() -> desk.decide(txHandle, Decision.COMMIT, " ", "why"))
         .hasMessageContaining("name");
     assertThat(scene.visible(Scene.QUEUE)).isEmpty();
   }
 
   @Test
   void fourEyesTakeTwoDifferentOperators() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     OperatorDecisions desk = desk(TWO);
 
-    assertThat(desk.decide(handle, Decision.COMMIT, "ann", "ticket 7"))
+    assertThat(desk.decide(txHandle, Decision.COMMIT, "ann", "ticket 7"))
         .isInstanceOf(Verdict.Proposed.class);
-    assertThat(desk.decide(handle, Decision.COMMIT, "ann", "really"))
+    assertThat(desk.decide(txHandle, Decision.COMMIT, "ann", "really"))
         .isInstanceOf(Verdict.SecondOperatorNeeded.class);
-    assertThat(desk.decide(handle, Decision.ROLLBACK, "bob", "no"))
+    assertThat(desk.decide(txHandle, Decision.ROLLBACK, "bob", "no"))
         .isInstanceOf(Verdict.OtherProposed.class);
     assertThat(scene.visible(Scene.QUEUE)).isEmpty();
     assertThat(desk.proposals()).hasSize(1);
 
     scene.restart();
     OperatorDecisions again = desk(TWO);
-    assertThat(again.decide(handle, Decision.COMMIT, "bob", "seen"))
+    assertThat(again.decide(txHandle, Decision.COMMIT, "bob", "seen"))
         .isInstanceOf(Verdict.Decided.class);
     assertThat(scene.visibleKeys(Scene.QUEUE)).containsExactly("k");
     assertThat(again.proposals()).isEmpty();
@@ -87,71 +87,71 @@ final class OperatorDecisionsTest {
 
   @Test
   void whatAProducerDecidedMeanwhileWaitsForNobody() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     OperatorDecisions desk = desk(TWO);
-    desk.decide(handle, Decision.ROLLBACK, "ann", "ticket 7");
-    scene.end(handle, Decision.COMMIT);
+    desk.decide(txHandle, Decision.ROLLBACK, "ann", "ticket 7");
+    scene.end(txHandle, Decision.COMMIT);
     assertThat(desk.proposals()).isEmpty();
   }
 
   @Test
   void aProposalEndsWithItsTime() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     OperatorDecisions desk = desk(TWO);
-    desk.decide(handle, Decision.COMMIT, "ann", "ticket 7");
+    desk.decide(txHandle, Decision.COMMIT, "ann", "ticket 7");
     scene.time.advance(Duration.ofMinutes(30));
 
-    assertThat(desk.proposal(handle)).isEmpty();
-    assertThat(desk.decide(handle, Decision.COMMIT, "bob", "late"))
+    assertThat(desk.proposal(txHandle)).isEmpty();
+    assertThat(desk.decide(txHandle, Decision.COMMIT, "bob", "late"))
         .isInstanceOf(Verdict.Proposed.class);
     assertThat(scene.visible(Scene.QUEUE)).isEmpty();
-    assertThat(desk.decide(handle, Decision.COMMIT, "ann", "again"))
+    assertThat(desk.decide(txHandle, Decision.COMMIT, "ann", "again"))
         .isInstanceOf(Verdict.Decided.class);
     assertThat(scene.visible(Scene.QUEUE)).hasSize(1);
   }
 
   @Test
   void aProposalDoesNotOutliveItsTimeBecauseTheClockIsPutBack() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     OperatorDecisions desk = desk(TWO);
-    desk.decide(handle, Decision.COMMIT, "ann", "ticket 7");
+    desk.decide(txHandle, Decision.COMMIT, "ann", "ticket 7");
     scene.time.stepWallTo(scene.time.nowMs() - Duration.ofHours(1).toMillis());
     assertThat(desk.proposals()).isEmpty();
-    assertThat(desk.decide(handle, Decision.COMMIT, "bob", "late"))
+    assertThat(desk.decide(txHandle, Decision.COMMIT, "bob", "late"))
         .isInstanceOf(Verdict.Proposed.class);
   }
 
   @Test
   void aWithdrawnProposalMakesRoomForTheOther() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     OperatorDecisions desk = desk(TWO);
-    desk.decide(handle, Decision.COMMIT, "ann", "ticket 7");
-    assertThat(desk.withdraw(handle, "bob", "wrong")).isTrue();
-    assertThat(desk.withdraw(handle, "bob", "wrong")).isFalse();
+    desk.decide(txHandle, Decision.COMMIT, "ann", "ticket 7");
+    assertThat(desk.withdraw(txHandle, "bob", "wrong")).isTrue();
+    assertThat(desk.withdraw(txHandle, "bob", "wrong")).isFalse();
     assertThat(scene.audits("WITHDRAWN")).hasSize(1);
 
-    desk.decide(handle, Decision.ROLLBACK, "bob", "journal has R");
-    desk.decide(handle, Decision.ROLLBACK, "ann", "agreed");
+    desk.decide(txHandle, Decision.ROLLBACK, "bob", "journal has R");
+    desk.decide(txHandle, Decision.ROLLBACK, "ann", "agreed");
     assertThat(scene.audits("DECIDED")).singleElement().asString().contains("ROLLBACK");
   }
 
   @Test
   void aProducerMayStillBeQuicker() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     OperatorDecisions desk = desk(TWO);
-    desk.decide(handle, Decision.ROLLBACK, "ann", "gone");
-    scene.end(handle, Decision.COMMIT);
+    desk.decide(txHandle, Decision.ROLLBACK, "ann", "gone");
+    scene.end(txHandle, Decision.COMMIT);
 
-    assertThat(desk.decide(handle, Decision.ROLLBACK, "bob", "gone"))
+    assertThat(desk.decide(txHandle, Decision.ROLLBACK, "bob", "gone"))
         .isEqualTo(new Verdict.Conflict(Decision.COMMIT));
     assertThat(scene.audits("DECIDED")).hasSize(1);
-    assertThat(desk.decide(new Handle(1, 2), Decision.COMMIT, "ann", "x"))
+    assertThat(desk.decide(new TxHandle(1, 2), Decision.COMMIT, "ann", "x"))
         .isEqualTo(new Verdict.NotFound());
   }
 
   @Test
   void manyOperatorsAtOnceMakeOneDecision() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     OperatorDecisions desk = desk(TWO);
     List<CompletableFuture<Optional<Verdict>>> runs = new ArrayList<>();
     for (int i = 0; i < 16; i++) {
@@ -161,7 +161,7 @@ final class OperatorDecisionsTest {
           .start(() -> {
             try {
               run.complete(
-                  Optional.of(desk.decide(handle, Decision.COMMIT, operator, "all at once")));
+                  Optional.of(desk.decide(txHandle, Decision.COMMIT, operator, "all at once")));
             } catch (IllegalStateException e) {
               run.complete(Optional.empty());
             }
@@ -169,8 +169,8 @@ final class OperatorDecisionsTest {
       runs.add(run);
     }
     runs.forEach(Scene::await);
-    desk.decide(handle, Decision.COMMIT, "last-1", "be sure");
-    desk.decide(handle, Decision.COMMIT, "last-2", "be sure");
+    desk.decide(txHandle, Decision.COMMIT, "last-1", "be sure");
+    desk.decide(txHandle, Decision.COMMIT, "last-2", "be sure");
 
     assertThat(scene.audits("DECIDED")).hasSize(1);
     assertThat(scene.audits("CONFIRMED")).hasSize(1);
@@ -179,12 +179,12 @@ final class OperatorDecisionsTest {
 
   @Test
   void aParkedOneIsAskedAboutAgain() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     OperatorDecisions desk = desk(TWO);
-    assertThat(desk.rearm(handle, "ann", "producer is back")).isFalse();
+    assertThat(desk.rearm(txHandle, "ann", "producer is back")).isFalse();
     scene.pass(Duration.ofDays(4));
-    assertThat(desk.rearm(handle, "ann", "producer is back")).isTrue();
-    assertThat(scene.attributes(handle).parked()).isEmpty();
+    assertThat(desk.rearm(txHandle, "ann", "producer is back")).isTrue();
+    assertThat(scene.attributes(txHandle).parked()).isEmpty();
     assertThat(scene.audits("REARMED")).singleElement().asString().contains("producer is back");
   }
 
@@ -193,7 +193,7 @@ final class OperatorDecisionsTest {
     OperatorDecisions desk = desk(TWO);
     desk.decide(scene.prepared("a"), Decision.COMMIT, "ann", "x");
     scene.time.advance(Duration.ofHours(1));
-    Handle other = scene.prepared("b");
+    TxHandle other = scene.prepared("b");
     desk.decide(other, Decision.COMMIT, "ann", "x");
     desk.decide(other, Decision.COMMIT, "bob", "x");
 

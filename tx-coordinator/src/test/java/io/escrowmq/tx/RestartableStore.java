@@ -13,7 +13,7 @@ import io.escrowmq.spi.storage.StorageProvider;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.testkit.InMemoryStorage;
-import io.escrowmq.storage.jdbc.database.Schema;
+import io.escrowmq.storage.jdbc.database.SchemaManager;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -199,7 +199,7 @@ final class RestartableStore implements AutoCloseable {
       String url = SERVER.url("s" + name.toString().replace("-", ""));
       try (Connection connection = DriverManager.getConnection(url);
           Statement statement = connection.createStatement()) {
-        statement.execute(Schema.script("postgresql"));
+        statement.execute(SchemaManager.script("postgresql"));
       } catch (SQLException e) {
         throw new IllegalStateException("PostgreSQL refused the tables of a store", e);
       }

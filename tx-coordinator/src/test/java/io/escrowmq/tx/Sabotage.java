@@ -152,11 +152,13 @@ enum Sabotage {
     }
 
     @Override
-    public CompletionStage<Asked> ask(Question question) {
+    public CompletionStage<CheckSendResult> ask(CheckRequest checkRequest) {
       return inner
-          .ask(question)
-          .thenApply(
-              asked -> asked instanceof Asked.NotWritten ? new Asked.Written("nobody") : asked);
+          .ask(checkRequest)
+          .thenApply(checkSendResult ->
+              checkSendResult instanceof CheckSendResult.NotWritten
+                  ? new CheckSendResult.Written("nobody")
+                  : checkSendResult);
     }
   }
 }

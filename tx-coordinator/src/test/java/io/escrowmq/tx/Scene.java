@@ -21,14 +21,14 @@ import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.tx.audit.AuditTrail;
-import io.escrowmq.tx.requests.BodyMark;
+import io.escrowmq.tx.requests.BodyFingerprint;
 import io.escrowmq.tx.requests.CheckChannel;
 import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.DecisionRequest;
 import io.escrowmq.tx.requests.HalfMessage;
 import io.escrowmq.tx.requests.HalfOutcome;
-import io.escrowmq.tx.requests.Handle;
 import io.escrowmq.tx.requests.TransactionEvent;
+import io.escrowmq.tx.requests.TxHandle;
 import io.escrowmq.tx.rules.CheckPolicy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -152,10 +152,10 @@ final class Scene implements AutoCloseable {
         clientId,
         queue,
         Optional.of(key),
-        BodyMark.of(ByteBuffer.wrap(body.getBytes(UTF_8))),
+        BodyFingerprint.of(ByteBuffer.wrap(body.getBytes(UTF_8))),
         Optional.empty(),
         deliverAtMs,
-        handle -> message(queue, group, key, body, handle));
+        txHandle -> message(queue, group, key, body, txHandle));
   }
 
   /** A half message with further properties. */
@@ -167,20 +167,20 @@ final class Scene implements AutoCloseable {
         "sender",
         QUEUE,
         Optional.of(key),
-        BodyMark.of(ByteBuffer.wrap(key.getBytes(UTF_8))),
+        BodyFingerprint.of(ByteBuffer.wrap(key.getBytes(UTF_8))),
         Optional.empty(),
         0,
-        handle ->
+        txHandle ->
             SampleMessages.builder(QUEUE, key)
-                .preparedTransactionOffset(handle.a())
+                .preparedTransactionOffset(txHandle.a())
                 .propertiesText(MessageProperties.format(all))
                 .build());
   }
 
-  static Message message(QueueId queue, String group, String key, String body, Handle handle) {
+  static Message message(QueueId queue, String group, String key, String body, TxHandle txHandle) {
     return SampleMessages.builder(queue, body)
         .systemFlag(MessageFormat.FLAG_TRANSACTION_COMMIT)
-        .preparedTransactionOffset(handle.a())
+        .preparedTransactionOffset(txHandle.a())
         .propertiesText(
             MessageProperties.format(
                 Map.of(MessageProperties.UNIQUE_KEY, key, MessageProperties.PRODUCER_GROUP, group)))
@@ -192,40 +192,40 @@ final class Scene implements AutoCloseable {
   }
 
   /** Prepares a fresh half message and gives its handle. */
-  Handle prepared(String key) {
+  TxHandle prepared(String key) {
     return ((HalfOutcome.Prepared) prepare(half(key))).handle();
   }
 
-  Handle preparedWithKeys(String uniqueKey, String keys) {
+  TxHandle preparedWithKeys(String uniqueKey, String keys) {
     HalfMessage half = half(uniqueKey, Map.of(MessageProperties.KEYS, keys));
     return ((HalfOutcome.Prepared) prepare(half)).handle();
   }
 
   /** The answer to whoever decided. */
   static Ended decided(Decision decision) {
-    return new Ended.Decided(Decisions.said(decision), false);
+    return new Ended.Decided(TransactionStateMachine.toProducerDecision(decision), false);
   }
 
   /** The answer to whoever says again what is decided. */
   static Ended repeated(Decision decision) {
-    return new Ended.Decided(Decisions.said(decision), true);
+    return new Ended.Decided(TransactionStateMachine.toProducerDecision(decision), true);
   }
 
   /** The answer to whoever wants another decision than the recorded one. */
   static Ended conflict(Decision recorded) {
-    return new Ended.Conflict(Decisions.said(recorded));
+    return new Ended.Conflict(TransactionStateMachine.toProducerDecision(recorded));
   }
 
-  Ended end(Handle handle, Decision decision) {
-    return end(handle, GROUP, decision, DecisionMaker.member("sender", "", false));
+  Ended end(TxHandle txHandle, Decision decision) {
+    return end(txHandle, GROUP, decision, DecisionMaker.member("sender", "", false));
   }
 
-  Ended end(Handle handle, String group, Decision decision, DecisionMaker decider) {
-    boolean awaited = (handle.b() & 1) == 0;
+  Ended end(TxHandle txHandle, String group, Decision decision, DecisionMaker decider) {
+    boolean awaited = (txHandle.b() & 1) == 0;
     return await(
         coordinator.end(
             new DecisionRequest(
-                handle,
+                txHandle,
                 group,
                 Optional.of(decision),
                 Optional.empty(),
@@ -234,11 +234,11 @@ final class Scene implements AutoCloseable {
                 Optional.empty())));
   }
 
-  Ended answerUnknown(Handle handle, String clientId) {
+  Ended answerUnknown(TxHandle txHandle, String clientId) {
     return await(
         coordinator.end(
             new EndRequest(
-                handle.wire(),
+                txHandle.wire(),
                 GROUP,
                 clientId,
                 "",
@@ -287,16 +287,16 @@ final class Scene implements AutoCloseable {
     return bodies;
   }
 
-  HoldEntry hold(Handle handle) {
+  HoldEntry hold(TxHandle txHandle) {
     return storage()
         .escrow()
-        .get(handle.holdId())
+        .get(txHandle.holdId())
         .map(HeldMessage::entry)
-        .orElseThrow(() -> new AssertionError(handle + " is not held"));
+        .orElseThrow(() -> new AssertionError(txHandle + " is not held"));
   }
 
-  HoldAttributes attributes(Handle handle) {
-    return HoldAttributes.decode(hold(handle).attributes()).orElseThrow();
+  HoldAttributes attributes(TxHandle txHandle) {
+    return HoldAttributes.decode(hold(txHandle).attributes()).orElseThrow();
   }
 
   static <T> T await(CompletionStage<T> stage) {

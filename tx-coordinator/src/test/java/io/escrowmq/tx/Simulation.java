@@ -14,8 +14,8 @@ import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.DecisionRequest;
 import io.escrowmq.tx.requests.HalfMessage;
 import io.escrowmq.tx.requests.HalfOutcome;
-import io.escrowmq.tx.requests.Handle;
 import io.escrowmq.tx.requests.TransactionEvent;
+import io.escrowmq.tx.requests.TxHandle;
 import io.escrowmq.tx.rules.CheckPolicy;
 import io.escrowmq.tx.rules.CheckRules;
 import java.time.Duration;
@@ -58,7 +58,7 @@ final class Simulation implements AutoCloseable {
   private final long endMs;
   private final List<Runnable> dice = new ArrayList<>();
   private final List<ModelTransaction> all = new ArrayList<>();
-  private final Map<Handle, ModelTransaction> byHandle = new HashMap<>();
+  private final Map<TxHandle, ModelTransaction> byHandle = new HashMap<>();
   private final Map<String, ModelTransaction> latest = new HashMap<>();
   private final Set<String> members = new HashSet<>();
   private long latestMs;
@@ -68,7 +68,7 @@ final class Simulation implements AutoCloseable {
 
   /** What the map says about one transaction. */
   private static final class ModelTransaction {
-    private final Handle handle;
+    private final TxHandle txHandle;
     private final String group;
     private final QueueId queue;
     private final String key;
@@ -79,8 +79,8 @@ final class Simulation implements AutoCloseable {
     private boolean released;
     private long askedBeforeRearm;
 
-    private ModelTransaction(Handle handle, HalfMessage half, String body) {
-      this.handle = handle;
+    private ModelTransaction(TxHandle txHandle, HalfMessage half, String body) {
+      this.txHandle = txHandle;
       this.group = half.producerGroup();
       this.queue = half.queue();
       this.key = half.uniqueKey().orElseThrow();
@@ -164,22 +164,22 @@ final class Simulation implements AutoCloseable {
     HalfOutcome outcome = scene.prepare(half);
     if (before == null || before.decision.equals(Optional.of(Decision.ROLLBACK))) {
       assertThat(outcome).as("half of " + key).isInstanceOf(HalfOutcome.Prepared.class);
-      Handle handle = ((HalfOutcome.Prepared) outcome).handle();
-      assertThat(byHandle).as("a new incarnation has a new handle").doesNotContainKey(handle);
-      ModelTransaction fresh = new ModelTransaction(handle, half, body);
+      TxHandle txHandle = ((HalfOutcome.Prepared) outcome).handle();
+      assertThat(byHandle).as("a new incarnation has a new handle").doesNotContainKey(txHandle);
+      ModelTransaction fresh = new ModelTransaction(txHandle, half, body);
       all.add(fresh);
-      byHandle.put(handle, fresh);
+      byHandle.put(txHandle, fresh);
       latest.put(key, fresh);
     } else if (before.decision.isEmpty()) {
-      assertThat(outcome).isEqualTo(new HalfOutcome.AlreadyPrepared(before.handle, before.queue));
+      assertThat(outcome).isEqualTo(new HalfOutcome.AlreadyPrepared(before.txHandle, before.queue));
     } else {
-      assertThat(outcome).isEqualTo(new HalfOutcome.AlreadyCommitted(before.handle));
+      assertThat(outcome).isEqualTo(new HalfOutcome.AlreadyCommitted(before.txHandle));
     }
   }
 
   private void end() {
     if (random.nextInt(20) == 0) {
-      Handle nobodys = new Handle(random.nextLong() >>> 1, random.nextLong() >>> 1);
+      TxHandle nobodys = new TxHandle(random.nextLong() >>> 1, random.nextLong() >>> 1);
       assertThat(scene.end(nobodys, Decision.COMMIT)).isEqualTo(new Ended.NotFound());
       return;
     }
@@ -207,7 +207,7 @@ final class Simulation implements AutoCloseable {
             Math.max(0, questions.size() - 1 - random.nextInt(Math.min(20, questions.size()))));
     ModelTransaction target = byHandle.get(asked.question().handle());
     if (random.nextInt(3) == 0) {
-      assertThat(scene.answerUnknown(target.handle, asked.clientId()))
+      assertThat(scene.answerUnknown(target.txHandle, asked.clientId()))
           .isEqualTo(new Ended.StillOpen());
     } else {
       decide(target, target.group, truth(target), DecisionMaker.member(asked.clientId(), "", true));
@@ -216,7 +216,7 @@ final class Simulation implements AutoCloseable {
 
   private void decide(
       ModelTransaction target, String group, Decision wanted, DecisionMaker decider) {
-    Ended outcome = scene.end(target.handle, group, wanted, decider);
+    Ended outcome = scene.end(target.txHandle, group, wanted, decider);
     if (target.decision.isPresent()) {
       Decision recorded = target.decision.get();
       conflicts += recorded == wanted ? 0 : 1;
@@ -232,7 +232,7 @@ final class Simulation implements AutoCloseable {
     boolean later = waits(target, wanted);
     if (later) {
       assertThat(scene.events.getLast())
-          .isEqualTo(new TransactionEvent.Scheduled(target.handle.holdId(), target.deliverAtMs));
+          .isEqualTo(new TransactionEvent.Scheduled(target.txHandle.holdId(), target.deliverAtMs));
     }
     target.decision = Optional.of(wanted);
     target.decider = Optional.of(decider);
@@ -262,7 +262,7 @@ final class Simulation implements AutoCloseable {
               .coordinator()
               .end(
                   new DecisionRequest(
-                      target.handle,
+                      target.txHandle,
                       target.group,
                       wanted.getLast(),
                       DecisionMaker.member("racer-" + i, "", false)))
@@ -340,7 +340,7 @@ final class Simulation implements AutoCloseable {
 
   private void releaseDelays() {
     for (HoldEntry entry : scene.releaseDueDelays()) {
-      byHandle.get(Handle.of(entry.id()).orElseThrow()).released = true;
+      byHandle.get(TxHandle.of(entry.id()).orElseThrow()).released = true;
     }
   }
 
@@ -352,11 +352,12 @@ final class Simulation implements AutoCloseable {
   }
 
   private void rearm(HoldEntry entry) {
-    Handle handle = Handle.of(entry.id()).orElseThrow();
+    TxHandle txHandle = TxHandle.of(entry.id()).orElseThrow();
     assertThat(
-            Scene.await(scene.coordinator().rearm(handle, DecisionMaker.operator("bob", "again"))))
+            Scene.await(
+                scene.coordinator().rearm(txHandle, DecisionMaker.operator("bob", "again"))))
         .isTrue();
-    byHandle.get(handle).askedBeforeRearm = scene.producers.deliveredFor(handle);
+    byHandle.get(txHandle).askedBeforeRearm = scene.producers.deliveredFor(txHandle);
     rearms++;
   }
 
@@ -423,12 +424,12 @@ final class Simulation implements AutoCloseable {
     long parked = 0;
     for (ModelTransaction it : all) {
       boolean held = it.decision.isEmpty() || isDelayed(it);
-      HoldStatus.State state = scene.storage().escrow().status(it.handle.holdId()).state();
+      HoldStatus.State state = scene.storage().escrow().status(it.txHandle.holdId()).state();
       assertThat(state == HoldStatus.State.HELD).as("I5: " + it.key).isEqualTo(held);
       if (it.decision.isEmpty()) {
-        HoldEntry entry = scene.hold(it.handle);
-        HoldAttributes attributes = scene.attributes(it.handle);
-        long delivered = scene.producers.deliveredFor(it.handle) - it.askedBeforeRearm;
+        HoldEntry entry = scene.hold(it.txHandle);
+        HoldAttributes attributes = scene.attributes(it.txHandle);
+        long delivered = scene.producers.deliveredFor(it.txHandle) - it.askedBeforeRearm;
         assertThat((long) attributes.attempts()).as("I10: " + it.key).isEqualTo(delivered);
         assertThat(entry.kind()).isIn(HoldKind.TRANSACTION, HoldKind.PARKED);
         open += entry.kind() == HoldKind.TRANSACTION ? 1 : 0;
@@ -444,7 +445,7 @@ final class Simulation implements AutoCloseable {
     Map<String, List<String>> byHandleText =
         decided.stream().collect(Collectors.groupingBy(json -> field(json, "handle")));
     for (ModelTransaction it : all) {
-      List<String> records = byHandleText.getOrDefault(it.handle.toString(), List.of());
+      List<String> records = byHandleText.getOrDefault(it.txHandle.toString(), List.of());
       assertThat(records).as("I14: " + it.key).hasSize(it.decision.isPresent() ? 1 : 0);
       if (it.decision.isPresent()) {
         assertThat(field(records.getFirst(), "decision")).isEqualTo(it.decision.get().name());

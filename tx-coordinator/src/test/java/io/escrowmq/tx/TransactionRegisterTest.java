@@ -13,8 +13,8 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.HalfOutcome;
-import io.escrowmq.tx.requests.Handle;
 import io.escrowmq.tx.requests.ParkReason;
+import io.escrowmq.tx.requests.TxHandle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +56,7 @@ final class TransactionRegisterTest {
   /** With more open than a page looks at, a walk over all of them would need another page. */
   @Test
   void aKeyIsFoundWithoutLookingAtTheOthers() {
-    for (int i = 0; i < TransactionRegister.MAX_LOOKED_AT; i++) {
+    for (int i = 0; i < TransactionRegister.MAX_SCANNED; i++) {
       scene.prepared("other-" + i);
     }
     scene.prepared("wanted");
@@ -73,9 +73,9 @@ final class TransactionRegisterTest {
   @Test
   void findsATransactionOfSeveralMessagesByTheTopicOfEach() {
     JointScene joint = new JointScene(scene);
-    Handle open = joint.opened("open");
-    Handle decided = joint.opened("decided");
-    for (Handle transaction : List.of(open, decided)) {
+    TxHandle open = joint.opened("open");
+    TxHandle decided = joint.opened("decided");
+    for (TxHandle transaction : List.of(open, decided)) {
       joint.add(transaction, 0, new QueueId("orders", 1), "order");
       joint.add(transaction, 1, new QueueId("bills", 0), "bill");
     }
@@ -97,9 +97,9 @@ final class TransactionRegisterTest {
     scene.prepared(longKey);
     scene.prepare(scene.half("shop", "s1", OTHER_QUEUE, "wanted", 0));
     scene.prepared("wanted");
-    Handle joint = new JointScene(scene).opened("joint");
+    TxHandle joint = new JointScene(scene).opened("joint");
     scene.pass(Duration.ofDays(4));
-    Handle held = scene.prepared("held");
+    TxHandle held = scene.prepared("held");
 
     assertThat(keys(query().key("wanted").limit(1))).hasSize(2);
     assertThat(keys(query().key("wanted").group("shop"))).hasSize(1);
@@ -118,15 +118,15 @@ final class TransactionRegisterTest {
 
   @Test
   void undecidedOnesAreFoundByAnyKeyOfTheirMessages() {
-    Handle parked = scene.preparedWithKeys("u1", "transfer-4711 ann");
+    TxHandle parked = scene.preparedWithKeys("u1", "transfer-4711 ann");
     scene.pass(Duration.ofDays(4));
-    Handle held = scene.preparedWithKeys("u2", "transfer-4711");
-    Handle own = scene.prepared("transfer-4711");
-    Handle decided = scene.preparedWithKeys("u3", "transfer-4711");
+    TxHandle held = scene.preparedWithKeys("u2", "transfer-4711");
+    TxHandle own = scene.prepared("transfer-4711");
+    TxHandle decided = scene.preparedWithKeys("u3", "transfer-4711");
     scene.end(decided, Decision.COMMIT);
     scene.preparedWithKeys("u4", "transfer-47110");
     JointScene joint = new JointScene(scene);
-    Handle several = joint.opened("batch");
+    TxHandle several = joint.opened("batch");
     for (int sequence = 0; sequence < 3; sequence++) {
       joint.add(several, sequence, OTHER_QUEUE, sequence == 0 ? "x" : "bill", "transfer-4711");
     }
@@ -147,14 +147,14 @@ final class TransactionRegisterTest {
 
   @Test
   void whatWasDecidedByHandIsFoundByTheKeysOfItsMessage() {
-    Handle handle = scene.preparedWithKeys("u", "transfer-5 ann");
-    scene.end(handle, "", Decision.ROLLBACK, DecisionMaker.operator("bob", "ticket 7"));
+    TxHandle txHandle = scene.preparedWithKeys("u", "transfer-5 ann");
+    scene.end(txHandle, "", Decision.ROLLBACK, DecisionMaker.operator("bob", "ticket 7"));
     scene.end(scene.preparedWithKeys("v", "transfer-5"), Decision.ROLLBACK);
 
     assertThat(all(query().key("transfer-5")))
         .singleElement()
         .satisfies(it -> {
-          assertThat(it.handle()).isEqualTo(handle.toString());
+          assertThat(it.handle()).isEqualTo(txHandle.toString());
           assertThat(it.decided().orElseThrow().identity()).isEqualTo("bob");
         });
     assertThat(all(query().key("ann"))).hasSize(1);
@@ -163,9 +163,9 @@ final class TransactionRegisterTest {
   @Test
   void theMessagesOfUndecidedOnesAreRead() {
     HeldContents contents = scene.coordinator().contents();
-    Handle alone = scene.preparedWithKeys("u1", "transfer-1");
+    TxHandle alone = scene.preparedWithKeys("u1", "transfer-1");
     JointScene joint = new JointScene(scene);
-    Handle several = joint.opened("batch");
+    TxHandle several = joint.opened("batch");
     joint.add(several, 2, OTHER_QUEUE, "second", "b");
     joint.add(several, 0, Scene.QUEUE, "first", "a");
 
@@ -210,7 +210,7 @@ final class TransactionRegisterTest {
 
   @Test
   void aParkedOneSaysWhyAndComesFirst() {
-    Handle parked = scene.prepared("parked");
+    TxHandle parked = scene.prepared("parked");
     scene.pass(Duration.ofDays(4));
     scene.prepared("held");
 
@@ -229,9 +229,9 @@ final class TransactionRegisterTest {
   @Test
   void pagesGoOnWhereTheyEndedOverAllSources() {
     for (int i = 0; i < 30; i++) {
-      Handle handle = scene.prepared("k" + i);
+      TxHandle txHandle = scene.prepared("k" + i);
       if (i % 3 == 0) {
-        scene.end(handle, i % 2 == 0 ? Decision.COMMIT : Decision.ROLLBACK);
+        scene.end(txHandle, i % 2 == 0 ? Decision.COMMIT : Decision.ROLLBACK);
       }
     }
     Query everything = query().states(State.values());
@@ -245,30 +245,30 @@ final class TransactionRegisterTest {
 
   @Test
   void aTransactionIsShownWithItsHistory() {
-    Handle handle = scene.prepared("k");
-    assertThat(register.find(handle).orElseThrow().entry().state()).isEqualTo(State.HELD);
-    scene.end(handle, Decision.ROLLBACK);
+    TxHandle txHandle = scene.prepared("k");
+    assertThat(register.find(txHandle).orElseThrow().entry().state()).isEqualTo(State.HELD);
+    scene.end(txHandle, Decision.ROLLBACK);
     scene.time.advance(Duration.ofSeconds(1));
-    scene.end(handle, Decision.COMMIT);
+    scene.end(txHandle, Decision.COMMIT);
 
-    TransactionDesk.Details shown = register.find(handle).orElseThrow();
+    TransactionDesk.Details shown = register.find(txHandle).orElseThrow();
     assertThat(shown.entry().state()).isEqualTo(State.ROLLED_BACK);
     assertThat(shown.events()).extracting(AuditEvent::event).containsExactly("CONFLICT", "DECIDED");
     assertThat(shown.events().getFirst().more()).containsEntry("requested", "COMMIT");
     assertThat(shown.complete()).isTrue();
-    assertThat(register.find(new Handle(1, 2))).isEmpty();
+    assertThat(register.find(new TxHandle(1, 2))).isEmpty();
   }
 
   @Test
   void theDecisionIsFoundBehindAnyNumberOfConflicts() {
-    Handle plain = scene.prepared("plain");
+    TxHandle plain = scene.prepared("plain");
     long later = scene.time.nowMs() + 60_000;
-    Handle delayed =
+    TxHandle delayed =
         ((HalfOutcome.Prepared)
                 scene.prepare(scene.half(Scene.GROUP, "sender", Scene.QUEUE, "delayed", later)))
             .handle();
-    for (Handle handle : List.of(plain, delayed)) {
-      scene.end(handle, Decision.COMMIT);
+    for (TxHandle txHandle : List.of(plain, delayed)) {
+      scene.end(txHandle, Decision.COMMIT);
       scene.time.advance(Duration.ofSeconds(1));
     }
     for (int i = 0; i < 1_500; i++) {
@@ -283,8 +283,8 @@ final class TransactionRegisterTest {
     assertDecided(delayed, "delayed");
   }
 
-  private void assertDecided(Handle handle, String key) {
-    TransactionDesk.Details shown = register.find(handle).orElseThrow();
+  private void assertDecided(TxHandle txHandle, String key) {
+    TransactionDesk.Details shown = register.find(txHandle).orElseThrow();
     assertThat(shown.entry().producerGroup()).isEqualTo(Scene.GROUP);
     assertThat(shown.entry().key()).isEqualTo(key);
     assertThat(shown.entry().decided().orElseThrow().identity()).isEqualTo("sender");
@@ -297,14 +297,14 @@ final class TransactionRegisterTest {
   @Test
   void aCommittedDelayedMessageIsCommittedAndNotOpen() {
     long later = scene.time.nowMs() + 60_000;
-    Handle handle =
+    TxHandle txHandle =
         ((HalfOutcome.Prepared)
                 scene.prepare(scene.half(Scene.GROUP, "sender", Scene.QUEUE, "late", later)))
             .handle();
-    scene.end(handle, Decision.COMMIT);
+    scene.end(txHandle, Decision.COMMIT);
 
     assertThat(keys(query())).isEmpty();
-    TransactionEntry entry = register.find(handle).orElseThrow().entry();
+    TransactionEntry entry = register.find(txHandle).orElseThrow().entry();
     assertThat(entry.state()).isEqualTo(State.COMMITTED);
     assertThat(entry.deliverAtMs()).isEqualTo(later);
     assertThat(entry.decided().orElseThrow().queueOffset()).isEqualTo(-1);
@@ -337,9 +337,9 @@ final class TransactionRegisterTest {
   @Test
   void conflictsAreListedNewestFirst() {
     for (int i = 0; i < 5; i++) {
-      Handle handle = scene.prepared("k" + i);
-      scene.end(handle, Decision.COMMIT);
-      scene.end(handle, Decision.ROLLBACK);
+      TxHandle txHandle = scene.prepared("k" + i);
+      scene.end(txHandle, Decision.COMMIT);
+      scene.end(txHandle, Decision.ROLLBACK);
     }
     TransactionDesk.Trail conflicts =
         register.events(
@@ -358,9 +358,9 @@ final class TransactionRegisterTest {
 
   private void decideMany(String prefix, int count) {
     for (int i = 0; i < count; i++) {
-      Handle handle = scene.prepared(prefix + "-" + (10 + i));
-      scene.end(handle, i % 2 == 0 ? Decision.COMMIT : Decision.ROLLBACK);
-      scene.end(handle, Decision.COMMIT);
+      TxHandle txHandle = scene.prepared(prefix + "-" + (10 + i));
+      scene.end(txHandle, i % 2 == 0 ? Decision.COMMIT : Decision.ROLLBACK);
+      scene.end(txHandle, Decision.COMMIT);
     }
   }
 

@@ -14,13 +14,13 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
-import io.escrowmq.tx.requests.BodyMark;
+import io.escrowmq.tx.requests.BodyFingerprint;
 import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.HalfMessage;
 import io.escrowmq.tx.requests.HalfOutcome;
-import io.escrowmq.tx.requests.Handle;
 import io.escrowmq.tx.requests.ParkReason;
 import io.escrowmq.tx.requests.TransactionEvent;
+import io.escrowmq.tx.requests.TxHandle;
 import io.escrowmq.tx.rules.CheckPolicy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -43,9 +43,9 @@ final class TransactionTableTest {
     HalfOutcome outcome = scene.prepare(scene.half("k"));
 
     assertThat(outcome).isInstanceOf(HalfOutcome.Prepared.class);
-    Handle handle = ((HalfOutcome.Prepared) outcome).handle();
-    assertThat(scene.hold(handle).kind()).isEqualTo(HoldKind.TRANSACTION);
-    assertThat(scene.hold(handle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 6_000);
+    TxHandle txHandle = ((HalfOutcome.Prepared) outcome).handle();
+    assertThat(scene.hold(txHandle).kind()).isEqualTo(HoldKind.TRANSACTION);
+    assertThat(scene.hold(txHandle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 6_000);
     assertThat(scene.visible(Scene.QUEUE)).isEmpty();
   }
 
@@ -53,9 +53,9 @@ final class TransactionTableTest {
   void t1_immunityOfTheMessageReplacesTheFirstDelay() {
     HalfMessage immune = immune(Duration.ofSeconds(90));
 
-    Handle handle = ((HalfOutcome.Prepared) scene.prepare(immune)).handle();
+    TxHandle txHandle = ((HalfOutcome.Prepared) scene.prepare(immune)).handle();
 
-    assertThat(scene.hold(handle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 90_000);
+    assertThat(scene.hold(txHandle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 90_000);
   }
 
   @Test
@@ -87,19 +87,19 @@ final class TransactionTableTest {
 
   @Test
   void t2_aRepeatedHalfFindsItselfWhateverQueueItChose() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     HalfMessage again = scene.half(Scene.GROUP, "sender", new QueueId("transfers", 7), "k", 0);
 
     assertThat(scene.prepare(again))
-        .isEqualTo(new HalfOutcome.AlreadyPrepared(handle, Scene.QUEUE));
+        .isEqualTo(new HalfOutcome.AlreadyPrepared(txHandle, Scene.QUEUE));
     scene.restart();
     assertThat(scene.prepare(again))
-        .isEqualTo(new HalfOutcome.AlreadyPrepared(handle, Scene.QUEUE));
+        .isEqualTo(new HalfOutcome.AlreadyPrepared(txHandle, Scene.QUEUE));
   }
 
   @Test
   void t2_aReusedKeyWithAnotherBodyIsAnotherTransaction() {
-    Handle first = scene.prepared("k");
+    TxHandle first = scene.prepared("k");
     HalfMessage other = scene.half(Scene.GROUP, "sender", Scene.QUEUE, "k", 0, "other body");
 
     assertThat(scene.prepare(other)).isInstanceOf(HalfOutcome.Prepared.class);
@@ -116,7 +116,7 @@ final class TransactionTableTest {
             half.clientId(),
             half.queue(),
             Optional.empty(),
-            BodyMark.of(ByteBuffer.allocate(0)),
+            BodyFingerprint.of(ByteBuffer.allocate(0)),
             Optional.empty(),
             0,
             half.encode());
@@ -130,11 +130,11 @@ final class TransactionTableTest {
 
   @Test
   void t3_aHalfAfterRollbackIsANewIncarnation() {
-    Handle first = scene.prepared("k");
+    TxHandle first = scene.prepared("k");
     scene.end(first, Decision.ROLLBACK);
-    Handle second = scene.prepared("k");
+    TxHandle second = scene.prepared("k");
     scene.end(second, Decision.ROLLBACK);
-    Handle third = scene.prepared("k");
+    TxHandle third = scene.prepared("k");
 
     assertThat(third).isNotEqualTo(second).isNotEqualTo(first);
     assertThat(scene.end(third, Decision.COMMIT)).isEqualTo(Scene.decided(Decision.COMMIT));
@@ -144,50 +144,53 @@ final class TransactionTableTest {
 
   @Test
   void t3_aHalfAfterCommitIsRefused() {
-    Handle handle = scene.prepared("k");
-    scene.end(handle, Decision.COMMIT);
+    TxHandle txHandle = scene.prepared("k");
+    scene.end(txHandle, Decision.COMMIT);
 
-    assertThat(scene.prepare(scene.half("k"))).isEqualTo(new HalfOutcome.AlreadyCommitted(handle));
+    assertThat(scene.prepare(scene.half("k")))
+        .isEqualTo(new HalfOutcome.AlreadyCommitted(txHandle));
     assertThat(scene.visible(Scene.QUEUE)).hasSize(1);
   }
 
   @Test
   void t5_commitMakesTheMessageVisible() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
 
-    assertThat(scene.end(handle, Decision.COMMIT)).isEqualTo(Scene.decided(Decision.COMMIT));
+    assertThat(scene.end(txHandle, Decision.COMMIT)).isEqualTo(Scene.decided(Decision.COMMIT));
 
     Message visible = scene.visible(Scene.QUEUE).getFirst();
     assertThat(visible.queueOffset()).isZero();
     assertThat(visible.uniqueKey()).contains("k");
-    assertThat(visible.preparedTransactionOffset()).isEqualTo(handle.a());
+    assertThat(visible.preparedTransactionOffset()).isEqualTo(txHandle.a());
   }
 
   @Test
   void t5_aCommittedMessageWithADeliveryTimeWaitsForItAndStaysCommitted() {
     long deliverAtMs = scene.time.nowMs() + 60_000;
     HalfMessage half = scene.half(Scene.GROUP, "sender", Scene.QUEUE, "k", deliverAtMs);
-    Handle handle = ((HalfOutcome.Prepared) scene.prepare(half)).handle();
+    TxHandle txHandle = ((HalfOutcome.Prepared) scene.prepare(half)).handle();
 
-    assertThat(scene.end(handle, Decision.COMMIT)).isEqualTo(Scene.decided(Decision.COMMIT));
+    assertThat(scene.end(txHandle, Decision.COMMIT)).isEqualTo(Scene.decided(Decision.COMMIT));
 
-    assertThat(scene.events).contains(new TransactionEvent.Scheduled(handle.holdId(), deliverAtMs));
+    assertThat(scene.events)
+        .contains(new TransactionEvent.Scheduled(txHandle.holdId(), deliverAtMs));
     assertThat(scene.visible(Scene.QUEUE)).isEmpty();
-    assertThat(scene.hold(handle).kind()).isEqualTo(HoldKind.DELAY);
-    assertThat(scene.hold(handle).wakeAtMs()).isEqualTo(deliverAtMs);
-    assertCommitted(handle, half);
+    assertThat(scene.hold(txHandle).kind()).isEqualTo(HoldKind.DELAY);
+    assertThat(scene.hold(txHandle).wakeAtMs()).isEqualTo(deliverAtMs);
+    assertCommitted(txHandle, half);
     scene.restart();
-    assertCommitted(handle, half);
+    assertCommitted(txHandle, half);
 
     scene.pass(Duration.ofMinutes(2));
     assertThat(scene.producers.delivered()).isEmpty();
     assertThat(scene.releaseDueDelays()).hasSize(1);
     assertThat(scene.visibleKeys(Scene.QUEUE)).containsExactly("k");
-    assertCommitted(handle, half);
+    assertCommitted(txHandle, half);
 
     scene.pass(Duration.ofMinutes(2));
-    assertThat(scene.storage().tables().get(Decisions.DECIDED_TABLE, row(handle))).isEmpty();
-    assertCommitted(handle, half);
+    assertThat(scene.storage().tables().get(TransactionStateMachine.DECIDED_TABLE, row(txHandle)))
+        .isEmpty();
+    assertCommitted(txHandle, half);
   }
 
   @Test
@@ -210,7 +213,7 @@ final class TransactionTableTest {
     return scene
         .storage()
         .tables()
-        .scan(Decisions.DECIDED_TABLE, Bytes.EMPTY, Optional.empty(), 10_000)
+        .scan(TransactionStateMachine.DECIDED_TABLE, Bytes.EMPTY, Optional.empty(), 10_000)
         .size();
   }
 
@@ -218,10 +221,10 @@ final class TransactionTableTest {
   void t5_aDeliveryTimeThatHasPassedMeansAtOnce() {
     HalfMessage half =
         scene.half(Scene.GROUP, "sender", Scene.QUEUE, "k", scene.time.nowMs() + 1_000);
-    Handle handle = ((HalfOutcome.Prepared) scene.prepare(half)).handle();
+    TxHandle txHandle = ((HalfOutcome.Prepared) scene.prepare(half)).handle();
     scene.time.advanceMs(1_000);
 
-    assertThat(scene.end(handle, Decision.COMMIT)).isEqualTo(Scene.decided(Decision.COMMIT));
+    assertThat(scene.end(txHandle, Decision.COMMIT)).isEqualTo(Scene.decided(Decision.COMMIT));
 
     assertThat(scene.visibleKeys(Scene.QUEUE)).containsExactly("k");
   }
@@ -230,20 +233,20 @@ final class TransactionTableTest {
   void t5_aDelayedMessageRecalledAfterItsCommitStaysCommitted() {
     HalfMessage half =
         scene.half(Scene.GROUP, "sender", Scene.QUEUE, "k", scene.time.nowMs() + 60_000);
-    Handle handle = ((HalfOutcome.Prepared) scene.prepare(half)).handle();
-    scene.end(handle, Decision.COMMIT);
-    Scene.await(scene.storage().write(WriteBatch.of(new Mutation.Discard(handle.holdId()))));
+    TxHandle txHandle = ((HalfOutcome.Prepared) scene.prepare(half)).handle();
+    scene.end(txHandle, Decision.COMMIT);
+    Scene.await(scene.storage().write(WriteBatch.of(new Mutation.Discard(txHandle.holdId()))));
     scene.pass(Duration.ofMinutes(2));
 
-    assertCommitted(handle, half);
+    assertCommitted(txHandle, half);
   }
 
   @Test
   void t7_rollbackMakesItGone() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
 
-    assertThat(scene.end(handle, Decision.ROLLBACK)).isEqualTo(Scene.decided(Decision.ROLLBACK));
-    assertThat(scene.storage().escrow().status(handle.holdId()).state())
+    assertThat(scene.end(txHandle, Decision.ROLLBACK)).isEqualTo(Scene.decided(Decision.ROLLBACK));
+    assertThat(scene.storage().escrow().status(txHandle.holdId()).state())
         .isEqualTo(HoldStatus.State.DISCARDED);
     assertThat(scene.visible(Scene.QUEUE)).isEmpty();
   }
@@ -252,25 +255,25 @@ final class TransactionTableTest {
   void t7_aMessageWithADeliveryTimeCanBeRolledBack() {
     HalfMessage half =
         scene.half(Scene.GROUP, "sender", Scene.QUEUE, "k", scene.time.nowMs() + 60_000);
-    Handle handle = ((HalfOutcome.Prepared) scene.prepare(half)).handle();
+    TxHandle txHandle = ((HalfOutcome.Prepared) scene.prepare(half)).handle();
 
-    assertThat(scene.end(handle, Decision.ROLLBACK)).isEqualTo(Scene.decided(Decision.ROLLBACK));
-    assertThat(scene.end(handle, Decision.COMMIT)).isEqualTo(Scene.conflict(Decision.ROLLBACK));
+    assertThat(scene.end(txHandle, Decision.ROLLBACK)).isEqualTo(Scene.decided(Decision.ROLLBACK));
+    assertThat(scene.end(txHandle, Decision.COMMIT)).isEqualTo(Scene.conflict(Decision.ROLLBACK));
   }
 
   @Test
   void t8_theSameDecisionAgainIsRepeated() {
-    Handle handle = scene.prepared("k");
-    scene.end(handle, Decision.COMMIT);
+    TxHandle txHandle = scene.prepared("k");
+    scene.end(txHandle, Decision.COMMIT);
 
-    assertThat(scene.end(handle, Decision.COMMIT)).isEqualTo(Scene.repeated(Decision.COMMIT));
+    assertThat(scene.end(txHandle, Decision.COMMIT)).isEqualTo(Scene.repeated(Decision.COMMIT));
     assertThat(scene.visible(Scene.QUEUE)).hasSize(1);
   }
 
   @Test
   void t8_theOtherDecisionIsAConflictAndNotObeyed() {
-    Handle committed = scene.prepared("c");
-    Handle rolledBack = scene.prepared("r");
+    TxHandle committed = scene.prepared("c");
+    TxHandle rolledBack = scene.prepared("r");
     scene.end(committed, Decision.COMMIT);
     scene.end(rolledBack, Decision.ROLLBACK);
 
@@ -288,44 +291,45 @@ final class TransactionTableTest {
 
   @Test
   void t9_anUnknownHandleIsNotFound() {
-    assertThat(scene.end(new Handle(1, 2), Decision.COMMIT)).isEqualTo(new Ended.NotFound());
-    assertThat(scene.end(new Handle(1, 2), Decision.ROLLBACK)).isEqualTo(new Ended.NotFound());
+    assertThat(scene.end(new TxHandle(1, 2), Decision.COMMIT)).isEqualTo(new Ended.NotFound());
+    assertThat(scene.end(new TxHandle(1, 2), Decision.ROLLBACK)).isEqualTo(new Ended.NotFound());
   }
 
   @Test
   void t9_aHoldOfAnotherFeatureIsNotFound() {
-    Handle handle = new Handle(3, 4);
+    TxHandle txHandle = new TxHandle(3, 4);
     Scene.await(
         scene
             .storage()
             .write(
                 WriteBatch.of(
                     new Mutation.Hold(
-                        handle.holdId(),
+                        txHandle.holdId(),
                         Scene.QUEUE,
                         SampleMessages.message(Scene.QUEUE, "delayed"),
                         HoldKind.DELAY,
                         scene.time.nowMs() + 1,
                         Bytes.utf8("a delay")))));
 
-    assertThat(scene.end(handle, Decision.COMMIT)).isEqualTo(new Ended.NotFound());
-    assertThat(scene.storage().escrow().status(handle.holdId())).isEqualTo(HoldStatus.HELD);
+    assertThat(scene.end(txHandle, Decision.COMMIT)).isEqualTo(new Ended.NotFound());
+    assertThat(scene.storage().escrow().status(txHandle.holdId())).isEqualTo(HoldStatus.HELD);
   }
 
   @Test
   void t9_anotherGroupMayNotDecide() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
 
-    assertThat(scene.end(handle, "thieves", Decision.COMMIT, DecisionMaker.member("x", "", false)))
+    assertThat(
+            scene.end(txHandle, "thieves", Decision.COMMIT, DecisionMaker.member("x", "", false)))
         .isEqualTo(new Ended.WrongGroup());
     assertThat(scene.visible(Scene.QUEUE)).isEmpty();
-    assertThat(scene.end(handle, "", Decision.COMMIT, DecisionMaker.operator("alice", "by hand")))
+    assertThat(scene.end(txHandle, "", Decision.COMMIT, DecisionMaker.operator("alice", "by hand")))
         .isEqualTo(Scene.decided(Decision.COMMIT));
   }
 
   @Test
   void t10_aDueTransactionIsAskedAboutAndCounted() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     scene.producers.join(Scene.GROUP, "other");
     scene.producers.join(Scene.GROUP, "sender");
     scene.pass(Duration.ofMillis(5_999));
@@ -335,11 +339,11 @@ final class TransactionTableTest {
 
     FakeProducers.Delivered asked = scene.producers.delivered().getFirst();
     assertThat(asked.clientId()).isEqualTo("sender");
-    assertThat(asked.question().handle()).isEqualTo(handle);
+    assertThat(asked.question().handle()).isEqualTo(txHandle);
     assertThat(asked.question().attempt()).isEqualTo(1);
     assertThat(asked.question().message().uniqueKey()).contains("k");
-    assertThat(scene.attributes(handle).attempts()).isEqualTo(1);
-    assertThat(scene.hold(handle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 30_000);
+    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(1);
+    assertThat(scene.hold(txHandle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 30_000);
   }
 
   @Test
@@ -356,35 +360,35 @@ final class TransactionTableTest {
 
   @Test
   void t11_nobodyConnectedCountsNothingAndWritesNothing() {
-    Handle handle = scene.prepared("k");
-    long wakeAtMs = scene.hold(handle).wakeAtMs();
+    TxHandle txHandle = scene.prepared("k");
+    long wakeAtMs = scene.hold(txHandle).wakeAtMs();
 
     for (int i = 0; i < 100; i++) {
       scene.pass(Duration.ofSeconds(30));
     }
 
-    assertThat(scene.attributes(handle).attempts()).isZero();
-    assertThat(scene.hold(handle).wakeAtMs()).isEqualTo(wakeAtMs);
+    assertThat(scene.attributes(txHandle).attempts()).isZero();
+    assertThat(scene.hold(txHandle).wakeAtMs()).isEqualTo(wakeAtMs);
     assertThat(scene.figure("transactions-waiting-for-producer")).isEqualTo(1);
   }
 
   @Test
   void t12_anUnknownAnswerChangesNothingAndKeepsTheMember() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     scene.producers.join(Scene.GROUP, "other");
     scene.producers.join(Scene.GROUP, "sender");
     scene.pass(Duration.ofSeconds(6));
 
-    assertThat(scene.answerUnknown(handle, "sender")).isEqualTo(new Ended.StillOpen());
+    assertThat(scene.answerUnknown(txHandle, "sender")).isEqualTo(new Ended.StillOpen());
     scene.pass(Duration.ofSeconds(30));
 
-    assertThat(scene.attributes(handle).attempts()).isEqualTo(2);
+    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(2);
     assertThat(scene.producers.delivered().getLast().clientId()).isEqualTo("sender");
   }
 
   @Test
   void t13_afterTheLastQuestionItIsParkedNotDropped() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     scene.producers.join(Scene.GROUP, "sender");
     scene.pass(Duration.ofSeconds(6));
     for (int i = 0; i < 20; i++) {
@@ -392,72 +396,72 @@ final class TransactionTableTest {
     }
 
     assertThat(scene.producers.delivered()).hasSize(15);
-    assertThat(scene.hold(handle).kind()).isEqualTo(HoldKind.PARKED);
-    assertThat(scene.attributes(handle).parked()).contains(ParkReason.CHECKS_USED_UP);
+    assertThat(scene.hold(txHandle).kind()).isEqualTo(HoldKind.PARKED);
+    assertThat(scene.attributes(txHandle).parked()).contains(ParkReason.CHECKS_USED_UP);
     assertThat(scene.audits("PARKED")).hasSize(1);
     assertThat(scene.figure("transactions-parked")).isEqualTo(1);
-    assertThat(scene.end(handle, Decision.COMMIT)).isEqualTo(Scene.decided(Decision.COMMIT));
+    assertThat(scene.end(txHandle, Decision.COMMIT)).isEqualTo(Scene.decided(Decision.COMMIT));
     assertThat(scene.visibleKeys(Scene.QUEUE)).containsExactly("k");
   }
 
   @Test
   void t13_anOldTransactionIsParkedEvenIfNobodyWasThere() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     scene.pass(Duration.ofHours(71));
-    assertThat(scene.hold(handle).kind()).isEqualTo(HoldKind.TRANSACTION);
+    assertThat(scene.hold(txHandle).kind()).isEqualTo(HoldKind.TRANSACTION);
     scene.pass(Duration.ofHours(1));
 
-    assertThat(scene.hold(handle).kind()).isEqualTo(HoldKind.PARKED);
-    assertThat(scene.attributes(handle).parked()).contains(ParkReason.TOO_OLD);
-    assertThat(scene.end(handle, Decision.ROLLBACK)).isEqualTo(Scene.decided(Decision.ROLLBACK));
+    assertThat(scene.hold(txHandle).kind()).isEqualTo(HoldKind.PARKED);
+    assertThat(scene.attributes(txHandle).parked()).contains(ParkReason.TOO_OLD);
+    assertThat(scene.end(txHandle, Decision.ROLLBACK)).isEqualTo(Scene.decided(Decision.ROLLBACK));
   }
 
   @Test
   void t13_aClockThatIsAheadMakesNoTransactionOld() {
     try (Scene ahead = new Scene(CheckPolicy.DEFAULT, Sabotage.NONE, "commitlog")) {
-      Handle handle = ahead.prepared("k");
+      TxHandle txHandle = ahead.prepared("k");
       ahead.time.stepWallTo(ahead.time.nowMs() + Duration.ofDays(10).toMillis());
       ahead.restart();
       ahead.pass(Duration.ofHours(1));
-      assertThat(ahead.hold(handle).kind()).isEqualTo(HoldKind.TRANSACTION);
+      assertThat(ahead.hold(txHandle).kind()).isEqualTo(HoldKind.TRANSACTION);
     }
   }
 
   @Test
   void t14_aParkedTransactionCanBeAskedAboutAgain() {
     t13_park();
-    Handle handle = ((HalfOutcome.AlreadyPrepared) scene.prepare(scene.half("k"))).handle();
+    TxHandle txHandle = ((HalfOutcome.AlreadyPrepared) scene.prepare(scene.half("k"))).handle();
     DecisionMaker bob = DecisionMaker.operator("bob", "producer is back");
 
-    assertThat(Scene.await(scene.coordinator().rearm(handle, bob))).isTrue();
-    assertThat(Scene.await(scene.coordinator().rearm(handle, bob))).isFalse();
+    assertThat(Scene.await(scene.coordinator().rearm(txHandle, bob))).isTrue();
+    assertThat(Scene.await(scene.coordinator().rearm(txHandle, bob))).isFalse();
     assertThat(scene.audits("REARMED")).hasSize(1).first().asString().contains("bob");
     scene.pass(Duration.ofSeconds(10));
 
     assertThat(scene.producers.delivered()).hasSize(16);
-    assertThat(scene.attributes(handle).attempts()).isEqualTo(1);
+    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(1);
   }
 
   @Test
   void t14_oneThatWasTooOldIsAskedAboutAgainAsLongAsANewOne() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     scene.pass(Duration.ofHours(73));
-    assertThat(scene.attributes(handle).parked()).contains(ParkReason.TOO_OLD);
+    assertThat(scene.attributes(txHandle).parked()).contains(ParkReason.TOO_OLD);
     scene.producers.join(Scene.GROUP, "sender");
 
     assertThat(
-            Scene.await(scene.coordinator().rearm(handle, DecisionMaker.operator("bob", "back"))))
+            Scene.await(scene.coordinator().rearm(txHandle, DecisionMaker.operator("bob", "back"))))
         .isTrue();
     scene.pass(Duration.ofSeconds(10));
 
     assertThat(scene.producers.delivered()).hasSize(1);
-    assertThat(scene.hold(handle).kind()).isEqualTo(HoldKind.TRANSACTION);
+    assertThat(scene.hold(txHandle).kind()).isEqualTo(HoldKind.TRANSACTION);
     scene.restart();
     scene.producers.leave(Scene.GROUP, "sender");
     scene.pass(Duration.ofHours(71));
-    assertThat(scene.hold(handle).kind()).isEqualTo(HoldKind.TRANSACTION);
+    assertThat(scene.hold(txHandle).kind()).isEqualTo(HoldKind.TRANSACTION);
     scene.pass(Duration.ofHours(1));
-    assertThat(scene.attributes(handle).parked()).contains(ParkReason.TOO_OLD);
+    assertThat(scene.attributes(txHandle).parked()).contains(ParkReason.TOO_OLD);
   }
 
   @Test
@@ -475,12 +479,12 @@ final class TransactionTableTest {
 
   @Test
   void t17_afterTheDecisionRetentionItIsNotFound() {
-    Handle handle = scene.prepared("k");
-    scene.end(handle, Decision.COMMIT);
+    TxHandle txHandle = scene.prepared("k");
+    scene.end(txHandle, Decision.COMMIT);
     scene.time.advance(Duration.ofDays(8));
     scene.storage().maintenance().retain();
 
-    assertThat(scene.end(handle, Decision.COMMIT)).isEqualTo(new Ended.NotFound());
+    assertThat(scene.end(txHandle, Decision.COMMIT)).isEqualTo(new Ended.NotFound());
     assertThat(scene.visible(Scene.QUEUE).size()).isLessThanOrEqualTo(1);
   }
 
@@ -493,13 +497,13 @@ final class TransactionTableTest {
     assertThat(scene.producers.delivered()).hasSize(15);
   }
 
-  private void assertCommitted(Handle handle, HalfMessage half) {
-    assertThat(scene.end(handle, Decision.COMMIT)).isEqualTo(Scene.repeated(Decision.COMMIT));
-    assertThat(scene.end(handle, Decision.ROLLBACK)).isEqualTo(Scene.conflict(Decision.COMMIT));
-    assertThat(scene.prepare(half)).isEqualTo(new HalfOutcome.AlreadyCommitted(handle));
+  private void assertCommitted(TxHandle txHandle, HalfMessage half) {
+    assertThat(scene.end(txHandle, Decision.COMMIT)).isEqualTo(Scene.repeated(Decision.COMMIT));
+    assertThat(scene.end(txHandle, Decision.ROLLBACK)).isEqualTo(Scene.conflict(Decision.COMMIT));
+    assertThat(scene.prepare(half)).isEqualTo(new HalfOutcome.AlreadyCommitted(txHandle));
   }
 
-  private static Bytes row(Handle handle) {
-    return Decisions.rowKey(handle.holdId());
+  private static Bytes row(TxHandle txHandle) {
+    return TransactionStateMachine.rowKey(txHandle.holdId());
   }
 }

@@ -1,8 +1,8 @@
 package io.escrowmq.benchmarks.engines;
 
-import io.escrowmq.benchmarks.harness.Measurement;
-import io.escrowmq.benchmarks.harness.Setup;
-import io.escrowmq.benchmarks.harness.Stores;
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.LoadResult;
+import io.escrowmq.benchmarks.harness.StorageLoad;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBuilder;
@@ -20,9 +20,10 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 
 /**
- * Measures the commitlog engine without network or broker and reports ratios to the raw disk in the same run.
+ * Measures the commitlog engine without network or broker and reports ratios to the raw disk in the
+ * same run.
  */
-public record CommitLogBenchmark(Setup setup) {
+public record CommitLogBenchmark(BenchmarkSetup setup) {
 
   private static final int BODY_BYTES = 1024;
 
@@ -40,8 +41,8 @@ public record CommitLogBenchmark(Setup setup) {
         raw.measure(1024 * record, true, length));
     append(Durability.WRITTEN, 1024, "256 KiB, no sync", raw.measure(256 * 1024, false, length));
     halfLoad(raw.measure(4096, true, length));
-    Measurement few = measure(Durability.WRITTEN, 16, 1024, 0);
-    Measurement many = measure(Durability.WRITTEN, 100_000, 1024, 0);
+    LoadResult few = measure(Durability.WRITTEN, 16, 1024, 0);
+    LoadResult many = measure(Durability.WRITTEN, 100_000, 1024, 0);
     setup.print("written, 16 queues             %s%n", few);
     setup.print(
         "written, 100 k queues          %s   = %.2f of 16 queues%n",
@@ -50,9 +51,9 @@ public record CommitLogBenchmark(Setup setup) {
     recovery();
   }
 
-  private void append(Durability durability, int window, String rawName, Measurement raw)
+  private void append(Durability durability, int window, String rawName, LoadResult raw)
       throws Exception {
-    Measurement engine = measure(durability, 16, window, 0);
+    LoadResult engine = measure(durability, 16, window, 0);
     setup.print("raw: %-25s %s%n", rawName, raw);
     setup.print(
         "%-7s window %-5d            %s   = %.2f of raw bandwidth%n",
@@ -62,9 +63,9 @@ public record CommitLogBenchmark(Setup setup) {
         engine.megabytesPerSecond() / raw.megabytesPerSecond());
   }
 
-  private void halfLoad(Measurement raw) throws Exception {
+  private void halfLoad(LoadResult raw) throws Exception {
     double full = measure(Durability.DURABLE, 16, 64, 0).perSecond();
-    Measurement half = measure(Durability.DURABLE, 16, 64, full / 2);
+    LoadResult half = measure(Durability.DURABLE, 16, 64, full / 2);
     setup.print("raw: 4 KiB + fdatasync             %s%n", raw);
     setup.print(
         "durable at half load           %s   = p99 %.2f of raw fdatasync p99%n",
@@ -72,29 +73,31 @@ public record CommitLogBenchmark(Setup setup) {
   }
 
   /**
-   * Keeps {@code window} appends in flight, at no more than {@code rate} appends per second (0 for unlimited).
+   * Keeps {@code window} appends in flight, at no more than {@code rate} appends per second (0 for
+   * unlimited).
    */
-  private Measurement measure(Durability durability, int queues, int window, double rate)
+  private LoadResult measure(Durability durability, int queues, int window, double rate)
       throws Exception {
     try (Storage storage = open(fresh(), durability)) {
       Message[] messages = messages(queues);
-      Stores.append(storage, messages, window, rate, Duration.ofSeconds(2));
-      return Stores.append(storage, messages, window, rate, setup.length());
+      StorageLoad.append(storage, messages, window, rate, Duration.ofSeconds(2));
+      return StorageLoad.append(storage, messages, window, rate, setup.length());
     }
   }
 
   private void read() throws Exception {
     QueueId queue = new QueueId("bench-0", 0);
     try (Storage storage = open(fresh(), Durability.WRITTEN)) {
-      Stores.append(storage, new Message[] {message(queue)}, 1024, 0, setup.length());
+      StorageLoad.append(storage, new Message[] {message(queue)}, 1024, 0, setup.length());
       setup.print(
           "read back, 64 at a time        %s%n",
-          Stores.read(storage, queue, 0, new ReadLimits(64, 256 * 1024), Duration.ofHours(1)));
+          StorageLoad.read(storage, queue, 0, new ReadLimits(64, 256 * 1024), Duration.ofHours(1)));
     }
   }
 
   /**
-   * Measures crash recovery. The store is abandoned without being closed, so everything must be replayed.
+   * Measures crash recovery. The store is abandoned without being closed, so everything must be
+   * replayed.
    */
   private void recovery() throws Exception {
     Path crashed = fresh();
@@ -123,16 +126,14 @@ public record CommitLogBenchmark(Setup setup) {
   }
 
   private Path fresh() throws IOException {
-    return Stores.fresh(setup.directory().resolve("engine"));
+    return StorageLoad.deleteDirectory(setup.directory().resolve("engine"));
   }
 
   private static Storage open(Path store, Durability durability) {
-    return Stores.open("commitlog", store, durability, Map.of());
+    return StorageLoad.open("commitlog", store, durability, Map.of());
   }
 
-  /**
-   * Returns one message for each queue.
-   */
+  /** Returns one message for each queue. */
   private static Message[] messages(int queues) {
     return IntStream.range(0, queues)
         .mapToObj(i -> message(new QueueId("bench-" + i / 1000, i % 1000)))

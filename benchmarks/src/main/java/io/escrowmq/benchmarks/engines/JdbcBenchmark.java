@@ -1,9 +1,9 @@
 package io.escrowmq.benchmarks.engines;
 
-import io.escrowmq.benchmarks.harness.Measurement;
-import io.escrowmq.benchmarks.harness.Setup;
-import io.escrowmq.benchmarks.harness.Stores;
-import io.escrowmq.benchmarks.harness.Turns;
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.LoadResult;
+import io.escrowmq.benchmarks.harness.RoundResults;
+import io.escrowmq.benchmarks.harness.StorageLoad;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
@@ -16,41 +16,43 @@ import java.util.Map;
 import org.HdrHistogram.Histogram;
 
 /**
- * Measures the JDBC engine without network or broker and reports ratios to the raw database in the same run. Both use the same rows, one connection and the same durability. They alternate in rounds of one second, so that both see the same machine conditions.
+ * Measures the JDBC engine without network or broker and reports ratios to the raw database in the
+ * same run. Both use the same rows, one connection and the same durability. They alternate in
+ * rounds of one second, so that both see the same machine conditions.
  */
-public record JdbcBenchmark(Setup setup, int turns) {
+public record JdbcBenchmark(BenchmarkSetup setup, int turns) {
 
   private static final String TOPIC = "load";
   private static final int RAW_BATCH = 500;
   private static final int WINDOW = 2048;
-  private static final int WARM_UP_TURNS = 5;
-  private static final Message[] PLAIN = Stores.messages(TOPIC, "");
-  private static final Message[] KEYED = Stores.messages(TOPIC, Stores.UNIQUE_ID);
+  private static final int WARM_UP_ROUNDS = 5;
+  private static final Message[] PLAIN = StorageLoad.messages(TOPIC, "");
+  private static final Message[] KEYED = StorageLoad.messages(TOPIC, StorageLoad.UNIQUE_ID);
   private static final ReadLimits PAGE = new ReadLimits(500, 4 << 20);
-  private static final Duration TURN = Duration.ofSeconds(1);
-  private static final Duration FILL = Duration.ofSeconds(4);
+  private static final Duration ROUND_DURATION = Duration.ofSeconds(1);
+  private static final Duration FILL_DURATION = Duration.ofSeconds(4);
 
-  public JdbcBenchmark(Setup setup) {
-    this(setup, Math.toIntExact(setup.length().toSeconds()));
+  public JdbcBenchmark(BenchmarkSetup benchmarkSetup) {
+    this(benchmarkSetup, Math.toIntExact(benchmarkSetup.length().toSeconds()));
   }
 
   public void run() throws Exception {
-    Stores.withDatabase(setup.options(), "bench", this::run);
+    StorageLoad.withDatabase(setup.options(), "bench", this::run);
   }
 
   private void run(String url) throws Exception {
     try (RawDatabase raw = new RawDatabase(url)) {
       setup.print(
           "%nengine jdbc on %s%n%d queues, bodies of %d bytes, turns of %d s%n",
-          raw.version(), Stores.QUEUES, Stores.BODY_BYTES, TURN.toSeconds());
+          raw.version(), StorageLoad.QUEUES, StorageLoad.BODY_BYTES, ROUND_DURATION.toSeconds());
       try (Storage storage = open(url)) {
         double full = append(storage, raw);
         halfLoad(storage, raw, full / 2);
       }
       raw.dropAll();
       try (Storage storage = open(url)) {
-        raw.insert(RAW_BATCH, 0, FILL);
-        Stores.append(storage, KEYED, WINDOW, 0, FILL);
+        raw.insert(RAW_BATCH, 0, FILL_DURATION);
+        StorageLoad.append(storage, KEYED, WINDOW, 0, FILL_DURATION);
       }
       raw.vacuum();
       try (Storage storage = open(url)) {
@@ -59,91 +61,90 @@ public record JdbcBenchmark(Setup setup, int turns) {
     }
   }
 
-  /**
-   * Measures appends at the maximum rate and returns the rate of messages without a key.
-   */
+  /** Measures appends at the maximum rate and returns the rate of messages without a key. */
   private double append(Storage storage, RawDatabase raw) throws Exception {
-    Turns bare = new Turns();
-    Turns plain = new Turns();
-    Turns keyed = new Turns();
-    long groups = Stores.groups(storage);
-    for (int turn = -WARM_UP_TURNS; turn < turns; turn++) {
-      bare.add(turn, raw.insert(RAW_BATCH, 0, TURN));
-      plain.add(turn, Stores.append(storage, PLAIN, WINDOW, 0, TURN));
-      keyed.add(turn, Stores.append(storage, KEYED, WINDOW, 0, TURN));
-      groups = turn < 0 ? Stores.groups(storage) : groups;
+    RoundResults baseline = new RoundResults();
+    RoundResults plain = new RoundResults();
+    RoundResults keyed = new RoundResults();
+    long commits = StorageLoad.commitCount(storage);
+    for (int turn = -WARM_UP_ROUNDS; turn < turns; turn++) {
+      baseline.add(turn, raw.insert(RAW_BATCH, 0, ROUND_DURATION));
+      plain.add(turn, StorageLoad.append(storage, PLAIN, WINDOW, 0, ROUND_DURATION));
+      keyed.add(turn, StorageLoad.append(storage, KEYED, WINDOW, 0, ROUND_DURATION));
+      commits = turn < 0 ? StorageLoad.commitCount(storage) : commits;
     }
     long rows = plain.sum().operations() + keyed.sum().operations();
-    setup.print("raw insert, %d rows a commit  %s%n", RAW_BATCH, bare.sum());
-    print("append, window " + WINDOW, plain, bare);
-    print("append with key index", keyed, bare);
-    setup.print("  %d rows a commit%n", rows / (Stores.groups(storage) - groups));
+    setup.print("raw insert, %d rows a commit  %s%n", RAW_BATCH, baseline.sum());
+    print("append, window " + WINDOW, plain, baseline);
+    print("append with key index", keyed, baseline);
+    setup.print("  %d rows a commit%n", rows / (StorageLoad.commitCount(storage) - commits));
     return plain.sum().perSecond();
   }
 
   /**
-   * Measures the acknowledgement latency at a given rate and compares it with raw commits of the same number of rows. There are two baselines: the duration of the commit itself, and the latency from the time at which the commit was due. The latter applies to callers that do not slow down after a slow commit, such as the engine's callers.
+   * Measures the acknowledgement latency at a given rate and compares it with raw commits of the
+   * same number of rows. There are two baselines: the duration of the commit itself, and the
+   * latency from the time at which the commit was due. The latter applies to callers that do not
+   * slow down after a slow commit, such as the engine's callers.
    */
   private void halfLoad(Storage storage, RawDatabase raw, double rate) throws Exception {
-    Turns bare = new Turns();
-    Turns due = new Turns();
-    Turns engine = new Turns();
+    RoundResults baseline = new RoundResults();
+    RoundResults due = new RoundResults();
+    RoundResults engine = new RoundResults();
     int batch = 1;
-    for (int turn = -WARM_UP_TURNS; turn < turns; turn++) {
-      long groups = Stores.groups(storage);
-      Measurement engineTurn = Stores.append(storage, PLAIN, 2 * WINDOW, rate, TURN);
-      groups = Stores.groups(storage) - groups;
-      batch = (int) Math.max(1, engineTurn.operations() / groups);
+    for (int turn = -WARM_UP_ROUNDS; turn < turns; turn++) {
+      long commits = StorageLoad.commitCount(storage);
+      LoadResult engineTurn = StorageLoad.append(storage, PLAIN, 2 * WINDOW, rate, ROUND_DURATION);
+      commits = StorageLoad.commitCount(storage) - commits;
+      batch = (int) Math.max(1, engineTurn.operations() / commits);
       Histogram fromDue = new Histogram(3);
-      Measurement bareTurn = raw.insert(batch, rate, TURN, fromDue);
+      LoadResult bareTurn = raw.insert(batch, rate, ROUND_DURATION, fromDue);
       engine.add(turn, engineTurn);
-      bare.add(turn, bareTurn);
+      baseline.add(turn, bareTurn);
       due.add(turn, bareTurn.withLatency(fromDue));
     }
-    setup.print("raw commit of %d rows, paced  %s%n", batch, bare.sum());
+    setup.print("raw commit of %d rows, paced  %s%n", batch, baseline.sum());
     setup.print("  from when it was due        %s%n", due.sum());
     setup.print(
         "acknowledgement, half load    %s   = p99 in the median turn %.2f of a raw commit's,"
             + " %.2f of one's from when it was due; over all turns %.2f and %.2f%n",
         engine.sum(),
-        engine.medianRatio(bare, 99),
+        engine.medianRatio(baseline, 99),
         engine.medianRatio(due, 99),
-        engine.sum().millis(99) / bare.sum().millis(99),
+        engine.sum().millis(99) / baseline.sum().millis(99),
         engine.sum().millis(99) / due.sum().millis(99));
   }
 
-  /**
-   * Repeatedly reads all queues from the first to the last, page by page.
-   */
+  /** Repeatedly reads all queues from the first to the last, page by page. */
   private void catchUp(Storage storage, RawDatabase raw) throws SQLException {
-    Turns bare = new Turns();
-    Turns engine = new Turns();
+    RoundResults baseline = new RoundResults();
+    RoundResults engine = new RoundResults();
     int number = 0;
     long offset = 0;
-    for (int turn = -2 * WARM_UP_TURNS; turn < turns; turn++) {
-      bare.add(turn, raw.select(PAGE.maxMessages(), TURN));
-      Turns engineTurn = new Turns();
-      Duration left = TURN;
+    for (int turn = -2 * WARM_UP_ROUNDS; turn < turns; turn++) {
+      baseline.add(turn, raw.select(PAGE.maxMessages(), ROUND_DURATION));
+      RoundResults engineTurn = new RoundResults();
+      Duration left = ROUND_DURATION;
       while (left.isPositive()) {
         QueueId queue = new QueueId(TOPIC, number);
-        Measurement part = Stores.read(storage, queue, offset, PAGE, left);
+        LoadResult part = StorageLoad.read(storage, queue, offset, PAGE, left);
         engineTurn.add(part);
         left = left.minusNanos(part.nanos());
-        number = left.isPositive() ? (number + 1) % Stores.QUEUES : number;
+        number = left.isPositive() ? (number + 1) % StorageLoad.QUEUES : number;
         offset = left.isPositive() ? 0 : offset + part.operations();
       }
       engine.add(turn, engineTurn.sum());
     }
-    setup.print("raw select, %d rows a page   %s%n", PAGE.maxMessages(), bare.sum());
-    print("catch-up read", engine, bare);
+    setup.print("raw select, %d rows a page   %s%n", PAGE.maxMessages(), baseline.sum());
+    print("catch-up read", engine, baseline);
   }
 
-  private void print(String what, Turns engine, Turns bare) {
-    setup.print("%-29s %s%n", what, engine.beside(bare, "raw"));
+  private void print(String label, RoundResults engine, RoundResults baseline) {
+    setup.print("%-29s %s%n", label, engine.formatAgainst(baseline, "raw"));
   }
 
   private Storage open(String url) {
     Path folder = setup.directory().resolve("jdbc");
-    return Stores.open("jdbc", folder, Durability.DURABLE, Map.of("url", url));
+    return StorageLoad.open("jdbc", folder, Durability.DURABLE, Map.of("url", url));
   }
 }

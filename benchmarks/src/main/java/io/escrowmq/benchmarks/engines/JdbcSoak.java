@@ -1,8 +1,8 @@
 package io.escrowmq.benchmarks.engines;
 
-import io.escrowmq.benchmarks.harness.Measurement;
-import io.escrowmq.benchmarks.harness.Setup;
-import io.escrowmq.benchmarks.harness.Stores;
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.LoadResult;
+import io.escrowmq.benchmarks.harness.StorageLoad;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.HoldId;
@@ -26,9 +26,12 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
 /**
- * Tests whether the JDBC engine keeps its performance for minutes or hours while another session stays idle in a transaction, which prevents the database from vacuuming old row versions. Sends and transactions run continuously at a fixed rate. Once per minute, a short burst is compared with a burst of raw inserts.
+ * Tests whether the JDBC engine keeps its performance for minutes or hours while another session
+ * stays idle in a transaction, which prevents the database from vacuuming old row versions. Sends
+ * and transactions run continuously at a fixed rate. Once per minute, a short burst is compared
+ * with a burst of raw inserts.
  */
-public record JdbcSoak(Setup setup) {
+public record JdbcSoak(BenchmarkSetup setup) {
 
   private static final double SENDS_PER_SECOND = 2_000;
   private static final double TRANSACTIONS_PER_SECOND = 200;
@@ -36,17 +39,11 @@ public record JdbcSoak(Setup setup) {
   private static final Duration BURST = Duration.ofSeconds(2);
   private static final int WINDOW = 2048;
   private static final int RAW_BATCH = 500;
-  private static final Message[] MESSAGES = Stores.messages("soak", Stores.UNIQUE_ID);
+  private static final Message[] MESSAGES = StorageLoad.messages("soak", StorageLoad.UNIQUE_ID);
 
-  /**
-   * The results of one minute.
-   */
+  /** The results of one minute. */
   private record Minute(
-      Measurement sends,
-      Transactions transactions,
-      long commits,
-      Measurement raw,
-      Measurement burst) {
+      LoadResult sends, Transactions transactions, long commits, LoadResult raw, LoadResult burst) {
 
     double ratio() {
       return burst.perSecond() / raw.perSecond();
@@ -54,7 +51,8 @@ public record JdbcSoak(Setup setup) {
   }
 
   /**
-   * The latency of a hold followed by its release, and the longest duration of a query for due holds.
+   * The latency of a hold followed by its release, and the longest duration of a query for due
+   * holds.
    */
   private record Transactions(Histogram latency, double worstDueMs) {
 
@@ -64,7 +62,7 @@ public record JdbcSoak(Setup setup) {
   }
 
   public void run() throws Exception {
-    Stores.withDatabase(setup.options(), "soak", this::run);
+    StorageLoad.withDatabase(setup.options(), "soak", this::run);
   }
 
   private void run(String url) throws Exception {
@@ -73,7 +71,7 @@ public record JdbcSoak(Setup setup) {
         Storage storage =
             // A very long write deadline, so that a machine stall shows in the results instead of
             // ending the run.
-            Stores.open(
+            StorageLoad.open(
                 "jdbc",
                 setup.directory().resolve("jdbc"),
                 Durability.DURABLE,
@@ -87,7 +85,7 @@ public record JdbcSoak(Setup setup) {
       if (idle) {
         other.setAutoCommit(false);
         other.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
-        RawVendor.ask(other, "select pg_current_xact_id()");
+        RawSqlDialect.queryFirstValue(other, "select pg_current_xact_id()");
       }
       setup.print(
           "minute  commits  send p50   p99 ms  transaction p50   p99 ms  due ms   raw rows/s"
@@ -128,21 +126,19 @@ public record JdbcSoak(Setup setup) {
   }
 
   private Minute minute(Storage storage, RawDatabase raw, Duration paced) throws Exception {
-    long before = Stores.groups(storage);
+    long before = StorageLoad.commitCount(storage);
     CompletableFuture<Transactions> transactions =
         CompletableFuture.supplyAsync(
             () -> transactions(storage, paced), Thread.ofVirtual()::start);
-    Measurement sends = Stores.append(storage, MESSAGES, 256, SENDS_PER_SECOND, paced);
-    long commits = Stores.groups(storage) - before;
+    LoadResult sends = StorageLoad.append(storage, MESSAGES, 256, SENDS_PER_SECOND, paced);
+    long commits = StorageLoad.commitCount(storage) - before;
     Transactions decided = transactions.get();
-    Measurement bare = raw.insert(RAW_BATCH, 0, BURST);
-    Measurement burst = Stores.append(storage, MESSAGES, WINDOW, 0, BURST);
+    LoadResult bare = raw.insert(RAW_BATCH, 0, BURST);
+    LoadResult burst = StorageLoad.append(storage, MESSAGES, WINDOW, 0, BURST);
     return new Minute(sends, decided, commits, bare, burst);
   }
 
-  /**
-   * Runs transactions sequentially at a fixed rate. Each holds a message and then releases it.
-   */
+  /** Runs transactions sequentially at a fixed rate. Each holds a message and then releases it. */
   private Transactions transactions(Storage storage, Duration length) {
     Histogram latency = new Histogram(3);
     Message message = MESSAGES[0];
@@ -161,11 +157,11 @@ public record JdbcSoak(Setup setup) {
       write(storage, new Mutation.Release(id));
       latency.recordValue(System.nanoTime() - begin);
       if (number % (long) TRANSACTIONS_PER_SECOND == 0) {
-        long asked = System.nanoTime();
+        long queryStart = System.nanoTime();
         storage
             .escrow()
             .due(HoldKind.TRANSACTION, Optional.empty(), System.currentTimeMillis(), 100);
-        worstDueMs = Math.max(worstDueMs, (System.nanoTime() - asked) / 1e6);
+        worstDueMs = Math.max(worstDueMs, (System.nanoTime() - queryStart) / 1e6);
       }
     }
     return new Transactions(latency, worstDueMs);
@@ -180,11 +176,12 @@ public record JdbcSoak(Setup setup) {
   }
 
   /**
-   * Returns the numbers of dead row versions that have not been vacuumed, according to the latest database statistics.
+   * Returns the numbers of dead row versions that have not been vacuumed, according to the latest
+   * database statistics.
    */
   private static String deadRows(String url) throws SQLException {
     try (Connection connection = DriverManager.getConnection(url)) {
-      return RawVendor.ask(
+      return RawSqlDialect.queryFirstValue(
           connection,
           "select coalesce(string_agg(relname || ' ' || n_dead_tup, ', ' order by n_dead_tup desc),"
               + " 'none') from pg_stat_user_tables where n_dead_tup > 1000 and schemaname ="

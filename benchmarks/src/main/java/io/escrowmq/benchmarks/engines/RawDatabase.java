@@ -1,7 +1,7 @@
 package io.escrowmq.benchmarks.engines;
 
-import io.escrowmq.benchmarks.harness.Measurement;
-import io.escrowmq.benchmarks.harness.Stores;
+import io.escrowmq.benchmarks.harness.LoadResult;
+import io.escrowmq.benchmarks.harness.StorageLoad;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -18,7 +18,9 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The database baseline: a minimal program on one connection. It inserts batches of rows like the engine's into a table with the same columns and indexes, commits after each batch, and selects the rows in order.
+ * The database baseline: a minimal program on one connection. It inserts batches of rows like the
+ * engine's into a table with the same columns and indexes, commits after each batch, and selects
+ * the rows in order.
  */
 final class RawDatabase implements AutoCloseable {
 
@@ -28,8 +30,10 @@ final class RawDatabase implements AutoCloseable {
 
   /**
    * A column of the table.
-   * @param type a generic type name that {@link RawVendor} maps to an SQL type
-   * @param value returns the value for the row at the given index in its batch; null for a column without values
+   *
+   * @param type a generic type name that {@link RawSqlDialect} maps to an SQL type
+   * @param value returns the value for the row at the given index in its batch; null for a column
+   *     without values
    */
   private record Column(String name, String type, @Nullable IntFunction<Object> value) {
 
@@ -48,18 +52,18 @@ final class RawDatabase implements AutoCloseable {
     }
   }
 
-  private final RawVendor vendor;
+  private final RawSqlDialect vendor;
   private final Connection connection;
-  private final byte[] body = new byte[Stores.BODY_BYTES];
-  private final long[] nextOffsets = new long[Stores.QUEUES];
+  private final byte[] body = new byte[StorageLoad.BODY_BYTES];
+  private final long[] nextOffsets = new long[StorageLoad.QUEUES];
   private long position;
   private int selectQueue;
   private long selectOffset;
 
   private final List<Column> columns =
       List.of(
-          new Column("queue_id", "int", i -> i % Stores.QUEUES),
-          new Column("queue_offset", "long", i -> nextOffsets[i % Stores.QUEUES]++),
+          new Column("queue_id", "int", i -> i % StorageLoad.QUEUES),
+          new Column("queue_offset", "long", i -> nextOffsets[i % StorageLoad.QUEUES]++),
           new Column("position", "long", _ -> ++position),
           new Column("store_ms", "long", _ -> 1_700_000_000_000L),
           new Column("size_bytes", "int", _ -> 1),
@@ -79,7 +83,7 @@ final class RawDatabase implements AutoCloseable {
           new Column("exact", "bytes", null));
 
   RawDatabase(String url) throws SQLException {
-    this.vendor = RawVendor.of(url);
+    this.vendor = RawSqlDialect.of(url);
     this.connection = DriverManager.getConnection(vendor.url(url));
     create();
     connection.setAutoCommit(false);
@@ -99,7 +103,8 @@ final class RawDatabase implements AutoCloseable {
   }
 
   /**
-   * Resets the schema to an empty baseline table. The engine's tables are dropped; the engine recreates them.
+   * Resets the schema to an empty baseline table. The engine's tables are dropped; the engine
+   * recreates them.
    */
   void dropAll() throws SQLException {
     try (Statement statement = connection.createStatement()) {
@@ -112,7 +117,8 @@ final class RawDatabase implements AutoCloseable {
   }
 
   /**
-   * Brings all tables into the state that background maintenance would reach some time after the writes.
+   * Brings all tables into the state that background maintenance would reach some time after the
+   * writes.
    */
   void vacuum() throws SQLException {
     connection.setAutoCommit(true);
@@ -123,9 +129,7 @@ final class RawDatabase implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the product name, the version and the settings that determine the cost of a commit.
-   */
+  /** Returns the product name, the version and the settings that determine the cost of a commit. */
   String version() throws SQLException {
     String version = vendor.version(connection);
     connection.commit();
@@ -134,17 +138,20 @@ final class RawDatabase implements AutoCloseable {
 
   /**
    * Repeatedly inserts a batch and commits.
+   *
    * @param rate the maximum number of rows per second, or 0 for unlimited
    */
-  Measurement insert(int batch, double rate, Duration length) throws SQLException {
+  LoadResult insert(int batch, double rate, Duration length) throws SQLException {
     return insert(batch, rate, length, new Histogram(3));
   }
 
   /**
-   * Repeatedly inserts a batch and commits, and also records the latency seen by a caller whose rows arrive at the given rate regardless of the database's speed.
+   * Repeatedly inserts a batch and commits, and also records the latency seen by a caller whose
+   * rows arrive at the given rate regardless of the database's speed.
+   *
    * @param fromDue receives the nanoseconds from the time each commit was due until its completion
    */
-  Measurement insert(int batch, double rate, Duration length, Histogram fromDue)
+  LoadResult insert(int batch, double rate, Duration length, Histogram fromDue)
       throws SQLException {
     Histogram latency = new Histogram(3);
     long start = System.nanoTime();
@@ -162,7 +169,7 @@ final class RawDatabase implements AutoCloseable {
       fromDue.recordValue(end - due);
       rows += batch;
     }
-    return new Measurement(rows, rows * body.length, System.nanoTime() - start, latency);
+    return new LoadResult(rows, rows * body.length, System.nanoTime() - start, latency);
   }
 
   private void insert(int batch) throws SQLException {
@@ -172,10 +179,8 @@ final class RawDatabase implements AutoCloseable {
         columns.stream().map(column -> column.values(batch)).toArray(Object[][]::new));
   }
 
-  /**
-   * Repeatedly reads the queues one after another, each in offset order and page by page.
-   */
-  Measurement select(int page, Duration length) throws SQLException {
+  /** Repeatedly reads the queues one after another, each in offset order and page by page. */
+  LoadResult select(int page, Duration length) throws SQLException {
     connection.setAutoCommit(true);
     Histogram latency = new Histogram(3);
     long start = System.nanoTime();
@@ -200,7 +205,7 @@ final class RawDatabase implements AutoCloseable {
         rows += found;
         selectOffset += found;
         if (found == 0) {
-          selectQueue = (selectQueue + 1) % Stores.QUEUES;
+          selectQueue = (selectQueue + 1) % StorageLoad.QUEUES;
           selectOffset = 0;
         }
         latency.recordValue(System.nanoTime() - begin);
@@ -208,7 +213,7 @@ final class RawDatabase implements AutoCloseable {
     } finally {
       connection.setAutoCommit(false);
     }
-    return new Measurement(rows, bytes, System.nanoTime() - start, latency);
+    return new LoadResult(rows, bytes, System.nanoTime() - start, latency);
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.escrowmq.benchmarks.engines;
 
-import io.escrowmq.benchmarks.harness.Measurement;
+import io.escrowmq.benchmarks.harness.LoadResult;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -11,7 +11,8 @@ import java.time.Duration;
 import org.HdrHistogram.Histogram;
 
 /**
- * The disk baseline: a minimal program that repeatedly writes a block into preallocated space and syncs it.
+ * The disk baseline: a minimal program that repeatedly writes a block into preallocated space and
+ * syncs it.
  */
 final class RawDisk {
 
@@ -23,10 +24,8 @@ final class RawDisk {
     this.file = directory.resolve("raw-probe");
   }
 
-  /**
-   * Writes blocks of the given size, either syncing after each block or never.
-   */
-  Measurement measure(int blockBytes, boolean sync, Duration length) throws IOException {
+  /** Writes blocks of the given size, either syncing after each block or never. */
+  LoadResult measure(int blockBytes, boolean sync, Duration length) throws IOException {
     ByteBuffer block = ByteBuffer.allocateDirect(blockBytes);
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -48,7 +47,7 @@ final class RawDisk {
         latency.recordValue(after - now);
         now = after;
       }
-      return new Measurement(operations, operations * blockBytes, now - start, latency);
+      return new LoadResult(operations, operations * blockBytes, now - start, latency);
     } finally {
       Files.deleteIfExists(file);
     }

@@ -1,9 +1,9 @@
 package io.escrowmq.benchmarks.engines;
 
-import io.escrowmq.benchmarks.harness.Measurement;
-import io.escrowmq.benchmarks.harness.Setup;
-import io.escrowmq.benchmarks.harness.Stores;
-import io.escrowmq.benchmarks.harness.Turns;
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.LoadResult;
+import io.escrowmq.benchmarks.harness.RoundResults;
+import io.escrowmq.benchmarks.harness.StorageLoad;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.ReadLimits;
@@ -23,58 +23,62 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * Measures the RocksDB engine without network or broker and reports the ratio to a plain write loop on the same library in the same run. Both write the same rows (a message, plus an index entry if it has a unique ID) with the same durability; the loop writes batches of 512. They alternate in rounds of half a second, so that both see the same machine conditions.
+ * Measures the RocksDB engine without network or broker and reports the ratio to a plain write loop
+ * on the same library in the same run. Both write the same rows (a message, plus an index entry if
+ * it has a unique ID) with the same durability; the loop writes batches of 512. They alternate in
+ * rounds of half a second, so that both see the same machine conditions.
  */
-public record RocksDbBenchmark(Setup setup) {
+public record RocksDbBenchmark(BenchmarkSetup setup) {
 
   private static final int BATCH = 512;
   private static final int WINDOW = 4096;
-  private static final int WARM_UP_TURNS = 4;
-  private static final byte[] NOTHING = new byte[0];
-  private static final Duration TURN = Duration.ofMillis(500);
+  private static final int WARM_UP_ROUNDS = 4;
+  private static final byte[] EMPTY_VALUE = new byte[0];
+  private static final Duration ROUND_DURATION = Duration.ofMillis(500);
   private static final ReadLimits PAGE = new ReadLimits(512, 1 << 20);
 
   public void run() throws Exception {
     RocksDB.loadLibrary();
     setup.print(
         "%nengine rocksdb, RocksDB %s%n%d queues, bodies of %d bytes, turns of %d ms%n",
-        RocksDB.rocksdbVersion(), Stores.QUEUES, Stores.BODY_BYTES, TURN.toMillis());
+        RocksDB.rocksdbVersion(),
+        StorageLoad.QUEUES,
+        StorageLoad.BODY_BYTES,
+        ROUND_DURATION.toMillis());
     for (Durability durability : new Durability[] {Durability.DURABLE, Durability.WRITTEN}) {
       compare(durability, "");
-      compare(durability, Stores.UNIQUE_ID);
+      compare(durability, StorageLoad.UNIQUE_ID);
     }
   }
 
   private void compare(Durability durability, String properties) throws Exception {
-    Message[] messages = Stores.messages("load", properties);
-    Turns bare = new Turns();
-    Turns engine = new Turns();
-    Path bareStore = Stores.fresh(setup.directory().resolve("bare"));
+    Message[] messages = StorageLoad.messages("load", properties);
+    RoundResults bare = new RoundResults();
+    RoundResults engine = new RoundResults();
+    Path bareStore = StorageLoad.deleteDirectory(setup.directory().resolve("bare"));
     Files.createDirectories(bareStore);
-    Path store = Stores.fresh(setup.directory().resolve("rocksdb"));
+    Path store = StorageLoad.deleteDirectory(setup.directory().resolve("rocksdb"));
     try (Options options = new Options().setCreateIfMissing(true);
         RocksDB rocks = RocksDB.open(options, bareStore.toString());
         WriteOptions writing = new WriteOptions().setSync(durability == Durability.DURABLE);
-        Storage storage = Stores.open("rocksdb", store, durability, Map.of())) {
-      for (int turn = -WARM_UP_TURNS; turn < setup.length().dividedBy(TURN); turn++) {
-        bare.add(turn, bare(rocks, writing, messages, !properties.isEmpty()));
-        engine.add(turn, Stores.append(storage, messages, WINDOW, 0, TURN));
+        Storage storage = StorageLoad.open("rocksdb", store, durability, Map.of())) {
+      for (int turn = -WARM_UP_ROUNDS; turn < setup.length().dividedBy(ROUND_DURATION); turn++) {
+        bare.add(turn, measureBaseline(rocks, writing, messages, !properties.isEmpty()));
+        engine.add(turn, StorageLoad.append(storage, messages, WINDOW, 0, ROUND_DURATION));
       }
       String what =
           durability.name().toLowerCase(Locale.ROOT) + (properties.isEmpty() ? "" : ", unique id");
       setup.print("raw batch of %d, %-18s %s%n", BATCH, what, bare.sum());
-      setup.print("append, %-26s %s%n", what, engine.beside(bare, "raw"));
+      setup.print("append, %-26s %s%n", what, engine.formatAgainst(bare, "raw"));
       setup.print(
           "read back, %d at a time        %s%n",
           PAGE.maxMessages(),
-          Stores.read(storage, messages[0].queueId(), 0, PAGE, Duration.ofSeconds(10)));
+          StorageLoad.read(storage, messages[0].queueId(), 0, PAGE, Duration.ofSeconds(10)));
     }
   }
 
-  /**
-   * Measures the baseline, a loop that only writes. Latencies are per batch.
-   */
-  private static Measurement bare(
+  /** Measures the baseline, a loop that only writes. Latencies are per batch. */
+  private static LoadResult measureBaseline(
       RocksDB rocks, WriteOptions writing, Message[] messages, boolean indexed)
       throws RocksDBException {
     Histogram latency = new Histogram(3);
@@ -82,7 +86,7 @@ public record RocksDbBenchmark(Setup setup) {
     long start = System.nanoTime();
     long count = 0;
     long bytes = 0;
-    while (System.nanoTime() - start < TURN.toNanos()) {
+    while (System.nanoTime() - start < ROUND_DURATION.toNanos()) {
       long begin = System.nanoTime();
       try (WriteBatch batch = new WriteBatch()) {
         for (int i = 0; i < BATCH; i++) {
@@ -95,7 +99,7 @@ public record RocksDbBenchmark(Setup setup) {
           if (indexed) {
             batch.put(
                 ByteBuffer.allocate(28).putLong(hashes.nextLong()).putLong(start + count).array(),
-                NOTHING);
+                EMPTY_VALUE);
           }
           bytes += value.length;
         }
@@ -103,6 +107,6 @@ public record RocksDbBenchmark(Setup setup) {
       }
       latency.recordValue(System.nanoTime() - begin);
     }
-    return new Measurement(count, bytes, System.nanoTime() - start, latency);
+    return new LoadResult(count, bytes, System.nanoTime() - start, latency);
   }
 }

@@ -1,6 +1,6 @@
 package io.escrowmq.benchmarks.growth;
 
-import static io.escrowmq.benchmarks.growth.GrowthServer.PATIENCE_MS;
+import static io.escrowmq.benchmarks.growth.GrowthServer.REQUEST_TIMEOUT_MS;
 import static io.escrowmq.benchmarks.growth.GrowthServer.require;
 
 import java.util.List;
@@ -12,10 +12,8 @@ import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.common.sysflag.PullSysFlag;
 import org.apache.rocketmq.remoting.protocol.header.PullMessageRequestHeader;
 
-/**
- * Grows the backlog of messages that a consumer group has not consumed.
- */
-final class BacklogGrowth extends Growing {
+/** Grows the backlog of messages that a consumer group has not consumed. */
+final class BacklogGrowth extends GrowthScenario {
 
   private static final String TOPIC = "growth-backlog";
   private static final MessageQueue FIRST_QUEUE = new MessageQueue(TOPIC, "", 0);
@@ -40,7 +38,7 @@ final class BacklogGrowth extends Growing {
   }
 
   @Override
-  void make(int from, int to) throws Exception {
+  void create(int from, int to) throws Exception {
     server.send(from, to, _ -> new Message(TOPIC, new byte[BODY_BYTES]));
     if (firstSizeMs == 0) {
       firstSizeMs = System.currentTimeMillis();
@@ -48,16 +46,16 @@ final class BacklogGrowth extends Growing {
   }
 
   @Override
-  List<Question> questions() {
+  List<TimedQuery> queries() {
     return List.of(
-        Question.aboutAll("all of them read (client)", this::readAll),
-        Question.aboutOne(
+        TimedQuery.overAll("all of them read (client)", this::readAll),
+        TimedQuery.lookup(
             "how many they are (REST)",
-            () -> server.get("/api/v1/groups/" + GROUP, "\"lag\":" + made())),
-        Question.aboutOne("the first of a queue (client)", () -> pull(0, 0, 1)),
-        Question.aboutOne(
+            () -> server.get("/api/v1/groups/" + GROUP, "\"lag\":" + currentSize())),
+        TimedQuery.lookup("the first of a queue (client)", () -> pull(0, 0, 1)),
+        TimedQuery.lookup(
             "offset at a time (client)",
-            () -> api.searchOffset(broker, FIRST_QUEUE, firstSizeMs, PATIENCE_MS)));
+            () -> api.searchOffset(broker, FIRST_QUEUE, firstSizeMs, REQUEST_TIMEOUT_MS)));
   }
 
   private void readAll() throws Exception {
@@ -71,26 +69,24 @@ final class BacklogGrowth extends Growing {
       }
       read += offset;
     }
-    require(read == made(), read + " messages");
+    require(read == currentSize(), read + " messages");
   }
 
-  /**
-   * Pulls as the consumers of the official client do, but does not decode the messages.
-   */
+  /** Pulls as the consumers of the official client do, but does not decode the messages. */
   private PullResult pull(int queue, long offset, int messages) throws Exception {
-    PullMessageRequestHeader question = new PullMessageRequestHeader();
-    question.setConsumerGroup(GROUP);
-    question.setTopic(TOPIC);
-    question.setQueueId(queue);
-    question.setQueueOffset(offset);
-    question.setMaxMsgNums(messages);
-    question.setMaxMsgBytes(Integer.MAX_VALUE);
-    question.setSysFlag(PullSysFlag.buildSysFlag(false, false, true, false));
-    question.setCommitOffset(0L);
-    question.setSuspendTimeoutMillis(0L);
-    question.setSubscription("*");
-    question.setSubVersion(0L);
-    question.setExpressionType("TAG");
-    return api.pullMessage(broker, question, PATIENCE_MS, CommunicationMode.SYNC, null);
+    PullMessageRequestHeader request = new PullMessageRequestHeader();
+    request.setConsumerGroup(GROUP);
+    request.setTopic(TOPIC);
+    request.setQueueId(queue);
+    request.setQueueOffset(offset);
+    request.setMaxMsgNums(messages);
+    request.setMaxMsgBytes(Integer.MAX_VALUE);
+    request.setSysFlag(PullSysFlag.buildSysFlag(false, false, true, false));
+    request.setCommitOffset(0L);
+    request.setSuspendTimeoutMillis(0L);
+    request.setSubscription("*");
+    request.setSubVersion(0L);
+    request.setExpressionType("TAG");
+    return api.pullMessage(broker, request, REQUEST_TIMEOUT_MS, CommunicationMode.SYNC, null);
   }
 }

@@ -1,16 +1,14 @@
 package io.escrowmq.benchmarks.growth;
 
-import static io.escrowmq.benchmarks.growth.GrowthServer.PATIENCE_MS;
+import static io.escrowmq.benchmarks.growth.GrowthServer.REQUEST_TIMEOUT_MS;
 import static io.escrowmq.benchmarks.growth.GrowthServer.require;
 
 import java.util.List;
 import java.util.Set;
 import org.apache.rocketmq.remoting.protocol.header.QueryConsumerOffsetRequestHeader;
 
-/**
- * Grows the number of consumer groups that have committed offsets in one topic.
- */
-final class GroupGrowth extends Growing {
+/** Grows the number of consumer groups that have committed offsets in one topic. */
+final class GroupGrowth extends GrowthScenario {
 
   private static final String TOPIC = "growth-read-by-all";
   private static final int QUEUES = 2;
@@ -30,7 +28,7 @@ final class GroupGrowth extends Growing {
   }
 
   @Override
-  void make(int from, int to) throws Exception {
+  void create(int from, int to) throws Exception {
     GrowthServer.inParallel(from, to, number -> make("growth-" + number));
   }
 
@@ -39,33 +37,33 @@ final class GroupGrowth extends Growing {
   }
 
   @Override
-  List<Question> questions() {
+  List<TimedQuery> queries() {
     return List.of(
-        Question.aboutAll(
+        TimedQuery.overAll(
             "list of all with what is unread (REST)",
-            () -> server.get("/api/v1/groups", "\"growth-" + (made() - 1))),
-        Question.aboutAll(
+            () -> server.get("/api/v1/groups", "\"growth-" + (currentSize() - 1))),
+        TimedQuery.overAll(
             "the 100 furthest behind (REST)",
             () -> server.get("/api/v1/groups?limit=100&sort=lag", "\"cause\"")),
-        Question.aboutAll(
+        TimedQuery.overAll(
             "who reads the topic (client)",
             () -> {
               Set<String> groups =
-                  api.queryTopicConsumeByWho(broker, TOPIC, PATIENCE_MS).getGroupList();
-              require(groups.size() >= made(), groups.size() + " groups");
+                  api.queryTopicConsumeByWho(broker, TOPIC, REQUEST_TIMEOUT_MS).getGroupList();
+              require(groups.size() >= currentSize(), groups.size() + " groups");
             }),
-        Question.aboutOne(
+        TimedQuery.lookup(
             "one with its offsets (REST)",
             () -> server.get("/api/v1/groups/growth-7", "\"queue\":" + (QUEUES - 1))),
-        Question.aboutOne("offset of one in a queue (client)", this::askOffset));
+        TimedQuery.lookup("offset of one in a queue (client)", this::queryOffset));
   }
 
-  private void askOffset() throws Exception {
-    QueryConsumerOffsetRequestHeader question = new QueryConsumerOffsetRequestHeader();
-    question.setConsumerGroup("growth-7");
-    question.setTopic(TOPIC);
-    question.setQueueId(1);
-    long offset = api.queryConsumerOffset(broker, question, PATIENCE_MS);
+  private void queryOffset() throws Exception {
+    QueryConsumerOffsetRequestHeader request = new QueryConsumerOffsetRequestHeader();
+    request.setConsumerGroup("growth-7");
+    request.setTopic(TOPIC);
+    request.setQueueId(1);
+    long offset = api.queryConsumerOffset(broker, request, REQUEST_TIMEOUT_MS);
     require(offset == 0, "offset " + offset);
   }
 }

@@ -1,7 +1,7 @@
 package io.escrowmq.benchmarks.growth;
 
-import io.escrowmq.benchmarks.harness.Setup;
-import io.escrowmq.benchmarks.harness.Turns;
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.RoundResults;
 import io.escrowmq.dev.postgres.DevPostgres;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,38 +10,35 @@ import java.util.stream.IntStream;
 import org.apache.rocketmq.client.producer.LocalTransactionState;
 
 /**
- * Measures how the server's costs scale with the number of entities. Each scenario runs on a fresh server at three sizes, each ten times the previous size.
+ * Measures how the server's costs scale with the number of entities. Each scenario runs on a fresh
+ * server at three sizes, each ten times the previous size.
  */
-public record GrowthBenchmark(Setup setup, List<String> wanted, long lengthNanos) {
+public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, long lengthNanos) {
 
   private static final String ALL =
       "topics,queues,groups,members,key,keys,open-transactions,transactions,backlog";
 
-  private static final int STRETCHES = 5;
+  private static final int SAMPLE_INTERVALS = 5;
 
-  public GrowthBenchmark(Setup setup) {
+  public GrowthBenchmark(BenchmarkSetup benchmarkSetup) {
     this(
-        setup,
-        List.of(setup.option("what", ALL).split(",", -1)),
-        TimeUnit.SECONDS.toNanos(setup.number("seconds", 1)));
+        benchmarkSetup,
+        List.of(benchmarkSetup.option("what", ALL).split(",", -1)),
+        TimeUnit.SECONDS.toNanos(benchmarkSetup.number("seconds", 1)));
   }
 
-  /**
-   * Returns whether all scenarios named in the options exist.
-   */
-  public boolean isUnderstood() {
-    return List.of(ALL.split(",", -1)).containsAll(wanted);
+  /** Returns whether all scenarios named in the options exist. */
+  public boolean hasValidOptions() {
+    return List.of(ALL.split(",", -1)).containsAll(scenarioNames);
   }
 
-  /**
-   * Runs the scenarios and returns whether every cost stays within its growth limit.
-   */
+  /** Runs the scenarios and returns whether every cost stays within its growth limit. */
   public boolean run() throws Exception {
     List<String> steep = new ArrayList<>();
-    for (String what : wanted) {
-      measure(what).stream()
+    for (String scenarioName : scenarioNames) {
+      measure(scenarioName).stream()
           .filter(GrowthRow::isTooSteep)
-          .forEach(row -> steep.add(what + ": " + row.name()));
+          .forEach(row -> steep.add(scenarioName + ": " + row.name()));
     }
     String verdict =
         steep.isEmpty()
@@ -51,36 +48,37 @@ public record GrowthBenchmark(Setup setup, List<String> wanted, long lengthNanos
     return steep.isEmpty();
   }
 
-  private List<GrowthRow> measure(String what) throws Exception {
+  private List<GrowthRow> measure(String scenarioName) throws Exception {
     List<String> settings = new ArrayList<>();
     String storage = setup.option("storage", "commitlog");
     settings.add("--escrowmq.storage.type=" + storage);
     // Prevent check-backs for open transactions during the measurement.
     settings.add("--escrowmq.transactions.check-first=1h");
     if (!storage.equals("jdbc")) {
-      return measure(what, settings);
+      return measure(scenarioName, settings);
     }
     try (DevPostgres postgres = DevPostgres.start()) {
       settings.add("--escrowmq.storage.jdbc.url=" + postgres.url("growth"));
-      return measure(what, settings);
+      return measure(scenarioName, settings);
     }
   }
 
-  private List<GrowthRow> measure(String what, List<String> settings) throws Exception {
+  private List<GrowthRow> measure(String scenarioName, List<String> settings) throws Exception {
     try (GrowthServer server = new GrowthServer(setup.folder("growth"), settings);
-        Growing growing = growing(what, server)) {
-      int first = setup.number("n", growing.firstSize());
+        GrowthScenario growthScenario = createScenario(scenarioName, server)) {
+      int first = setup.number("n", growthScenario.firstSize());
       List<Integer> sizes = List.of(first, 10 * first, 100 * first);
-      growing.warmUp();
-      setup.out().println("\n" + GrowthRow.heading(growing.title(), sizes));
-      List<GrowthRow> rows = rows(growing, server, sizes);
+      growthScenario.warmUp();
+      setup.out().println("\n" + GrowthRow.heading(growthScenario.title(), sizes));
+      List<GrowthRow> rows = rows(growthScenario, server, sizes);
       rows.forEach(setup.out()::println);
       return rows;
     }
   }
 
-  private static Growing growing(String what, GrowthServer server) throws Exception {
-    return switch (what) {
+  private static GrowthScenario createScenario(String scenarioName, GrowthServer server)
+      throws Exception {
+    return switch (scenarioName) {
       case "topics" -> new TopicGrowth(server);
       case "queues" -> new QueueGrowth(server);
       case "groups" -> new GroupGrowth(server);
@@ -90,39 +88,43 @@ public record GrowthBenchmark(Setup setup, List<String> wanted, long lengthNanos
       case "open-transactions" -> new TransactionGrowth(server, LocalTransactionState.UNKNOW);
       case "transactions" -> new TransactionGrowth(server, LocalTransactionState.COMMIT_MESSAGE);
       case "backlog" -> new BacklogGrowth(server);
-      default -> throw new IllegalArgumentException(what);
+      default -> throw new IllegalArgumentException(scenarioName);
     };
   }
 
-  private List<GrowthRow> rows(Growing growing, GrowthServer server, List<Integer> sizes)
-      throws Exception {
-    List<List<Growing.Figure>> bySize = new ArrayList<>();
+  private List<GrowthRow> rows(
+      GrowthScenario growthScenario, GrowthServer server, List<Integer> sizes) throws Exception {
+    List<List<GrowthScenario.Figure>> bySize = new ArrayList<>();
     double seconds = 0;
     double cpuSeconds = 0;
     for (int size : sizes) {
-      if (!growing.keepsFormer()) {
+      if (!growthScenario.isIncremental()) {
         seconds = 0;
         cpuSeconds = 0;
       }
       cpuSeconds -= server.cpuSeconds();
-      seconds += seconds(() -> growing.growTo(size));
+      seconds += seconds(() -> growthScenario.growTo(size));
       cpuSeconds += server.cpuSeconds();
-      List<Growing.Figure> figures = new ArrayList<>();
-      figures.add(new Growing.Figure("made", GrowthMeasure.TIME, seconds));
-      figures.add(new Growing.Figure("made, server CPU", GrowthMeasure.CPU, cpuSeconds));
-      figures.addAll(growing.furtherFigures());
+      List<GrowthScenario.Figure> figures = new ArrayList<>();
+      figures.add(new GrowthScenario.Figure("made", GrowthMeasure.TIME, seconds));
+      figures.add(new GrowthScenario.Figure("made, server CPU", GrowthMeasure.CPU, cpuSeconds));
+      figures.addAll(growthScenario.additionalFigures());
       figures.add(
-          new Growing.Figure("server heap in use", GrowthMeasure.MEMORY, server.liveHeapBytes()));
-      List<Growing.Question> questions = new ArrayList<>(growing.questions());
-      questions.add(
-          Growing.Question.aboutAll(
+          new GrowthScenario.Figure(
+              "server heap in use", GrowthMeasure.MEMORY, server.liveHeapBytes()));
+      List<GrowthScenario.TimedQuery> queries = new ArrayList<>(growthScenario.queries());
+      queries.add(
+          GrowthScenario.TimedQuery.overAll(
               "page of metrics", () -> server.get("/actuator/prometheus", "escrowmq_up")));
       if (size == sizes.getFirst()) {
-        warmUp(questions);
+        warmUp(queries);
       }
-      for (Growing.Question question : questions) {
-        GrowthMeasure measure = question.one() ? GrowthMeasure.LOOK_UP : GrowthMeasure.TIME;
-        figures.add(new Growing.Figure(question.name(), measure, median(question.asking())));
+      for (GrowthScenario.TimedQuery timedQuery : queries) {
+        GrowthMeasure measure =
+            timedQuery.singleEntity() ? GrowthMeasure.LOOK_UP : GrowthMeasure.TIME;
+        figures.add(
+            new GrowthScenario.Figure(
+                timedQuery.name(), measure, median(timedQuery.queryAction())));
       }
       bySize.add(figures);
     }
@@ -131,36 +133,41 @@ public record GrowthBenchmark(Setup setup, List<String> wanted, long lengthNanos
         .toList();
   }
 
-  private void warmUp(List<Growing.Question> questions) throws Exception {
-    for (Growing.Question question : questions) {
-      ask(question.asking(), 2 * lengthNanos);
+  private void warmUp(List<GrowthScenario.TimedQuery> queries) throws Exception {
+    for (GrowthScenario.TimedQuery timedQuery : queries) {
+      timeRepeatedly(timedQuery.queryAction(), 2 * lengthNanos);
     }
   }
 
   /**
-   * Returns the median query time after a warm-up. The queries run in several intervals and the lowest median is used, because other load on the machine comes in bursts.
+   * Returns the median query time after a warm-up. The queries run in several intervals and the
+   * lowest median is used, because other load on the machine comes in bursts.
    */
-  private double median(Growing.Asking asking) throws Exception {
-    ask(asking, lengthNanos / 2);
-    double least = Double.MAX_VALUE;
-    for (int stretch = 0; stretch < STRETCHES; stretch++) {
-      least = Math.min(least, Turns.median(ask(asking, lengthNanos / 2 / STRETCHES)));
+  private double median(GrowthScenario.QueryAction queryAction) throws Exception {
+    timeRepeatedly(queryAction, lengthNanos / 2);
+    double lowestMedian = Double.MAX_VALUE;
+    for (int interval = 0; interval < SAMPLE_INTERVALS; interval++) {
+      lowestMedian =
+          Math.min(
+              lowestMedian,
+              RoundResults.median(timeRepeatedly(queryAction, lengthNanos / 2 / SAMPLE_INTERVALS)));
     }
-    return least;
+    return lowestMedian;
   }
 
-  private static List<Double> ask(Growing.Asking asking, long nanos) throws Exception {
+  private static List<Double> timeRepeatedly(GrowthScenario.QueryAction queryAction, long nanos)
+      throws Exception {
     List<Double> seconds = new ArrayList<>();
     long begin = System.nanoTime();
     do {
-      seconds.add(seconds(asking));
+      seconds.add(seconds(queryAction));
     } while (System.nanoTime() - begin < nanos);
     return seconds;
   }
 
-  private static double seconds(Growing.Asking asking) throws Exception {
+  private static double seconds(GrowthScenario.QueryAction queryAction) throws Exception {
     long begin = System.nanoTime();
-    asking.ask();
+    queryAction.execute();
     return (System.nanoTime() - begin) / 1e9;
   }
 }

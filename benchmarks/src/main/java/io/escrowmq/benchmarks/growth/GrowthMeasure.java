@@ -1,34 +1,23 @@
 package io.escrowmq.benchmarks.growth;
 
-import io.escrowmq.benchmarks.harness.Setup;
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 
-/**
- * The kind of a value measured by {@link GrowthBenchmark}, with its growth limit.
- */
+/** The kind of a value measured by {@link GrowthBenchmark}, with its growth limit. */
 enum GrowthMeasure {
-  /**
-   * Seconds to create or list all entities.
-   */
+  /** Seconds to create or list all entities. */
   TIME(0.010, 1.1),
-  /**
-   * Seconds of server CPU time. The operating system counts it in hundredths of a second.
-   */
+  /** Seconds of server CPU time. The operating system counts it in hundredths of a second. */
   CPU(0.100, 1.1),
-  /**
-   * Bytes in use on the server's heap after a garbage collection.
-   */
+  /** Bytes in use on the server's heap after a garbage collection. */
   MEMORY(10e6, 1.1),
-  /**
-   * Seconds to look up a single entity.
-   */
+  /** Seconds to look up a single entity. */
   LOOK_UP(0.001, 0.2),
-  /**
-   * Seconds until group members that started together have completed the rebalance.
-   */
+  /** Seconds until group members that started together have completed the rebalance. */
   SHARED_OUT(2, 0.5);
 
   /**
-   * The amount by which the exponent of a single step may exceed the limit. It corresponds to a measurement error of a factor of two.
+   * The amount by which the exponent of a single step may exceed the limit. It corresponds to a
+   * measurement error of a factor of two.
    */
   private static final double NOISE = 0.3;
 
@@ -47,27 +36,23 @@ enum GrowthMeasure {
     return floor;
   }
 
-  /**
-   * Returns the maximum allowed growth exponent.
-   */
+  /** Returns the maximum allowed growth exponent. */
   double limit() {
     return limit;
   }
 
-  /**
-   * Returns the maximum allowed growth exponent from one size to the next.
-   */
+  /** Returns the maximum allowed growth exponent from one size to the next. */
   double stepLimit() {
     return limit + NOISE;
   }
 
   String text(double figure) {
     if (this == MEMORY) {
-      return Setup.format("%,.0f MB", figure / 1e6);
+      return BenchmarkSetup.format("%,.0f MB", figure / 1e6);
     }
     if (figure >= 1) {
-      return Setup.format("%.1f s", figure);
+      return BenchmarkSetup.format("%.1f s", figure);
     }
-    return Setup.format(figure < 0.01 ? "%.2f ms" : "%.0f ms", figure * 1e3);
+    return BenchmarkSetup.format(figure < 0.01 ? "%.2f ms" : "%.0f ms", figure * 1e3);
   }
 }

@@ -1,11 +1,11 @@
 package io.escrowmq.benchmarks.growth;
 
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.ClientLoad;
 import io.escrowmq.benchmarks.harness.OfficialProducers;
 import io.escrowmq.benchmarks.harness.ProcessMemory;
 import io.escrowmq.benchmarks.harness.ServerFlags;
-import io.escrowmq.benchmarks.harness.Setup;
-import io.escrowmq.benchmarks.harness.Stores;
+import io.escrowmq.benchmarks.harness.StorageLoad;
 import io.escrowmq.server.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,11 +23,12 @@ import org.apache.rocketmq.remoting.protocol.header.UpdateConsumerOffsetRequestH
 import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
 
 /**
- * A fresh server, with access to its resource usage and an official client connected to it. Thread-safe.
+ * A fresh server, with access to its resource usage and an official client connected to it.
+ * Thread-safe.
  */
 final class GrowthServer implements AutoCloseable {
 
-  static final long PATIENCE_MS = 60_000;
+  static final long REQUEST_TIMEOUT_MS = 60_000;
 
   private static final int THREADS = 16;
   private static final int BATCH = 64;
@@ -39,19 +40,17 @@ final class GrowthServer implements AutoCloseable {
 
   GrowthServer(Path home, List<String> settings) throws Exception {
     this.home = home;
-    this.process = Setup.server(home.resolve("data"), ServerFlags.broker(), settings);
+    this.process = BenchmarkSetup.server(home.resolve("data"), ServerFlags.broker(), settings);
     this.producer =
         OfficialProducers.started(new DefaultMQProducer("growth-producer"), process.nameServer());
-    producer.setSendMsgTimeout((int) PATIENCE_MS);
+    producer.setSendMsgTimeout((int) REQUEST_TIMEOUT_MS);
   }
 
   String nameServer() {
     return process.nameServer();
   }
 
-  /**
-   * Returns the broker address to use in requests.
-   */
+  /** Returns the broker address to use in requests. */
   String broker() {
     return process.remoting();
   }
@@ -60,31 +59,25 @@ final class GrowthServer implements AutoCloseable {
     return producer;
   }
 
-  /**
-   * Returns the request API of the official client and its tools.
-   */
-  @SuppressWarnings("deprecation") // Deprecated in favour of mqadmin's library, which is not a dependency of this module.
+  /** Returns the request API of the official client and its tools. */
+  @SuppressWarnings(
+      "deprecation") // Deprecated in favour of mqadmin's library, which is not a dependency of this
+                     // module.
   MQClientAPIImpl api() {
     return producer.getDefaultMQProducerImpl().getMqClientFactory().getMQClientAPIImpl();
   }
 
-  /**
-   * Returns the seconds of CPU time used since the server started.
-   */
+  /** Returns the seconds of CPU time used since the server started. */
   double cpuSeconds() {
     return process.cpuTime().toNanos() / 1e9;
   }
 
-  /**
-   * Returns the heap bytes in use after a full garbage collection.
-   */
+  /** Returns the heap bytes in use after a full garbage collection. */
   double liveHeapBytes() throws IOException, InterruptedException {
     return ProcessMemory.liveHeapBytes(process.pid());
   }
 
-  /**
-   * Returns the body of a REST API response, which must contain the expected text.
-   */
+  /** Returns the body of a REST API response, which must contain the expected text. */
   String get(String path, String expected) {
     String body = process.get(path);
     if (!body.contains(expected)) {
@@ -95,9 +88,7 @@ final class GrowthServer implements AutoCloseable {
     return body;
   }
 
-  /**
-   * Reads all pages of a paginated list, with the given page size.
-   */
+  /** Reads all pages of a paginated list, with the given page size. */
   void getPages(String list, int limit, int entries) {
     int pages = 1;
     Matcher next = NEXT.matcher(get(list + "&limit=" + limit, "\"complete\""));
@@ -109,37 +100,34 @@ final class GrowthServer implements AutoCloseable {
     require(pages >= entries / limit, pages + " pages");
   }
 
-  /**
-   * Throws if a response is wrong, because a wrong response may be misleadingly fast.
-   */
-  static void require(boolean right, String found) {
-    if (!right) {
+  /** Throws if a response is wrong, because a wrong response may be misleadingly fast. */
+  static void require(boolean correct, String found) {
+    if (!correct) {
       throw new IllegalStateException("the server returned a wrong response: " + found);
     }
   }
 
   void createTopic(String name, int queues) throws Exception {
-    api().createTopic(broker(), "TBW102", new TopicConfig(name, queues, queues), PATIENCE_MS);
+    api()
+        .createTopic(broker(), "TBW102", new TopicConfig(name, queues, queues), REQUEST_TIMEOUT_MS);
   }
 
   /** Creates a consumer group that has committed offset 0 in every queue of a topic. */
   void createGroup(String group, String topic, int queues) throws Exception {
     SubscriptionGroupConfig config = new SubscriptionGroupConfig();
     config.setGroupName(group);
-    api().createSubscriptionGroup(broker(), config, PATIENCE_MS);
+    api().createSubscriptionGroup(broker(), config, REQUEST_TIMEOUT_MS);
     for (int queue = 0; queue < queues; queue++) {
       UpdateConsumerOffsetRequestHeader offset = new UpdateConsumerOffsetRequestHeader();
       offset.setConsumerGroup(group);
       offset.setTopic(topic);
       offset.setQueueId(queue);
       offset.setCommitOffset(0L);
-      api().updateConsumerOffset(broker(), offset, PATIENCE_MS);
+      api().updateConsumerOffset(broker(), offset, REQUEST_TIMEOUT_MS);
     }
   }
 
-  /**
-   * Sends the messages numbered {@code from} (inclusive) to {@code to} (exclusive) in batches.
-   */
+  /** Sends the messages numbered {@code from} (inclusive) to {@code to} (exclusive) in batches. */
   void send(int from, int to, IntFunction<Message> messages) throws Exception {
     inParallel(
         0,
@@ -151,25 +139,24 @@ final class GrowthServer implements AutoCloseable {
         });
   }
 
-  /**
-   * A task that takes an index.
-   */
+  /** A task that takes an index. */
   @FunctionalInterface
-  interface Job {
+  interface IndexedTask {
     void perform(int number) throws Exception;
   }
 
   /**
-   * Runs the job for each number in the range {@code from} (inclusive) to {@code to} (exclusive), on several threads.
+   * Runs the job for each number in the range {@code from} (inclusive) to {@code to} (exclusive),
+   * on several threads.
    */
-  static void inParallel(int from, int to, Job job) throws Exception {
+  static void inParallel(int from, int to, IndexedTask indexedTask) throws Exception {
     AtomicInteger next = new AtomicInteger(from);
     ClientLoad.inThreads(
         Math.min(THREADS, to - from),
-        (_, goesOn) -> {
+        (_, shouldContinue) -> {
           int number = next.getAndIncrement();
-          while (number < to && goesOn.getAsBoolean()) {
-            job.perform(number);
+          while (number < to && shouldContinue.getAsBoolean()) {
+            indexedTask.perform(number);
             number = next.getAndIncrement();
           }
         });
@@ -179,6 +166,6 @@ final class GrowthServer implements AutoCloseable {
   public void close() throws IOException {
     producer.shutdown();
     process.close();
-    Path _ = Stores.fresh(home);
+    Path _ = StorageLoad.deleteDirectory(home);
   }
 }

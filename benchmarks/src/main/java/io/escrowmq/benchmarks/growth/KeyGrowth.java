@@ -7,23 +7,24 @@ import org.apache.rocketmq.common.message.MessageClientIDSetter;
 /**
  * Grows the number of messages with keys. Either all messages share one key or each has its own.
  */
-final class KeyGrowth extends Growing {
+final class KeyGrowth extends GrowthScenario {
 
   private static final String TOPIC = "growth-keys";
   private static final int QUEUES = 8;
   private static final int WARM_UP = 30_000;
 
-  private final boolean same;
+  private final boolean sameKey;
   private String firstId = "";
   private long firstSizeMs;
 
   /**
    * Creates the scenario.
-   * @param same whether all messages have the same key
+   *
+   * @param sameKey whether all messages have the same key
    */
-  KeyGrowth(GrowthServer server, boolean same) {
-    super(server, same ? "messages with one key" : "messages with a key each", 1_000);
-    this.same = same;
+  KeyGrowth(GrowthServer server, boolean sameKey) {
+    super(server, sameKey ? "messages with one key" : "messages with a key each", 1_000);
+    this.sameKey = sameKey;
   }
 
   @Override
@@ -34,7 +35,7 @@ final class KeyGrowth extends Growing {
   }
 
   @Override
-  void make(int from, int to) throws Exception {
+  void create(int from, int to) throws Exception {
     server.send(from, to, number -> message(TOPIC, number));
     if (firstSizeMs == 0) {
       firstSizeMs = System.currentTimeMillis();
@@ -51,30 +52,30 @@ final class KeyGrowth extends Growing {
   }
 
   private String key(int number) {
-    return same ? "order" : "order-" + number;
+    return sameKey ? "order" : "order-" + number;
   }
 
   @Override
-  List<Question> questions() {
+  List<TimedQuery> queries() {
     String withKey = "/api/v1/messages?topic=" + TOPIC + "&key=";
-    Question byId =
-        Question.aboutOne(
+    TimedQuery byId =
+        TimedQuery.lookup(
             "one by its id (REST)",
             () -> server.get("/api/v1/messages?topic=" + TOPIC + "&id=" + firstId, firstId));
-    Question newest =
-        Question.aboutOne(
+    TimedQuery newest =
+        TimedQuery.lookup(
             "newest with a key (REST)",
             () -> server.get(withKey + key(7) + "&limit=1", "\"" + key(7) + "\""));
-    if (!same) {
+    if (!sameKey) {
       return List.of(byId, newest);
     }
     return List.of(
-        Question.aboutAll(
+        TimedQuery.overAll(
             "all with the key, in pages (REST)",
-            () -> server.getPages(withKey + key(0), 500, made())),
+            () -> server.getPages(withKey + key(0), 500, currentSize())),
         byId,
         newest,
-        Question.aboutOne(
+        TimedQuery.lookup(
             "one with the key, by its time (REST)",
             () ->
                 server.get(withKey + key(0) + "&limit=1&to=" + firstSizeMs, "\"" + key(0) + "\"")));

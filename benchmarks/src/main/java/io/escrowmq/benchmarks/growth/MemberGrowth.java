@@ -1,6 +1,6 @@
 package io.escrowmq.benchmarks.growth;
 
-import static io.escrowmq.benchmarks.growth.GrowthServer.PATIENCE_MS;
+import static io.escrowmq.benchmarks.growth.GrowthServer.REQUEST_TIMEOUT_MS;
 import static io.escrowmq.benchmarks.growth.GrowthServer.require;
 
 import java.time.Duration;
@@ -15,25 +15,29 @@ import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.common.message.MessageQueue;
 
 /**
- * Grows the number of consumers of one group that start together, and measures the time until every queue has exactly one owner.
+ * Grows the number of consumers of one group that start together, and measures the time until every
+ * queue has exactly one owner.
  */
-final class MemberGrowth extends Growing {
+final class MemberGrowth extends GrowthScenario {
 
-  private static final int QUEUES_EACH = 2;
+  private static final int QUEUES_PER_MEMBER = 2;
   private static final int JOINS = 8;
-  private static final int OFTEN_AT_MOST = 20;
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final int MAX_SIZE_FOR_REPEATS = 20;
+  private static final Duration REBALANCE_TIMEOUT = Duration.ofMinutes(2);
 
   private final List<DefaultMQPushConsumer> members = new ArrayList<>();
   private String group = "";
-  private double sharedOutSeconds;
+  private double rebalanceSeconds;
 
   MemberGrowth(GrowthServer server) {
-    super(server, "members of a group that start together, for " + QUEUES_EACH + " queues each", 2);
+    super(
+        server,
+        "members of a group that start together, for " + QUEUES_PER_MEMBER + " queues each",
+        2);
   }
 
   @Override
-  boolean keepsFormer() {
+  boolean isIncremental() {
     return false;
   }
 
@@ -46,29 +50,30 @@ final class MemberGrowth extends Growing {
   }
 
   @Override
-  void make(int from, int size) throws Exception {
+  void create(int from, int size) throws Exception {
     close();
     group = "growth-members-" + System.nanoTime();
-    server.createTopic(group, size * QUEUES_EACH);
+    server.createTopic(group, size * QUEUES_PER_MEMBER);
     for (int number = 0; number < size; number++) {
       members.add(member(number));
     }
     GrowthServer.inParallel(0, size, number -> members.get(number).start());
     long started = System.nanoTime();
-    awaitOwners(size * QUEUES_EACH);
-    sharedOutSeconds = (System.nanoTime() - started) / 1e9;
+    awaitOwners(size * QUEUES_PER_MEMBER);
+    rebalanceSeconds = (System.nanoTime() - started) / 1e9;
   }
 
   /**
-   * Reports the slowest rebalance. Small groups are started repeatedly, because a stalled rebalance is rare.
+   * Reports the slowest rebalance. Small groups are started repeatedly, because a stalled rebalance
+   * is rare.
    */
   @Override
-  List<Figure> furtherFigures() throws Exception {
+  List<Figure> additionalFigures() throws Exception {
     int size = members.size();
-    double slowest = sharedOutSeconds;
-    for (int again = 0; again < (size > OFTEN_AT_MOST ? 0 : JOINS - 1); again++) {
+    double slowest = rebalanceSeconds;
+    for (int again = 0; again < (size > MAX_SIZE_FOR_REPEATS ? 0 : JOINS - 1); again++) {
       growTo(size);
-      slowest = Math.max(slowest, sharedOutSeconds);
+      slowest = Math.max(slowest, rebalanceSeconds);
     }
     String name = "all queues have one owner, after the starts";
     return List.of(new Figure(name, GrowthMeasure.SHARED_OUT, slowest));
@@ -87,11 +92,11 @@ final class MemberGrowth extends Growing {
   }
 
   private void awaitOwners(int queues) throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + REBALANCE_TIMEOUT.toNanos();
     while (!haveOneOwner(queues)) {
       if (System.nanoTime() > deadline) {
         throw new IllegalStateException(
-            "after " + PATIENCE + " not every queue has exactly one owner: " + owners());
+            "after " + REBALANCE_TIMEOUT + " not every queue has exactly one owner: " + owners());
       }
       TimeUnit.MILLISECONDS.sleep(5);
     }
@@ -102,7 +107,8 @@ final class MemberGrowth extends Growing {
     return owners.size() == queues && owners.values().stream().allMatch(number -> number == 1);
   }
 
-  @SuppressWarnings("deprecation") // There is no other way to read the queues assigned to a consumer.
+  @SuppressWarnings(
+      "deprecation") // There is no other way to read the queues assigned to a consumer.
   private Map<MessageQueue, Integer> owners() {
     Map<MessageQueue, Integer> owners = new HashMap<>();
     for (DefaultMQPushConsumer member : members) {
@@ -121,12 +127,12 @@ final class MemberGrowth extends Growing {
   }
 
   @Override
-  List<Question> questions() {
+  List<TimedQuery> queries() {
     return List.of(
-        Question.aboutAll(
+        TimedQuery.overAll(
             "list of all (client)",
             () -> {
-              int found = api.getConsumerIdListByGroup(broker, group, PATIENCE_MS).size();
+              int found = api.getConsumerIdListByGroup(broker, group, REQUEST_TIMEOUT_MS).size();
               require(found == members.size(), found + " members");
             }));
   }

@@ -1,6 +1,6 @@
 package io.escrowmq.benchmarks.growth;
 
-import static io.escrowmq.benchmarks.growth.GrowthServer.PATIENCE_MS;
+import static io.escrowmq.benchmarks.growth.GrowthServer.REQUEST_TIMEOUT_MS;
 import static io.escrowmq.benchmarks.growth.GrowthServer.require;
 
 import io.escrowmq.benchmarks.harness.OfficialProducers;
@@ -9,10 +9,8 @@ import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageQueue;
 
-/**
- * Grows the number of queues of one topic, each with one message.
- */
-final class QueueGrowth extends Growing {
+/** Grows the number of queues of one topic, each with one message. */
+final class QueueGrowth extends GrowthScenario {
 
   private static final String TOPIC = "growth-queues";
   private static final int WARM_UP_ROUNDS = 50;
@@ -29,7 +27,7 @@ final class QueueGrowth extends Growing {
   }
 
   @Override
-  void make(int from, int to) throws Exception {
+  void create(int from, int to) throws Exception {
     fill(TOPIC, from, to);
   }
 
@@ -47,21 +45,23 @@ final class QueueGrowth extends Growing {
   }
 
   @Override
-  List<Question> questions() {
+  List<TimedQuery> queries() {
     return List.of(
-        Question.aboutAll(
+        TimedQuery.overAll(
             "all with their offsets (REST)",
-            () -> server.get("/api/v1/topics/" + TOPIC, "\"queue\":" + (made() - 1))),
-        Question.aboutAll(
+            () -> server.get("/api/v1/topics/" + TOPIC, "\"queue\":" + (currentSize() - 1))),
+        TimedQuery.overAll(
             "all with their offsets (client)",
             () -> {
-              int found = api.getTopicStatsInfo(broker, TOPIC, PATIENCE_MS).getOffsetTable().size();
-              require(found == made(), found + " queues");
+              int found =
+                  api.getTopicStatsInfo(broker, TOPIC, REQUEST_TIMEOUT_MS).getOffsetTable().size();
+              require(found == currentSize(), found + " queues");
             }),
-        Question.aboutOne(
+        TimedQuery.lookup(
             "end of one (client)",
             () -> {
-              long end = api.getMaxOffset(broker, new MessageQueue(TOPIC, "", 7), PATIENCE_MS);
+              long end =
+                  api.getMaxOffset(broker, new MessageQueue(TOPIC, "", 7), REQUEST_TIMEOUT_MS);
               require(end == 1, "end " + end);
             }));
   }

@@ -1,15 +1,13 @@
 package io.escrowmq.benchmarks.growth;
 
-import static io.escrowmq.benchmarks.growth.GrowthServer.PATIENCE_MS;
+import static io.escrowmq.benchmarks.growth.GrowthServer.REQUEST_TIMEOUT_MS;
 import static io.escrowmq.benchmarks.growth.GrowthServer.require;
 
 import java.util.List;
 import org.apache.rocketmq.remoting.protocol.route.QueueData;
 
-/**
- * Grows the number of topics.
- */
-final class TopicGrowth extends Growing {
+/** Grows the number of topics. */
+final class TopicGrowth extends GrowthScenario {
 
   private static final int QUEUES = 8;
   private static final int WARM_UP = 500;
@@ -22,36 +20,40 @@ final class TopicGrowth extends Growing {
   void warmUp() throws Exception {
     GrowthServer.inParallel(0, WARM_UP, number -> server.createTopic("warm-up-" + number, QUEUES));
     GrowthServer.inParallel(
-        0, WARM_UP, number -> api.deleteTopicInBroker(broker, "warm-up-" + number, PATIENCE_MS));
+        0,
+        WARM_UP,
+        number -> api.deleteTopicInBroker(broker, "warm-up-" + number, REQUEST_TIMEOUT_MS));
   }
 
   @Override
-  void make(int from, int to) throws Exception {
+  void create(int from, int to) throws Exception {
     GrowthServer.inParallel(from, to, number -> server.createTopic("growth-" + number, QUEUES));
   }
 
   @Override
-  List<Question> questions() {
+  List<TimedQuery> queries() {
     return List.of(
-        Question.aboutAll(
-            "list of all (REST)", () -> server.get("/api/v1/topics", "\"growth-" + (made() - 1))),
-        Question.aboutAll(
+        TimedQuery.overAll(
+            "list of all (REST)",
+            () -> server.get("/api/v1/topics", "\"growth-" + (currentSize() - 1))),
+        TimedQuery.overAll(
             "a page of 100 with messages and groups (REST)",
             () -> server.get("/api/v1/topics?limit=100", "\"consumerGroups\"")),
-        Question.aboutAll(
+        TimedQuery.overAll(
             "names of all (client)",
             () -> {
-              int found = api.getTopicListFromNameServer(PATIENCE_MS).getTopicList().size();
-              require(found >= made(), found + " topics");
+              int found = api.getTopicListFromNameServer(REQUEST_TIMEOUT_MS).getTopicList().size();
+              require(found >= currentSize(), found + " topics");
             }),
-        Question.aboutOne(
+        TimedQuery.lookup(
             "one, with its queues (REST)",
             () -> server.get("/api/v1/topics/growth-7", "\"queue\":" + (QUEUES - 1))),
-        Question.aboutOne(
+        TimedQuery.lookup(
             "route to one (client)",
             () -> {
               List<QueueData> brokers =
-                  api.getTopicRouteInfoFromNameServer("growth-7", PATIENCE_MS).getQueueDatas();
+                  api.getTopicRouteInfoFromNameServer("growth-7", REQUEST_TIMEOUT_MS)
+                      .getQueueDatas();
               require(brokers.size() == 1, brokers.size() + " brokers");
             }));
   }

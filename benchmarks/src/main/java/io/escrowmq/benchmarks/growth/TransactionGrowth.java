@@ -1,6 +1,6 @@
 package io.escrowmq.benchmarks.growth;
 
-import static io.escrowmq.benchmarks.growth.GrowthServer.PATIENCE_MS;
+import static io.escrowmq.benchmarks.growth.GrowthServer.REQUEST_TIMEOUT_MS;
 import static io.escrowmq.benchmarks.growth.GrowthServer.require;
 
 import io.escrowmq.benchmarks.harness.OfficialProducers;
@@ -11,10 +11,8 @@ import org.apache.rocketmq.client.producer.LocalTransactionState;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
 import org.apache.rocketmq.common.message.Message;
 
-/**
- * Grows the number of transactions, which are either all open or all committed.
- */
-final class TransactionGrowth extends Growing {
+/** Grows the number of transactions, which are either all open or all committed. */
+final class TransactionGrowth extends GrowthScenario {
 
   private static final String TOPIC = "growth-transactions";
   private static final int QUEUES = 8;
@@ -22,34 +20,34 @@ final class TransactionGrowth extends Growing {
   private static final Pattern HANDLE = Pattern.compile("\"handle\":\"([^\"]+)\"");
   private static final Pattern KEY = Pattern.compile("\"key\":\"([^\"]+)\"");
 
-  private final LocalTransactionState end;
+  private final LocalTransactionState outcome;
   private final TransactionMQProducer producer;
   private String handle = "";
   private String key = "";
 
   /**
    * Creates the scenario.
-   * @param end the outcome of the local transactions; unknown leaves them open
+   *
+   * @param outcome the outcome of the local transactions; unknown leaves them open
    */
-  TransactionGrowth(GrowthServer server, LocalTransactionState end) throws Exception {
+  TransactionGrowth(GrowthServer server, LocalTransactionState outcome) throws Exception {
     super(
         server,
-        end == LocalTransactionState.UNKNOW ? "open transactions" : "committed transactions",
+        outcome == LocalTransactionState.UNKNOW ? "open transactions" : "committed transactions",
         1_000);
-    this.end = end;
+    this.outcome = outcome;
     this.producer = new TransactionMQProducer("growth-transactions");
-    producer.setSendMsgTimeout((int) PATIENCE_MS);
-    producer.setTransactionListener(new OfficialProducers.AsTold(LocalTransactionState.UNKNOW));
+    producer.setSendMsgTimeout((int) REQUEST_TIMEOUT_MS);
+    producer.setTransactionListener(
+        new OfficialProducers.FixedOutcomeListener(LocalTransactionState.UNKNOW));
     OfficialProducers.started(producer, server.nameServer());
   }
 
   private boolean open() {
-    return end == LocalTransactionState.UNKNOW;
+    return outcome == LocalTransactionState.UNKNOW;
   }
 
-  /**
-   * Warms up with transactions of the opposite outcome, which appear in a different list.
-   */
+  /** Warms up with transactions of the opposite outcome, which appear in a different list. */
   @Override
   void warmUp() throws Exception {
     server.createTopic(TOPIC, QUEUES);
@@ -60,16 +58,16 @@ final class TransactionGrowth extends Growing {
   }
 
   @Override
-  void make(int from, int to) throws Exception {
-    GrowthServer.inParallel(from, to, number -> send(TOPIC, number, end));
+  void create(int from, int to) throws Exception {
+    GrowthServer.inParallel(from, to, number -> send(TOPIC, number, outcome));
     if (handle.isEmpty()) {
       String first = server.get(list() + "&limit=1", "\"handle\"");
-      handle = member(HANDLE, first);
-      key = member(KEY, first);
+      handle = extractField(HANDLE, first);
+      key = extractField(KEY, first);
     }
   }
 
-  private static String member(Pattern pattern, String json) {
+  private static String extractField(Pattern pattern, String json) {
     Matcher found = pattern.matcher(json);
     require(found.find(), json);
     return found.group(1);
@@ -85,14 +83,15 @@ final class TransactionGrowth extends Growing {
   }
 
   @Override
-  List<Question> questions() {
+  List<TimedQuery> queries() {
     return List.of(
-        Question.aboutAll("all, in pages (REST)", () -> server.getPages(list(), 1_000, made())),
-        Question.aboutOne(
+        TimedQuery.overAll(
+            "all, in pages (REST)", () -> server.getPages(list(), 1_000, currentSize())),
+        TimedQuery.lookup(
             "first of the list (REST)", () -> server.get(list() + "&limit=1", "\"handle\"")),
-        Question.aboutOne(
+        TimedQuery.lookup(
             "one by its handle (REST)", () -> server.get("/api/v1/transactions/" + handle, handle)),
-        Question.aboutOne(
+        TimedQuery.lookup(
             "one by its key (REST)",
             () -> server.get("/api/v1/transactions?key=" + key, "\"handle\"")));
   }

@@ -13,20 +13,20 @@ import org.HdrHistogram.Histogram;
 
 /**
  * A load generator whose threads repeat one operation for a fixed duration.
+ *
  * @param length the duration of a measurement
  * @param perSecond the total rate of all threads, or 0 for unlimited
  */
 public record ClientLoad(Duration length, double perSecond) {
 
-  /**
-   * Creates a load without a rate limit.
-   */
+  /** Creates a load without a rate limit. */
   public ClientLoad(Duration length) {
     this(length, 0);
   }
 
   /**
-   * Returns a copy with the given rate per second. The latency of a late operation is measured from its due time.
+   * Returns a copy with the given rate per second. The latency of a late operation is measured from
+   * its due time.
    */
   public ClientLoad paced(double times) {
     return new ClientLoad(length, times);
@@ -36,34 +36,26 @@ public record ClientLoad(Duration length, double perSecond) {
     return perSecond > 0;
   }
 
-  /**
-   * The operation that each thread repeats.
-   */
+  /** The operation that each thread repeats. */
   @FunctionalInterface
   public interface Operation {
-    /**
-     * Performs one operation and returns the number of messages that were acknowledged.
-     */
+    /** Performs one operation and returns the number of messages that were acknowledged. */
     int perform() throws Exception;
   }
 
-  /**
-   * Waits until {@link System#nanoTime} reaches the given value.
-   */
+  /** Waits until {@link System#nanoTime} reaches the given value. */
   public static void awaitDue(long due) {
     for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
       LockSupport.parkNanos(left);
     }
   }
 
-  public Measurement measure(int threads, Operation operation) throws Exception {
+  public LoadResult measure(int threads, Operation operation) throws Exception {
     return measure(Thread.ofPlatform().daemon(), threads, operation);
   }
 
-  /**
-   * Measures the operation on threads created by the given builder.
-   */
-  public Measurement measure(Thread.Builder kind, int threads, Operation operation)
+  /** Measures the operation on threads created by the given builder. */
+  public LoadResult measure(Thread.Builder kind, int threads, Operation operation)
       throws Exception {
     Histogram latency = new ConcurrentHistogram(3);
     AtomicLong messages = new AtomicLong();
@@ -73,9 +65,9 @@ public record ClientLoad(Duration length, double perSecond) {
     inThreads(
         kind,
         threads,
-        (thread, goesOn) -> {
+        (thread, shouldContinue) -> {
           long due = isPaced() ? start + thread * interval / threads : System.nanoTime();
-          while (due < end && goesOn.getAsBoolean()) {
+          while (due < end && shouldContinue.getAsBoolean()) {
             awaitDue(due);
             messages.addAndGet(operation.perform());
             long after = System.nanoTime();
@@ -84,20 +76,19 @@ public record ClientLoad(Duration length, double perSecond) {
           }
         });
     long nanos = System.nanoTime() - start;
-    return new Measurement(
+    return new LoadResult(
         messages.get(), messages.get() * OfficialProducers.BODY_BYTES, nanos, latency);
   }
 
-  /**
-   * The work of one of several threads. It should continue only while no thread has failed.
-   */
+  /** The work of one of several threads. It should continue only while no thread has failed. */
   @FunctionalInterface
   public interface Work {
-    void perform(int thread, BooleanSupplier goesOn) throws Exception;
+    void perform(int thread, BooleanSupplier shouldContinue) throws Exception;
   }
 
   /**
-   * Runs the work on the given number of threads and waits for all of them. Rethrows the first failure.
+   * Runs the work on the given number of threads and waits for all of them. Rethrows the first
+   * failure.
    */
   public static void inThreads(int number, Work work) throws Exception {
     inThreads(Thread.ofPlatform().daemon(), number, work);

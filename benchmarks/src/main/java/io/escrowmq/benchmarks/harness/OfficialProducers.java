@@ -19,33 +19,33 @@ import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
 
 /**
- * A plain and a transactional producer of the official client, connected to one server. Thread-safe.
+ * A plain and a transactional producer of the official client, connected to one server.
+ * Thread-safe.
  */
 public final class OfficialProducers implements AutoCloseable {
 
   public static final int BODY_BYTES = 1024;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private final Target target;
+  private final BenchmarkTarget benchmarkTarget;
   private final DefaultMQProducer plain;
   private final TransactionMQProducer transactions;
 
-  public OfficialProducers(Target target) throws Exception {
-    this.target = target;
-    plain = new DefaultMQProducer("bench-producer", target.signing());
-    transactions = new TransactionMQProducer("bench-tx-producer", target.signing());
-    transactions.setTransactionListener(new AsTold(LocalTransactionState.COMMIT_MESSAGE));
+  public OfficialProducers(BenchmarkTarget benchmarkTarget) throws Exception {
+    this.benchmarkTarget = benchmarkTarget;
+    plain = new DefaultMQProducer("bench-producer", benchmarkTarget.signing());
+    transactions = new TransactionMQProducer("bench-tx-producer", benchmarkTarget.signing());
+    transactions.setTransactionListener(
+        new FixedOutcomeListener(LocalTransactionState.COMMIT_MESSAGE));
     for (DefaultMQProducer producer : List.of(plain, transactions)) {
       producer.setRetryTimesWhenSendFailed(0);
       producer.setDefaultTopicQueueNums(8);
-      started(producer, target.nameServer());
+      started(producer, benchmarkTarget.nameServer());
     }
   }
 
-  /**
-   * Starts a producer that does not share connections with other producers.
-   */
+  /** Starts a producer that does not share connections with other producers. */
   public static <P extends DefaultMQProducer> P started(P producer, String nameServer)
       throws MQClientException {
     producer.setNamesrvAddr(nameServer);
@@ -54,8 +54,8 @@ public final class OfficialProducers implements AutoCloseable {
     return producer;
   }
 
-  public Target target() {
-    return target;
+  public BenchmarkTarget benchmarkTarget() {
+    return benchmarkTarget;
   }
 
   public DefaultMQProducer plain() {
@@ -63,11 +63,13 @@ public final class OfficialProducers implements AutoCloseable {
   }
 
   /**
-   * Sends to a new topic until the server accepts the message and publishes the topic's queues. A newly started server may need a moment for this.
+   * Sends to a new topic until the server accepts the message and publishes the topic's queues. A
+   * newly started server may need a moment for this.
+   *
    * @return the number of messages that are visible to consumers
    */
   public long create(String topic) throws Exception {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       try {
         send(topic);
@@ -84,7 +86,8 @@ public final class OfficialProducers implements AutoCloseable {
   /**
    * Creates a consumer group on every broker of a topic, which RocketMQ requires for gRPC clients.
    */
-  @SuppressWarnings("deprecation") // Deprecated in favour of mqadmin's library, which one call does not justify.
+  @SuppressWarnings(
+      "deprecation") // Deprecated in favour of mqadmin's library, which one call does not justify.
   public void createGroup(String group, String topic) throws Exception {
     SubscriptionGroupConfig config = new SubscriptionGroupConfig();
     config.setGroupName(group);
@@ -96,7 +99,7 @@ public final class OfficialProducers implements AutoCloseable {
       client
           .getMQClientAPIImpl()
           .createSubscriptionGroup(
-              client.findBrokerAddressInPublish(broker), config, PATIENCE.toMillis());
+              client.findBrokerAddressInPublish(broker), config, TIMEOUT.toMillis());
     }
   }
 
@@ -104,19 +107,16 @@ public final class OfficialProducers implements AutoCloseable {
     return acknowledged(plain.send(message(topic)));
   }
 
-  /**
-   * Sends and commits a transactional message with an empty local transaction.
-   */
+  /** Sends and commits a transactional message with an empty local transaction. */
   public int sendInTransaction(String topic) throws Exception {
     return acknowledged(
         transactions.sendMessageInTransaction(
             message(topic), LocalTransactionState.COMMIT_MESSAGE));
   }
 
-  /**
-   * Returns the number of messages in a topic that are visible to consumers.
-   */
-  @SuppressWarnings("deprecation") // Deprecated in favour of mqadmin's library, which one call does not justify.
+  /** Returns the number of messages in a topic that are visible to consumers. */
+  @SuppressWarnings(
+      "deprecation") // Deprecated in favour of mqadmin's library, which one call does not justify.
   public long visible(String topic) throws MQClientException {
     long sum = 0;
     for (MessageQueue queue : plain.fetchPublishMessageQueues(topic)) {
@@ -143,9 +143,11 @@ public final class OfficialProducers implements AutoCloseable {
   }
 
   /**
-   * A listener with an empty local transaction, so that only messaging is measured. The sender passes the outcome as the transaction argument.
+   * A listener with an empty local transaction, so that only messaging is measured. The sender
+   * passes the outcome as the transaction argument.
    */
-  public record AsTold(LocalTransactionState whenAskedAgain) implements TransactionListener {
+  public record FixedOutcomeListener(LocalTransactionState checkBackOutcome)
+      implements TransactionListener {
 
     @Override
     public LocalTransactionState executeLocalTransaction(Message message, Object end) {
@@ -154,7 +156,7 @@ public final class OfficialProducers implements AutoCloseable {
 
     @Override
     public LocalTransactionState checkLocalTransaction(MessageExt message) {
-      return whenAskedAgain;
+      return checkBackOutcome;
     }
   }
 }

@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 
 /**
  * The memory usage of another JVM.
+ *
  * @param heapBytes the heap in use after a full garbage collection
  * @param privateBytes the resident anonymous memory, which no file backs, including the whole heap
  */
@@ -20,9 +21,7 @@ public record ProcessMemory(double heapBytes, double privateBytes) {
   private static final Pattern PRIVATE_KIB =
       Pattern.compile("^RssAnon:\\s+(\\d+) kB", Pattern.MULTILINE);
 
-  /**
-   * Reads the memory usage of a process on Linux.
-   */
+  /** Reads the memory usage of a process on Linux. */
   public static ProcessMemory of(long pid) throws IOException, InterruptedException {
     double heap = liveHeapBytes(pid);
     String status = Files.readString(Path.of("/proc", Long.toString(pid), "status"));
@@ -30,7 +29,8 @@ public record ProcessMemory(double heapBytes, double privateBytes) {
   }
 
   /**
-   * Returns the heap bytes in use after a full garbage collection. Blocks until the collection is complete.
+   * Returns the heap bytes in use after a full garbage collection. Blocks until the collection is
+   * complete.
    */
   public static double liveHeapBytes(long pid) throws IOException, InterruptedException {
     Process jcmd =
@@ -40,12 +40,12 @@ public record ProcessMemory(double heapBytes, double privateBytes) {
                 "GC.class_histogram")
             .redirectErrorStream(true)
             .start();
-    String answer = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     int status = jcmd.waitFor();
     if (status != 0) {
-      throw new IOException("jcmd exited with status " + status + ": " + answer);
+      throw new IOException("jcmd exited with status " + status + ": " + output);
     }
-    return number(LIVE_BYTES, answer);
+    return number(LIVE_BYTES, output);
   }
 
   private static double number(Pattern pattern, String text) throws IOException {

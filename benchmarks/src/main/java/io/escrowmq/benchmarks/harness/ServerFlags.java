@@ -5,9 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The JVM flags of the servers under test, which are the same as those of {@code ./mq server}.
- */
+/** The JVM flags of the servers under test, which are the same as those of {@code ./mq server}. */
 public final class ServerFlags {
 
   private static final String HEAP_SIZE = "1g";
@@ -15,7 +13,8 @@ public final class ServerFlags {
   private ServerFlags() {}
 
   /**
-   * Returns the flags for any broker, EscrowMQ or another, so that all brokers get the same JVM tuning.
+   * Returns the flags for any broker, EscrowMQ or another, so that all brokers get the same JVM
+   * tuning.
    */
   public static List<String> broker() {
     List<String> flags = new ArrayList<>(List.of("-Xmx" + HEAP_SIZE));
@@ -26,9 +25,10 @@ public final class ServerFlags {
   }
 
   /**
-   * Returns the broker flags plus the class cache next to the server's jar, if present, which {@code ./mq server} also uses. Intended for measurements right after startup.
+   * Returns the broker flags plus the class cache next to the server's jar, if present, which
+   * {@code ./mq server} also uses. Intended for measurements right after startup.
    */
-  public static List<String> started(Path jar) {
+  public static List<String> withClassCache(Path jar) {
     List<String> flags = broker();
     Path cache = Path.of(jar.toString().replaceFirst("[.]jar$", ".aot"));
     if (Files.exists(cache)) {
@@ -38,7 +38,9 @@ public final class ServerFlags {
   }
 
   /**
-   * Like {@link #broker}, but the whole heap is allocated and touched at startup, as in RocketMQ's start script. Any process growth is then off-heap, and no message waits for a page fault on the heap.
+   * Like {@link #broker}, but the whole heap is allocated and touched at startup, as in RocketMQ's
+   * start script. Any process growth is then off-heap, and no message waits for a page fault on the
+   * heap.
    */
   public static List<String> brokerWithWholeHeap() {
     List<String> flags = broker();

@@ -14,20 +14,16 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/**
- * A child JVM that runs jobs one after another. Not thread-safe.
- */
+/** A child JVM that runs jobs one after another. Not thread-safe. */
 final class ApplicationProcess implements AutoCloseable {
-  /**
-   * The timeout for anything that is expected to happen promptly.
-   */
-  static final Duration PATIENCE = Duration.ofMinutes(2);
+  /** The timeout for anything that is expected to happen promptly. */
+  static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  private static final long LOOK_MS = 200;
+  private static final long POLL_INTERVAL_MS = 200;
 
   private final Path log;
   private final Process process;
-  private final BlockingQueue<String> said = new LinkedBlockingQueue<>();
+  private final BlockingQueue<String> outputLines = new LinkedBlockingQueue<>();
 
   ApplicationProcess(List<String> arguments, Path log) throws IOException {
     List<String> command = new ArrayList<>(List.of(Conditions.java()));
@@ -37,7 +33,9 @@ final class ApplicationProcess implements AutoCloseable {
         new ProcessBuilder(command)
             .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .start();
-    Thread.ofPlatform().daemon().start(() -> process.inputReader(UTF_8).lines().forEach(said::add));
+    Thread.ofPlatform()
+        .daemon()
+        .start(() -> process.inputReader(UTF_8).lines().forEach(outputLines::add));
   }
 
   ProcessHandle handle() {
@@ -45,63 +43,55 @@ final class ApplicationProcess implements AutoCloseable {
   }
 
   void start(Job job) throws IOException {
-    tell(job.line());
+    sendCommand(job.line());
   }
 
-  /**
-   * Waits until the job has read its first event.
-   */
+  /** Waits until the job has read its first event. */
   void awaitBegin() throws InterruptedException {
     await(Application.BEGUN);
   }
 
   void stop() throws IOException, InterruptedException {
-    tell("stop");
+    sendCommand("stop");
     await(Application.STOPPED);
   }
 
-  private void tell(String line) throws IOException {
+  private void sendCommand(String line) throws IOException {
     process.outputWriter(UTF_8).write(line + "\n");
     process.outputWriter(UTF_8).flush();
   }
 
   private void await(String line) throws InterruptedException {
     long sinceNanos = System.nanoTime();
-    while (!line.equals(said.poll(LOOK_MS, TimeUnit.MILLISECONDS))) {
-      requireHope(sinceNanos, "'" + line + "'");
+    while (!line.equals(outputLines.poll(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS))) {
+      checkAliveAndInTime(sinceNanos, "'" + line + "'");
     }
   }
 
-  /**
-   * Throws if the process has exited or the timeout has elapsed since the given time.
-   */
-  void requireHope(long sinceNanos, String awaited) {
+  /** Throws if the process has exited or the timeout has elapsed since the given time. */
+  void checkAliveAndInTime(long sinceNanos, String awaited) {
     if (!process.isAlive()) {
       throw new IllegalStateException("the application has exited; see " + log);
     }
-    if (System.nanoTime() - sinceNanos > PATIENCE.toNanos()) {
+    if (System.nanoTime() - sinceNanos > TIMEOUT.toNanos()) {
       throw new IllegalStateException(
-          "timed out after " + PATIENCE.toSeconds() + " s waiting for " + awaited + "; see " + log);
+          "timed out after " + TIMEOUT.toSeconds() + " s waiting for " + awaited + "; see " + log);
     }
   }
 
-  /**
-   * Sends SIGKILL and waits until the process has exited.
-   */
+  /** Sends SIGKILL and waits until the process has exited. */
   void kill() {
     // Use the handle, because destroying the Process would close the stream that is being read.
     process.toHandle().destroyForcibly();
     process.onExit().join();
   }
 
-  /**
-   * Lets the process exit normally, so that a flight recording is written.
-   */
+  /** Lets the process exit normally, so that a flight recording is written. */
   @Override
   public void close() throws IOException, InterruptedException {
     try {
       process.getOutputStream().close();
-      process.waitFor(PATIENCE);
+      process.waitFor(TIMEOUT);
     } finally {
       kill();
     }

@@ -13,21 +13,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * A hand-written equivalent of the stateless topology on the light client, with at-least-once delivery and without the streams library.
+ * A hand-written equivalent of the stateless topology on the light client, with at-least-once
+ * delivery and without the streams library.
  */
 public final class BareLoop {
 
   private BareLoop() {}
 
-  /**
-   * The only argument is the name server address.
-   */
+  /** The only argument is the name server address. */
   public static void main(String[] arguments) {
     Application.serve((job, parser) -> {
       EscrowClient client = EscrowClient.at(arguments[0]).start();
       client.listen(
           Listening.to(job.input(), job.name()).byQueue().ordered(),
-          EscrowContender.READ_TOGETHER,
+          EscrowContender.READ_BATCH_SIZE,
           events -> client.sendEach(fees(job, parser, events)).forEach(CompletableFuture::join));
       return client;
     });

@@ -1,6 +1,6 @@
 package io.escrowmq.benchmarks.streams;
 
-import io.escrowmq.benchmarks.harness.Setup;
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.streams.shared.Conditions;
 import io.escrowmq.benchmarks.streams.shared.Contender;
 import io.escrowmq.benchmarks.streams.shared.Job;
@@ -21,13 +21,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/**
- * The EscrowMQ side of the comparison: a server and the light client.
- */
+/** The EscrowMQ side of the comparison: a server and the light client. */
 final class EscrowContender implements Contender {
   private static final String LIBRARIES =
       "escrowmq-(stream|light)|jackson-(core|databind|annotations)|slf4j-api|logback-";
-  static final int READ_TOGETHER = 1_024;
+  static final int READ_BATCH_SIZE = 1_024;
 
   private final Conditions conditions;
   private final Class<?> program;
@@ -35,14 +33,10 @@ final class EscrowContender implements Contender {
   private final ServerProcess server;
   private final EscrowClient client;
 
-  /**
-   * Caches window start times by their text in a key, which is slow to parse.
-   */
+  /** Caches window start times by their text in a key, which is slow to parse. */
   private final Map<String, Long> windowStarts = new ConcurrentHashMap<>();
 
-  /**
-   * Starts this side, given the main class of the application.
-   */
+  /** Starts this side, given the main class of the application. */
   record Starter(String name, Class<?> program) implements Provider {
 
     @Override
@@ -60,7 +54,7 @@ final class EscrowContender implements Contender {
     // The server has its own logging configuration.
     flags.removeIf(flag -> flag.startsWith("-Dlogback."));
     this.server =
-        Setup.server(
+        BenchmarkSetup.server(
             conditions.folder().resolve("server"),
             flags,
             settings.stream().map(setting -> "--escrowmq." + setting).toList());
@@ -105,9 +99,10 @@ final class EscrowContender implements Contender {
   @Override
   public void createTopic(String topic) {
     String json = "{\"name\":\"" + topic + "\",\"queues\":" + conditions.queues() + "}";
-    String answer = server.ask("POST", "/api/v1/topics", json);
-    if (!answer.contains("\"name\":\"" + topic + "\"")) {
-      throw new IllegalStateException("the server did not create the topic " + json + ": " + answer);
+    String response = server.request("POST", "/api/v1/topics", json);
+    if (!response.contains("\"name\":\"" + topic + "\"")) {
+      throw new IllegalStateException(
+          "the server did not create the topic " + json + ": " + response);
     }
   }
 
@@ -139,21 +134,21 @@ final class EscrowContender implements Contender {
     Subscription subscription =
         client.listen(
             Listening.to(job.output(), job.name() + "-reader").byQueue().ordered().concurrency(1),
-            READ_TOGETHER,
+            READ_BATCH_SIZE,
             messages -> {
               try {
-                messages.forEach(message -> tell(job.shape(), message, results));
+                messages.forEach(message -> reportResult(job.shape(), message, results));
               } catch (RuntimeException e) {
                 results.failed(e);
               }
             });
-    if (!subscription.awaitStart(ApplicationProcess.PATIENCE)) {
+    if (!subscription.awaitStart(ApplicationProcess.TIMEOUT)) {
       throw new IllegalStateException(job.output() + " cannot be read: " + subscription.trouble());
     }
     return subscription;
   }
 
-  private void tell(Job.Shape shape, Received message, Results results) {
+  private void reportResult(Job.Shape shape, Received message, Results results) {
     if (shape == Job.Shape.STATELESS) {
       results.fee(message.body());
       return;
@@ -172,9 +167,7 @@ final class EscrowContender implements Contender {
     results.count(key.substring(0, slash), startMs, count);
   }
 
-  /**
-   * Stops the server gracefully, so that a flight recording is written.
-   */
+  /** Stops the server gracefully, so that a flight recording is written. */
   @Override
   public void close() {
     try (server) {

@@ -1,9 +1,9 @@
 package io.escrowmq.benchmarks.streams;
 
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.ServerFlags;
-import io.escrowmq.benchmarks.harness.Setup;
-import io.escrowmq.benchmarks.harness.Stores;
-import io.escrowmq.benchmarks.streams.Measurements.Figure;
+import io.escrowmq.benchmarks.harness.StorageLoad;
+import io.escrowmq.benchmarks.streams.StreamsMeasurements.Figure;
 import io.escrowmq.benchmarks.streams.shared.Conditions;
 import io.escrowmq.benchmarks.streams.shared.Contender;
 import io.escrowmq.benchmarks.streams.shared.Job;
@@ -26,7 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Measures each side on its own server and prints the results next to each other. The sides alternate, because the speed of a shared machine varies from minute to minute.
+ * Measures each side on its own server and prints the results next to each other. The sides
+ * alternate, because the speed of a shared machine varies from minute to minute.
  */
 public final class StreamsBenchmark {
   private static final String LOGGING_PROPERTY = "logback.configurationFile";
@@ -41,23 +42,25 @@ public final class StreamsBenchmark {
       </configuration>
       """;
 
-  private final Setup setup;
+  private final BenchmarkSetup benchmarkSetup;
   private final List<String> sides;
   private final List<String> durabilities;
   private final List<String> parts;
   private final List<String> topologies;
-  private final Measurements.Sizes sizes;
+  private final StreamsMeasurements.Sizes sizes;
 
-  private record Side(String name, Measurements measurements, Map<String, Double> figures) {}
+  private record Side(
+      String name, StreamsMeasurements streamsMeasurements, Map<String, Double> figures) {}
 
   /**
    * Parses the options.
+   *
    * @throws IllegalArgumentException if an option is invalid
    */
-  public StreamsBenchmark(Setup setup) {
-    this.setup = setup;
+  public StreamsBenchmark(BenchmarkSetup benchmarkSetup) {
+    this.benchmarkSetup = benchmarkSetup;
     this.sides =
-        setup.options().containsKey("side")
+        benchmarkSetup.options().containsKey("side")
             ? chosen("side", "escrowmq", "kafka", "loop")
             : List.of("escrowmq", "kafka");
     this.durabilities = chosen("durability", "durable", "written");
@@ -71,8 +74,8 @@ public final class StreamsBenchmark {
     Instant first = Instant.now().truncatedTo(ChronoUnit.HOURS).minus(Duration.ofHours(2));
     boolean rekey = chosen("rekey", "no", "yes").equals(List.of("yes"));
     this.sizes =
-        new Measurements.Sizes(
-            new Payments(atLeast(1, "keys", 10_000), first.toEpochMilli(), rekey),
+        new StreamsMeasurements.Sizes(
+            new PaymentGenerator(atLeast(1, "keys", 10_000), first.toEpochMilli(), rekey),
             atLeast(100, "events", 2_000_000),
             atLeast(1, "state-keys", 1_000_000),
             atLeast(1, "rate", 1_000),
@@ -81,26 +84,26 @@ public final class StreamsBenchmark {
   }
 
   private List<String> chosen(String option, String... all) {
-    List<String> chosen = List.of(setup.option(option, String.join(",", all)).split(",", -1));
+    List<String> chosen =
+        List.of(benchmarkSetup.option(option, String.join(",", all)).split(",", -1));
     if (!List.of(all).containsAll(chosen)) {
       throw new IllegalArgumentException("--" + option + " takes " + String.join(", ", all));
     }
     return Stream.of(all).filter(chosen::contains).toList();
   }
 
-  private int atLeast(int least, String option, int usual) {
-    String text = setup.option(option, Integer.toString(usual));
-    if (!text.matches("[0-9]{1,9}") || Integer.parseInt(text) < least) {
-      throw new IllegalArgumentException("--" + option + " takes a number from " + least + " on");
+  private int atLeast(int min, String option, int defaultValue) {
+    String text = benchmarkSetup.option(option, Integer.toString(defaultValue));
+    if (!text.matches("[0-9]{1,9}") || Integer.parseInt(text) < min) {
+      throw new IllegalArgumentException("--" + option + " takes a number from " + min + " on");
     }
     return Integer.parseInt(text);
   }
 
-  /**
-   * Runs the benchmark. Fails and keeps the logs if a result is wrong or missing.
-   */
+  /** Runs the benchmark. Fails and keeps the logs if a result is wrong or missing. */
   public void run() throws Exception {
-    Path logging = Files.writeString(setup.directory().resolve("streams-logback.xml"), LOGGING);
+    Path logging =
+        Files.writeString(benchmarkSetup.directory().resolve("streams-logback.xml"), LOGGING);
     System.setProperty(LOGGING_PROPERTY, logging.toString());
     List<Contender.Provider> providers = new ArrayList<>();
     for (String side : sides) {
@@ -116,7 +119,7 @@ public final class StreamsBenchmark {
       List<Side> measured = new ArrayList<>();
       start(providers, durability, measured);
       for (Side peer : measured.subList(1, measured.size())) {
-        setup.print(
+        benchmarkSetup.print(
             "%n%-54s %12s %20s %7s%n",
             durability, measured.getFirst().name(), peer.name(), "ratio");
         compare(measured.getFirst().figures(), peer.figures());
@@ -125,13 +128,16 @@ public final class StreamsBenchmark {
   }
 
   /**
-   * Loads the Kafka side. Its module is built only for this command, so it is not on the class path.
+   * Loads the Kafka side. Its module is built only for this command, so it is not on the class
+   * path.
    */
   private static Contender.Provider kafka() throws IOException {
     Path built = Path.of(System.getProperty("escrowmq.kafka", "benchmarks/kafka"), "target");
     if (!Files.isDirectory(built.resolve("lib"))) {
       throw new IOException(
-          "Kafka was not found in " + built + "; run ./mq bench streams to fetch it, or pass --side escrowmq");
+          "Kafka was not found in "
+              + built
+              + "; run ./mq bench streams to fetch it, or pass --side escrowmq");
     }
     List<URL> path = new ArrayList<>(List.of(built.resolve("classes").toUri().toURL()));
     try (Stream<Path> jars = Files.list(built.resolve("lib"))) {
@@ -147,21 +153,21 @@ public final class StreamsBenchmark {
   }
 
   private void describe() {
-    setup.print(
+    benchmarkSetup.print(
         """
         applications have the same flags; topics have %d queues; inputs are keyed by %s
         events: JSON of about %d bytes, %d keys; backlog: %d; latency and kill: %d a second; kill: %d keys
         windows: %d s, with %d events; warm-up %d s, measured at least %d s
         """,
         queues(),
-        sizes.payments().rekey() ? "their number, so both sides re-key" : "the counted key",
-        sizes.payments().get(sizes.events() - 1).json().length,
-        sizes.payments().cards(),
+        sizes.paymentGenerator().rekey() ? "their number, so both sides re-key" : "the counted key",
+        sizes.paymentGenerator().get(sizes.events() - 1).json().length,
+        sizes.paymentGenerator().cards(),
         sizes.events(),
         sizes.rate(),
         sizes.stateKeys(),
         Job.WINDOW.toSeconds(),
-        Job.WINDOW.toMillis() * Payments.PER_MS,
+        Job.WINDOW.toMillis() * PaymentGenerator.EVENTS_PER_MS,
         sizes.warming().toSeconds(),
         sizes.length().toSeconds());
   }
@@ -170,9 +176,7 @@ public final class StreamsBenchmark {
     return atLeast(1, "queues", 4);
   }
 
-  /**
-   * Recursively starts the server of each side and measures when all are running.
-   */
+  /** Recursively starts the server of each side and measures when all are running. */
   private void start(List<Contender.Provider> providers, String durability, List<Side> started)
       throws Exception {
     if (started.size() == providers.size()) {
@@ -180,73 +184,77 @@ public final class StreamsBenchmark {
       return;
     }
     Contender.Provider provider = providers.get(started.size());
-    setup.print("%n%s, %s%n", provider.name(), durability);
-    Path folder = Files.createDirectories(setup.folder("streams"));
+    benchmarkSetup.print("%n%s, %s%n", provider.name(), durability);
+    Path folder = Files.createDirectories(benchmarkSetup.folder("streams"));
     List<String> flags = ServerFlags.broker();
     flags.add("-Djava.io.tmpdir=" + folder);
     flags.add("-D" + LOGGING_PROPERTY + "=" + System.getProperty(LOGGING_PROPERTY));
     Conditions conditions =
-        new Conditions(folder, durability.equals("durable"), queues(), flags, setup.options());
+        new Conditions(
+            folder, durability.equals("durable"), queues(), flags, benchmarkSetup.options());
     try (Contender side = provider.start(conditions)) {
-      side.settings().forEach(line -> setup.print("  %s%n", line));
-      Measurements measurements = new Measurements(side, sizes, folder.resolve("application.log"));
-      started.add(new Side(provider.name(), measurements, new LinkedHashMap<>()));
+      side.settings().forEach(line -> benchmarkSetup.print("  %s%n", line));
+      StreamsMeasurements streamsMeasurements =
+          new StreamsMeasurements(side, sizes, folder.resolve("application.log"));
+      started.add(new Side(provider.name(), streamsMeasurements, new LinkedHashMap<>()));
       start(providers, durability, started);
     }
-    if (!setup.option("keep", "no").equals("yes")) {
-      Path _ = Stores.fresh(folder);
+    if (!benchmarkSetup.option("keep", "no").equals("yes")) {
+      Path _ = StorageLoad.deleteDirectory(folder);
     }
   }
 
   private void measure(List<Side> all) throws Exception {
-    setup.print("%n");
+    benchmarkSetup.print("%n");
     for (String topology : parts.contains("backlog") ? topologies : List.<String>of()) {
       backlog(all, topology, new ArrayList<>());
     }
     for (String topology : parts.contains("latency") ? pacedTopologies() : List.<String>of()) {
       for (Side side : all) {
-        note(side, "latency, " + topology, side.measurements().latency(shape(topology)));
+        recordFigures(
+            side, "latency, " + topology, side.streamsMeasurements().latency(shape(topology)));
       }
     }
     for (Side side : parts.contains("kill") ? all : List.<Side>of()) {
-      note(side, "kill, count", side.measurements().kill());
+      recordFigures(side, "kill, count", side.streamsMeasurements().kill());
     }
   }
 
   /**
-   * Recursively warms up each side. When all are warm, they alternate for the same number of passes.
+   * Recursively warms up each side. When all are warm, they alternate for the same number of
+   * passes.
    */
-  private void backlog(List<Side> all, String topology, List<Measurements.Backlog> warm)
+  private void backlog(List<Side> all, String topology, List<StreamsMeasurements.Backlog> warm)
       throws Exception {
     if (warm.size() < all.size()) {
-      try (Measurements.Backlog next =
-          all.get(warm.size()).measurements().backlog(shape(topology))) {
+      try (StreamsMeasurements.Backlog next =
+          all.get(warm.size()).streamsMeasurements().backlog(shape(topology))) {
         warm.add(next);
         backlog(all, topology, warm);
       }
       return;
     }
-    while (!warm.stream().allMatch(Measurements.Backlog::isLongEnough)) {
-      for (Measurements.Backlog backlog : warm) {
+    while (!warm.stream().allMatch(StreamsMeasurements.Backlog::isLongEnough)) {
+      for (StreamsMeasurements.Backlog backlog : warm) {
         backlog.pass();
       }
     }
     for (int i = 0; i < all.size(); i++) {
-      note(all.get(i), "backlog, " + topology, warm.get(i).figures());
+      recordFigures(all.get(i), "backlog, " + topology, warm.get(i).figures());
     }
   }
 
   private List<String> pacedTopologies() {
-    return setup.options().containsKey("topology") ? topologies : List.of("count");
+    return benchmarkSetup.options().containsKey("topology") ? topologies : List.of("count");
   }
 
   private static Job.Shape shape(String topology) {
     return Job.Shape.valueOf(topology.toUpperCase(Locale.ROOT));
   }
 
-  private void note(Side side, String title, List<Figure> figures) {
+  private void recordFigures(Side side, String title, List<Figure> figures) {
     figures.forEach(figure -> side.figures().put(title + ": " + figure.what(), figure.value()));
-    setup.print(
+    benchmarkSetup.print(
         "%s, %s: %s%n",
         title,
         side.name(),
@@ -258,11 +266,12 @@ public final class StreamsBenchmark {
   private void compare(Map<String, Double> ours, Map<String, Double> theirs) {
     ours.forEach((what, value) -> {
       double other = Objects.requireNonNull(theirs.get(what));
-      setup.print("%-54s %12s %20s %7.2f%n", what, number(value), number(other), value / other);
+      benchmarkSetup.print(
+          "%-54s %12s %20s %7.2f%n", what, number(value), number(other), value / other);
     });
   }
 
   private static String number(double value) {
-    return Setup.format(value < 100 ? "%.2f" : "%,.0f", value);
+    return BenchmarkSetup.format(value < 100 ? "%.2f" : "%,.0f", value);
   }
 }

@@ -8,11 +8,12 @@ import org.apache.rocketmq.remoting.netty.NettyEventType;
 import org.apache.rocketmq.remoting.netty.NettyRemotingAbstract;
 
 /**
- * Shuts down official RocketMQ clients without delay. Their shutdown waits for an internal thread that sleeps for up to 3 s unless a connection event occurs, so this class injects such events.
+ * Shuts down official RocketMQ clients without delay. Their shutdown waits for an internal thread
+ * that sleeps for up to 3 s unless a connection event occurs, so this class injects such events.
  */
 public final class ClientShutdown {
 
-  private static final long WAKE_MS = 20;
+  private static final long WAKE_INTERVAL_MS = 20;
 
   private ClientShutdown() {}
 
@@ -23,9 +24,7 @@ public final class ClientShutdown {
         producer::shutdown);
   }
 
-  /**
-   * Shuts down a consumer that was started, waiting for messages that are being processed.
-   */
+  /** Shuts down a consumer that was started, waiting for messages that are being processed. */
   public static void of(DefaultMQPushConsumer consumer) {
     run(
         consumer.getDefaultMQPushConsumerImpl().getmQClientFactory().getMQClientAPIImpl(),
@@ -34,6 +33,7 @@ public final class ClientShutdown {
 
   /**
    * Runs a client's shutdown and waits for it to finish, unless the calling thread is interrupted.
+   *
    * @param api the client's API instance
    * @param shutdown the client's own shutdown method
    */
@@ -45,7 +45,7 @@ public final class ClientShutdown {
         if (api.getRemotingClient() instanceof NettyRemotingAbstract client) {
           client.putNettyEvent(new NettyEvent(NettyEventType.IDLE, "", null));
         }
-        closing.join(WAKE_MS);
+        closing.join(WAKE_INTERVAL_MS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -19,56 +19,65 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction whose messages become visible together or not at all. All messages are held by one broker, which the first message determines. Not thread-safe. <p>To guarantee atomicity with a local transaction, {@link #send} all messages, commit the local transaction, and then call {@link #commit()}. If the process dies in between, the server calls the {@link CheckListener} of any member of the producer group.
+ * A transaction whose messages become visible together or not at all. All messages are held by one
+ * broker, which the first message determines. Not thread-safe.
+ *
+ * <p>To guarantee atomicity with a local transaction, {@link #send} all messages, commit the local
+ * transaction, and then call {@link #commit()}. If the process dies in between, the server calls
+ * the {@link CheckListener} of any member of the producer group.
  */
 public final class EscrowTransaction {
 
   private static final int TEMPLATE_QUEUES = 4;
 
-  private final Requests requests;
+  private final TransactionTransport transport;
   private final String producerGroup;
   private final String key;
-  private @Nullable Place place;
-  private int sent;
-  private @Nullable String failed;
+  private @Nullable Location location;
+  private int messageCount;
+  private @Nullable String failure;
   private @Nullable LocalOutcome decided;
 
   /**
    * The broker and id of the transaction.
+   *
    * @param transactionId null until the server has responded
    */
-  private record Place(Routing routing, @Nullable String transactionId) {}
+  private record Location(TransactionRoute transactionRoute, @Nullable String transactionId) {}
 
-  EscrowTransaction(Requests requests, String producerGroup, String key) {
-    this.requests = requests;
+  EscrowTransaction(TransactionTransport transport, String producerGroup, String key) {
+    this.transport = transport;
     this.producerGroup = producerGroup;
     this.key = key;
   }
 
-  /**
-   * Returns the key that the transaction was opened with.
-   */
+  /** Returns the key that the transaction was opened with. */
   public String key() {
     return key;
   }
 
-  /**
-   * Returns the id that the server assigned, or empty before the first message.
-   */
+  /** Returns the id that the server assigned, or empty before the first message. */
   public Optional<String> transactionId() {
-    return Optional.ofNullable(place).map(Place::transactionId);
+    return Optional.ofNullable(location).map(Location::transactionId);
   }
 
   /**
-   * Adds a message, which is held durably and stays invisible until the decision. Delivery time, keys and tags apply as in a plain send. A message with an ordering key ({@code __SHARDINGKEY}, see {@link #send(Message, String)}) goes to the queue for that key. Messages in the same queue appear in the order of these calls.
-   * @throws EscrowException if the message is not confirmed as held; the transaction can then only be rolled back
+   * Adds a message, which is held durably and stays invisible until the decision. Delivery time,
+   * keys and tags apply as in a plain send. A message with an ordering key ({@code __SHARDINGKEY},
+   * see {@link #send(Message, String)}) goes to the queue for that key. Messages in the same queue
+   * appear in the order of these calls.
+   *
+   * @throws EscrowException if the message is not confirmed as held; the transaction can then only
+   *     be rolled back
    */
   public void send(Message message) throws EscrowException {
     sendAll(List.of(message));
   }
 
   /**
-   * Adds several messages as {@link #send(Message)} does, but pipelines the requests so that they share one round trip.
+   * Adds several messages as {@link #send(Message)} does, but pipelines the requests so that they
+   * share one round trip.
+   *
    * @throws EscrowException if any of the messages is not confirmed as held
    */
   public void sendAll(List<Message> messages) throws EscrowException {
@@ -76,12 +85,12 @@ public final class EscrowTransaction {
     if (messages.isEmpty()) {
       return;
     }
-    int first = sent;
-    sent += messages.size();
+    int first = messageCount;
+    messageCount += messages.size();
     try {
       add(messages, first);
     } catch (EscrowException e) {
-      failed =
+      failure =
           (messages.size() == 1 ? "message " : "one of the messages from ")
               + first
               + " was not added: "
@@ -99,19 +108,25 @@ public final class EscrowTransaction {
   }
 
   /**
-   * Commits the transaction, which makes all messages visible atomically. May be retried after {@link EscrowException.Kind#OUTCOME_UNKNOWN}.
-   * @throws EscrowException {@code CONFLICT} if the transaction was already rolled back; {@code OUTCOME_UNKNOWN} if the server does not respond, in which case a check-back resolves the transaction
-   * @throws IllegalStateException if adding a message failed, or the transaction was rolled back through this object
+   * Commits the transaction, which makes all messages visible atomically. May be retried after
+   * {@link EscrowException.Kind#OUTCOME_UNKNOWN}.
+   *
+   * @throws EscrowException {@code CONFLICT} if the transaction was already rolled back; {@code
+   *     OUTCOME_UNKNOWN} if the server does not respond, in which case a check-back resolves the
+   *     transaction
+   * @throws IllegalStateException if adding a message failed, or the transaction was rolled back
+   *     through this object
    */
   public void commit() throws EscrowException {
-    if (failed != null) {
-      throw new IllegalStateException("only a rollback is possible: " + failed);
+    if (failure != null) {
+      throw new IllegalStateException("only a rollback is possible: " + failure);
     }
     decide(LocalOutcome.COMMIT);
   }
 
   /**
-   * Rolls back the transaction, which discards all messages. Retries and failures work as for {@link #commit()}.
+   * Rolls back the transaction, which discards all messages. Retries and failures work as for
+   * {@link #commit()}.
    */
   public void rollback() throws EscrowException {
     decide(LocalOutcome.ROLLBACK);
@@ -122,49 +137,58 @@ public final class EscrowTransaction {
       throw new IllegalStateException("transaction " + key + " was decided as " + decided);
     }
     decided = outcome;
-    if (place == null) {
+    if (location == null) {
       return;
     }
-    Place there = place.transactionId() == null ? opened(place.routing()) : place;
-    place = there;
+    Location current =
+        location.transactionId() == null ? openOnBroker(location.transactionRoute()) : location;
+    location = current;
     Map<String, String> fields = new HashMap<>();
     fields.put("producerGroup", producerGroup);
-    fields.put("transactionId", Objects.requireNonNull(there.transactionId()));
+    fields.put("transactionId", Objects.requireNonNull(current.transactionId()));
     fields.put("decision", outcome.name());
     if (outcome == LocalOutcome.COMMIT) {
-      fields.put("messages", sent == 0 ? "none" : "0-" + (sent - 1));
+      fields.put("messages", messageCount == 0 ? "none" : "0-" + (messageCount - 1));
     }
-    requests.call(
-        there.routing().broker(), there.routing().topic(), Codes.DECIDE_TRANSACTION, fields, null);
+    transport.call(
+        current.transactionRoute().broker(),
+        current.transactionRoute().topic(),
+        TransactionCodes.DECIDE_TRANSACTION,
+        fields,
+        null);
   }
 
   private void add(List<Message> messages, int first) throws EscrowException {
-    Map<String, List<MessageQueue>> asked = new HashMap<>();
+    Map<String, List<MessageQueue>> queueCache = new HashMap<>();
     Function<String, List<MessageQueue>> queues =
-        topic -> asked.computeIfAbsent(topic, requests::queues);
-    Place there = placeFor(messages.get(0), queues);
-    List<Requests.Request> additions = new ArrayList<>();
+        topic -> queueCache.computeIfAbsent(topic, transport::queues);
+    Location current = locate(messages.get(0), queues);
+    List<TransactionTransport.Request> additions = new ArrayList<>();
     for (Message message : messages) {
-      int queue = there.routing().queue(message, queues.apply(message.getTopic()));
-      additions.add(addition(there, message, queue, first + additions.size()));
+      int queue = current.transactionRoute().queue(message, queues.apply(message.getTopic()));
+      additions.add(buildAddRequest(current, message, queue, first + additions.size()));
     }
-    List<RemotingCommand> answers =
-        requests.callAll(
-            there.routing().broker(), there.routing().topic(), Codes.ADD_TO_TRANSACTION, additions);
-    if (there.transactionId() == null) {
-      place = named(there.routing(), answers.get(0));
+    List<RemotingCommand> responses =
+        transport.callAll(
+            current.transactionRoute().broker(),
+            current.transactionRoute().topic(),
+            TransactionCodes.ADD_TO_TRANSACTION,
+            additions);
+    if (current.transactionId() == null) {
+      location = locationOf(current.transactionRoute(), responses.get(0));
     }
   }
 
-  private Requests.Request addition(Place there, Message message, int queue, int sequence) {
+  private TransactionTransport.Request buildAddRequest(
+      Location current, Message message, int queue, int sequence) {
     MessageClientIDSetter.setUniqID(message);
     String topic = message.getTopic();
     Map<String, String> fields = new HashMap<>();
     fields.put("producerGroup", producerGroup);
-    if (there.transactionId() == null) {
+    if (current.transactionId() == null) {
       fields.put("transactionKey", key);
     } else {
-      fields.put("transactionId", there.transactionId());
+      fields.put("transactionId", current.transactionId());
     }
     fields.put("sequence", Integer.toString(sequence));
     fields.put("topic", topic);
@@ -176,50 +200,53 @@ public final class EscrowTransaction {
     fields.put("flag", Integer.toString(message.getFlag()));
     fields.put("properties", MessageDecoder.messageProperties2String(message.getProperties()));
     byte[] body = message.getBody();
-    return new Requests.Request(fields, ByteBuffer.wrap(body == null ? new byte[0] : body));
+    return new TransactionTransport.Request(
+        fields, ByteBuffer.wrap(body == null ? new byte[0] : body));
   }
 
   /**
-   * Returns the location of the transaction. Opens the transaction before the first message, unless the broker opens it implicitly with that message.
+   * Returns the location of the transaction. Opens the transaction before the first message, unless
+   * the broker opens it implicitly with that message.
    */
-  private Place placeFor(Message first, Function<String, List<MessageQueue>> queues)
+  private Location locate(Message first, Function<String, List<MessageQueue>> queues)
       throws EscrowException {
-    Place there = place;
-    if (there == null) {
-      there = new Place(Routing.of(key, first, queues), null);
-      if (!requests.opensByAdding(there.routing().broker())) {
-        there = opened(there.routing());
+    Location current = location;
+    if (current == null) {
+      current = new Location(TransactionRoute.of(key, first, queues), null);
+      if (!transport.opensImplicitly(current.transactionRoute().broker())) {
+        current = openOnBroker(current.transactionRoute());
       }
-      place = there;
+      location = current;
     }
-    return there;
+    return current;
   }
 
   /**
    * Opens the transaction on the broker. Idempotent, because the key identifies the transaction.
    */
-  private Place opened(Routing routing) throws EscrowException {
-    RemotingCommand answer =
-        requests.call(
-            routing.broker(),
-            routing.topic(),
-            Codes.OPEN_TRANSACTION,
+  private Location openOnBroker(TransactionRoute transactionRoute) throws EscrowException {
+    RemotingCommand response =
+        transport.call(
+            transactionRoute.broker(),
+            transactionRoute.topic(),
+            TransactionCodes.OPEN_TRANSACTION,
             Map.of("producerGroup", producerGroup, "transactionKey", key),
             null);
-    return named(routing, answer);
+    return locationOf(transactionRoute, response);
   }
 
-  private static Place named(Routing routing, RemotingCommand answer) {
-    String id = answer.getExtFields().get("transactionId");
-    return new Place(routing, Objects.requireNonNull(id, "the response has no transaction id"));
+  private static Location locationOf(TransactionRoute transactionRoute, RemotingCommand response) {
+    String id = response.getExtFields().get("transactionId");
+    return new Location(
+        transactionRoute, Objects.requireNonNull(id, "the response has no transaction id"));
   }
 
   private void requireUndecided() {
     if (decided != null) {
       throw new IllegalStateException("transaction " + key + " was decided as " + decided);
     }
-    if (failed != null) {
-      throw new IllegalStateException("only a rollback is possible: " + failed);
+    if (failure != null) {
+      throw new IllegalStateException("only a rollback is possible: " + failure);
     }
   }
 }

@@ -39,27 +39,28 @@ public final class EscrowTransactions implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(EscrowTransactions.class);
 
-  private static final int MEETING_SECONDS = 10;
+  private static final int DISCOVERY_INTERVAL_SECONDS = 10;
 
   private final TransactionMQProducer producer;
-  private final Transport transport;
-  private final ScheduledExecutorService meeting =
+  private final ProducerTransport producerTransport;
+  private final ScheduledExecutorService discoveryExecutor =
       Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "escrowmq-brokers");
         thread.setDaemon(true);
         return thread;
       });
 
-  private EscrowTransactions(TransactionMQProducer producer, Transport transport) {
+  private EscrowTransactions(TransactionMQProducer producer, ProducerTransport producerTransport) {
     this.producer = producer;
-    this.transport = transport;
+    this.producerTransport = producerTransport;
     Future<?> unused =
-        meeting.scheduleWithFixedDelay(
-            transport::meetBrokers, 0, MEETING_SECONDS, TimeUnit.SECONDS);
+        discoveryExecutor.scheduleWithFixedDelay(
+            producerTransport::discoverBrokers, 0, DISCOVERY_INTERVAL_SECONDS, TimeUnit.SECONDS);
   }
 
   /**
    * Returns a new builder.
+   *
    * @param producerGroup the group whose members decide transactions and receive check-backs
    * @param nameServer {@code host:port}, or several separated by semicolons
    */
@@ -69,38 +70,36 @@ public final class EscrowTransactions implements AutoCloseable {
 
   /**
    * Creates a transaction. Nothing is sent before the first message.
-   * @param key identifies the transaction in check-backs; must be unique within the group, never reused, and 1 to 255 bytes of UTF-8
+   *
+   * @param key identifies the transaction in check-backs; must be unique within the group, never
+   *     reused, and 1 to 255 bytes of UTF-8
    */
   public EscrowTransaction open(String key) {
-    return new EscrowTransaction(transport, producer.getProducerGroup(), key);
+    return new EscrowTransaction(producerTransport, producer.getProducerGroup(), key);
   }
 
   /**
-   * Returns a warm-up transaction, which accepts messages and a decision but sends them to no server. The first transaction of a process spends most of its time loading classes and opening connections; running a warm-up transaction does both in advance.
+   * Returns a warm-up transaction, which accepts messages and a decision but sends them to no
+   * server. The first transaction of a process spends most of its time loading classes and opening
+   * connections; running a warm-up transaction does both in advance.
    */
   public EscrowTransaction rehearsal() {
-    transport.meetBrokers();
-    return new EscrowTransaction(new Rehearsal(), producer.getProducerGroup(), "rehearsal");
+    producerTransport.discoverBrokers();
+    return new EscrowTransaction(new WarmUpTransport(), producer.getProducerGroup(), "rehearsal");
   }
 
-  /**
-   * Stops responding to check-backs and closes the connections. Open transactions stay open.
-   */
+  /** Stops responding to check-backs and closes the connections. Open transactions stay open. */
   @Override
   public void close() {
-    meeting.shutdownNow();
+    discoveryExecutor.shutdownNow();
     ClientShutdown.of(producer);
   }
 
-  /**
-   * Configures and starts an {@link EscrowTransactions} instance. Not thread-safe.
-   */
+  /** Configures and starts an {@link EscrowTransactions} instance. Not thread-safe. */
   public static final class Builder {
 
-    /**
-     * The minimum number of name server lookups that fit into the retry timeout.
-     */
-    private static final int LOOKS = 4;
+    /** The minimum number of name server lookups that fit into the retry timeout. */
+    private static final int MIN_ROUTE_LOOKUPS = 4;
 
     private final String producerGroup;
     private final String nameServer;
@@ -110,7 +109,7 @@ public final class EscrowTransactions implements AutoCloseable {
     private @Nullable String instanceName;
     private @Nullable Boolean tls;
     private int timeoutMs = 3_000;
-    private int tries = 8;
+    private int maxAttempts = 8;
     private Duration patience = Duration.ofDays(1);
 
     private Builder(String producerGroup, String nameServer) {
@@ -119,7 +118,8 @@ public final class EscrowTransactions implements AutoCloseable {
     }
 
     /**
-     * Sets the listener that responds to check-backs. Without a listener, every response is "unknown".
+     * Sets the listener that responds to check-backs. Without a listener, every response is
+     * "unknown".
      */
     public Builder checkListener(CheckListener checks) {
       listener = checks;
@@ -127,39 +127,36 @@ public final class EscrowTransactions implements AutoCloseable {
     }
 
     /**
-     * Sets the topics that transactions will send to, so that their routes are fetched before the first transaction. If topics are set, {@link #start} fails when no server can be reached.
+     * Sets the topics that transactions will send to, so that their routes are fetched before the
+     * first transaction. If topics are set, {@link #start} fails when no server can be reached.
      */
     public Builder topics(List<String> names) {
       topics = List.copyOf(names);
       return this;
     }
 
-    /**
-     * Sets the hook that signs requests, as in the official client: {@code AclClientRPCHook}.
-     */
+    /** Sets the hook that signs requests, as in the official client: {@code AclClientRPCHook}. */
     public Builder rpcHook(RPCHook signer) {
       hook = signer;
       return this;
     }
 
-    /**
-     * Sets whether connections use TLS. The default comes from the official client's settings.
-     */
+    /** Sets whether connections use TLS. The default comes from the official client's settings. */
     public Builder tls(boolean encrypted) {
       tls = encrypted;
       return this;
     }
 
-    /**
-     * Sets a name that distinguishes several instances in one process.
-     */
+    /** Sets a name that distinguishes several instances in one process. */
     public Builder instanceName(String name) {
       instanceName = name;
       return this;
     }
 
     /**
-     * Sets the timeout of each attempt and the maximum number of attempts per request. The backoff between attempts is at most 2 s.
+     * Sets the timeout of each attempt and the maximum number of attempts per request. The backoff
+     * between attempts is at most 2 s.
+     *
      * @param eachMs the timeout per attempt in milliseconds, at least 1
      * @param attempts the maximum number of attempts, at least 1
      */
@@ -168,24 +165,27 @@ public final class EscrowTransactions implements AutoCloseable {
         throw new IllegalArgumentException("timeout and attempts must be at least 1");
       }
       timeoutMs = eachMs;
-      tries = attempts;
+      maxAttempts = attempts;
       return this;
     }
 
     /**
-     * Sets the total time for which a request is retried while no server responds, unless the attempts are exhausted first.
-     * @param longest the retry timeout; must be positive
+     * Sets the total time for which a request is retried while no server responds, unless the
+     * attempts are exhausted first.
+     *
+     * @param retryTimeout the retry timeout; must be positive
      */
-    public Builder patience(Duration longest) {
-      if (longest.isNegative() || longest.isZero()) {
-        throw new IllegalArgumentException("patience must be more than 0, not " + longest);
+    public Builder patience(Duration retryTimeout) {
+      if (retryTimeout.isNegative() || retryTimeout.isZero()) {
+        throw new IllegalArgumentException("patience must be more than 0, not " + retryTimeout);
       }
-      patience = longest;
+      patience = retryTimeout;
       return this;
     }
 
     /**
      * Starts the client and connects to the servers.
+     *
      * @throws MQClientException if the official client fails to start
      */
     public EscrowTransactions start() throws MQClientException {
@@ -198,18 +198,18 @@ public final class EscrowTransactions implements AutoCloseable {
         producer.setUseTLS(tls);
       }
       // Route lookups count against the retry timeout.
-      long lookMs = Math.max(1, patience.toMillis() / LOOKS);
-      producer.setMqClientApiTimeout((int) Math.min(producer.getMqClientApiTimeout(), lookMs));
-      producer.setTransactionListener(new Checks(listener));
+      long lookupTimeoutMs = Math.max(1, patience.toMillis() / MIN_ROUTE_LOOKUPS);
+      producer.setMqClientApiTimeout(
+          (int) Math.min(producer.getMqClientApiTimeout(), lookupTimeoutMs));
+      producer.setTransactionListener(new CheckListenerAdapter(listener));
       producer.start();
-      return new EscrowTransactions(producer, new Transport(producer, timeoutMs, tries, patience));
+      return new EscrowTransactions(
+          producer, new ProducerTransport(producer, timeoutMs, maxAttempts, patience));
     }
   }
 
-  /**
-   * Adapts the official client's check-backs to a {@link CheckListener}.
-   */
-  record Checks(CheckListener listener) implements TransactionListener {
+  /** Adapts the official client's check-backs to a {@link CheckListener}. */
+  record CheckListenerAdapter(CheckListener listener) implements TransactionListener {
 
     @Override
     public LocalTransactionState executeLocalTransaction(Message message, Object argument) {
@@ -226,7 +226,10 @@ public final class EscrowTransactions implements AutoCloseable {
           case UNKNOWN -> LocalTransactionState.UNKNOW;
         };
       } catch (RuntimeException e) {
-        log.warn("The check listener failed for transaction {}; the server will check back again later", key, e);
+        log.warn(
+            "The check listener failed for transaction {}; the server will check back again later",
+            key,
+            e);
         return LocalTransactionState.UNKNOW;
       }
     }

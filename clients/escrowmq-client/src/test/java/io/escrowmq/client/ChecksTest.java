@@ -20,30 +20,31 @@ final class ChecksTest {
   @CsvSource({"COMMIT, COMMIT_MESSAGE", "ROLLBACK, ROLLBACK_MESSAGE", "UNKNOWN, UNKNOW"})
   void theListenersAnswerIsTheAnswer(LocalOutcome outcome, LocalTransactionState expected) {
     List<String> asked = new ArrayList<>();
-    EscrowTransactions.Checks checks =
-        new EscrowTransactions.Checks(key -> {
+    EscrowTransactions.CheckListenerAdapter checkListenerAdapter =
+        new EscrowTransactions.CheckListenerAdapter(key -> {
           asked.add(key);
           return outcome;
         });
-    assertThat(checks.checkLocalTransaction(question("t-1"))).isEqualTo(expected);
+    assertThat(checkListenerAdapter.checkLocalTransaction(question("t-1"))).isEqualTo(expected);
     assertThat(asked).containsExactly("t-1");
   }
 
   @Test
   void aListenerThatFailsHasDecidedNothing() {
-    EscrowTransactions.Checks checks =
-        new EscrowTransactions.Checks(key -> {
+    EscrowTransactions.CheckListenerAdapter checkListenerAdapter =
+        new EscrowTransactions.CheckListenerAdapter(key -> {
           throw new IllegalStateException("the database is away");
         });
-    assertThat(checks.checkLocalTransaction(question("t-1")))
+    assertThat(checkListenerAdapter.checkLocalTransaction(question("t-1")))
         .isEqualTo(LocalTransactionState.UNKNOW);
   }
 
   @Test
   void noHalfMessagesAreSentHere() {
-    EscrowTransactions.Checks checks = new EscrowTransactions.Checks(key -> LocalOutcome.COMMIT);
+    EscrowTransactions.CheckListenerAdapter checkListenerAdapter =
+        new EscrowTransactions.CheckListenerAdapter(key -> LocalOutcome.COMMIT);
     assertThatIllegalStateException()
-        .isThrownBy(() -> checks.executeLocalTransaction(new Message(), this));
+        .isThrownBy(() -> checkListenerAdapter.executeLocalTransaction(new Message(), this));
   }
 
   @ParameterizedTest
@@ -57,14 +58,14 @@ final class ChecksTest {
     "1, OUTCOME_UNKNOWN"
   })
   void anAnswerThatWillNotChangeIsNotRepeated(int code, EscrowException.Kind kind) {
-    assertThat(Codes.kind(code)).isEqualTo(kind);
-    assertThat(Codes.retriable(code)).isFalse();
+    assertThat(TransactionCodes.kind(code)).isEqualTo(kind);
+    assertThat(TransactionCodes.retriable(code)).isFalse();
   }
 
   @ParameterizedTest
   @CsvSource({"2", "14", "215"})
   void aServerThatCannotNowIsAskedAgain(int code) {
-    assertThat(Codes.retriable(code)).isTrue();
+    assertThat(TransactionCodes.retriable(code)).isTrue();
   }
 
   @Test

@@ -31,16 +31,16 @@ final class EscrowTransactionTest {
     transaction.commit();
 
     assertThat(transaction.transactionId()).contains(ScriptedBroker.ID);
-    assertThat(brokers.of(Codes.OPEN_TRANSACTION))
+    assertThat(brokers.of(TransactionCodes.OPEN_TRANSACTION))
         .singleElement()
         .satisfies(call -> {
           assertThat(call.field("producerGroup")).isEqualTo("g");
           assertThat(call.field("transactionKey")).isEqualTo("t-1");
         });
-    assertThat(brokers.of(Codes.ADD_TO_TRANSACTION))
+    assertThat(brokers.of(TransactionCodes.ADD_TO_TRANSACTION))
         .extracting(call -> call.field("sequence") + " " + call.field("topic"))
         .containsExactly("0 debits", "1 credits");
-    assertThat(brokers.of(Codes.DECIDE_TRANSACTION))
+    assertThat(brokers.of(TransactionCodes.DECIDE_TRANSACTION))
         .singleElement()
         .satisfies(call -> {
           assertThat(call.field("decision")).isEqualTo("COMMIT");
@@ -61,7 +61,7 @@ final class EscrowTransactionTest {
 
   @Test
   void aRehearsalTakesMessagesAndADecision() throws EscrowException {
-    EscrowTransaction transaction = new EscrowTransaction(new Rehearsal(), "g", "t-1");
+    EscrowTransaction transaction = new EscrowTransaction(new WarmUpTransport(), "g", "t-1");
     transaction.sendAll(List.of(message("debits"), message("credits")));
     transaction.commit();
 
@@ -76,25 +76,25 @@ final class EscrowTransactionTest {
     transaction.send(message("debits"));
     transaction.commit();
 
-    assertThat(brokers.of(Codes.OPEN_TRANSACTION)).isEmpty();
-    assertThat(brokers.of(Codes.ADD_TO_TRANSACTION))
+    assertThat(brokers.of(TransactionCodes.OPEN_TRANSACTION)).isEmpty();
+    assertThat(brokers.of(TransactionCodes.ADD_TO_TRANSACTION))
         .extracting(call ->
             call.field("sequence") + call.field("transactionKey") + call.field("transactionId"))
         .containsExactly("0t-1", "1t-1", "2" + ScriptedBroker.ID);
-    assertThat(brokers.of(Codes.DECIDE_TRANSACTION))
+    assertThat(brokers.of(TransactionCodes.DECIDE_TRANSACTION))
         .extracting(call -> call.field("transactionId") + " " + call.field("messages"))
         .containsExactly(ScriptedBroker.ID + " 0-2");
   }
 
   @Test
   void whatMayBeHeldWithoutAnAnswerIsRolledBack() throws EscrowException {
-    brokers.opensByAdding().fail(Codes.ADD_TO_TRANSACTION, Kind.OUTCOME_UNKNOWN);
+    brokers.opensByAdding().fail(TransactionCodes.ADD_TO_TRANSACTION, Kind.OUTCOME_UNKNOWN);
     EscrowTransaction transaction = open("t-1");
     assertThatExceptionOfType(EscrowException.class)
         .isThrownBy(() -> transaction.send(message("debits")));
     transaction.rollback();
 
-    assertThat(brokers.of(Codes.DECIDE_TRANSACTION))
+    assertThat(brokers.of(TransactionCodes.DECIDE_TRANSACTION))
         .extracting(call -> call.field("transactionId") + " " + call.field("decision"))
         .containsExactly(ScriptedBroker.ID + " ROLLBACK");
   }
@@ -105,11 +105,11 @@ final class EscrowTransactionTest {
       open("t-" + i).send(message("debits"));
       open("t-" + i).send(message("credits"));
     }
-    assertThat(brokers.of(Codes.OPEN_TRANSACTION))
+    assertThat(brokers.of(TransactionCodes.OPEN_TRANSACTION))
         .hasSize(40)
         .allSatisfy(
             call -> assertThat(call.broker()).isEqualTo(homeOf(call.field("transactionKey"))));
-    assertThat(brokers.of(Codes.OPEN_TRANSACTION))
+    assertThat(brokers.of(TransactionCodes.OPEN_TRANSACTION))
         .as("both brokers have some")
         .extracting(ScriptedBroker.Call::broker)
         .contains("a", "b");
@@ -124,7 +124,7 @@ final class EscrowTransactionTest {
       int chosen = Math.abs(orderingKey.hashCode() % 8);
       open("t").send(message("debits"), orderingKey);
 
-      ScriptedBroker.Call added = brokers.of(Codes.ADD_TO_TRANSACTION).get(0);
+      ScriptedBroker.Call added = brokers.of(TransactionCodes.ADD_TO_TRANSACTION).get(0);
       assertThat(added.broker()).isEqualTo(chosen < 4 ? "a" : "b");
       assertThat(added.field("queueId")).isEqualTo("" + chosen % 4);
       assertThat(added.field("properties")).contains(orderingKey);
@@ -142,9 +142,9 @@ final class EscrowTransactionTest {
 
     assertThatIllegalStateException().isThrownBy(transaction::commit);
     assertThatIllegalStateException().isThrownBy(() -> transaction.send(message("debits")));
-    assertThat(brokers.of(Codes.DECIDE_TRANSACTION)).isEmpty();
+    assertThat(brokers.of(TransactionCodes.DECIDE_TRANSACTION)).isEmpty();
     transaction.rollback();
-    assertThat(brokers.of(Codes.DECIDE_TRANSACTION))
+    assertThat(brokers.of(TransactionCodes.DECIDE_TRANSACTION))
         .extracting(call -> call.field("decision"))
         .containsExactly("ROLLBACK");
   }
@@ -168,7 +168,7 @@ final class EscrowTransactionTest {
 
     brokers.topic(TopicValidator.AUTO_CREATE_TOPIC_KEY_TOPIC, "b", 8);
     open("t").send(message("new"));
-    assertThat(brokers.of(Codes.ADD_TO_TRANSACTION))
+    assertThat(brokers.of(TransactionCodes.ADD_TO_TRANSACTION))
         .singleElement()
         .satisfies(call -> {
           assertThat(call.broker()).isEqualTo("b");
@@ -181,7 +181,7 @@ final class EscrowTransactionTest {
   @Test
   void anAdditionWithoutAnswerLeavesOnlyTheRollback() throws EscrowException {
     EscrowTransaction transaction = open("t");
-    brokers.fail(Codes.ADD_TO_TRANSACTION, Kind.OUTCOME_UNKNOWN);
+    brokers.fail(TransactionCodes.ADD_TO_TRANSACTION, Kind.OUTCOME_UNKNOWN);
     assertThatExceptionOfType(EscrowException.class)
         .isThrownBy(() -> transaction.send(message("debits")));
     brokers.recover();
@@ -195,7 +195,7 @@ final class EscrowTransactionTest {
   void aCommitWithoutAnswerMayBeRepeatedAndNothingElse() throws EscrowException {
     EscrowTransaction transaction = open("t");
     transaction.send(message("debits"));
-    brokers.fail(Codes.DECIDE_TRANSACTION, Kind.OUTCOME_UNKNOWN);
+    brokers.fail(TransactionCodes.DECIDE_TRANSACTION, Kind.OUTCOME_UNKNOWN);
     assertThatExceptionOfType(EscrowException.class)
         .isThrownBy(transaction::commit)
         .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.OUTCOME_UNKNOWN));
@@ -204,7 +204,7 @@ final class EscrowTransactionTest {
     assertThatIllegalStateException().isThrownBy(transaction::rollback);
     assertThatIllegalStateException().isThrownBy(() -> transaction.send(message("debits")));
     transaction.commit();
-    assertThat(brokers.of(Codes.DECIDE_TRANSACTION))
+    assertThat(brokers.of(TransactionCodes.DECIDE_TRANSACTION))
         .extracting(call -> call.field("decision") + " " + call.field("messages"))
         .containsExactly("COMMIT 0-0", "COMMIT 0-0");
   }

@@ -125,7 +125,7 @@ final class MissingAnswersIT {
         (request, line) -> first.set(request),
         (request, line) -> {
           answer(0).treat(first.get(), line);
-          answer(Codes.TRANSACTION_CONFLICT).treat(request, line);
+          answer(TransactionCodes.TRANSACTION_CONFLICT).treat(request, line);
         });
 
     assertThat(commit.get()).isEqualTo("CONFLICT");

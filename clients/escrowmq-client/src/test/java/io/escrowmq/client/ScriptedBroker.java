@@ -10,7 +10,7 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.jspecify.annotations.Nullable;
 
 /** Brokers that write down what they are asked, and answer or fail as the test wants. */
-final class ScriptedBroker implements Requests {
+final class ScriptedBroker implements TransactionTransport {
 
   static final String ID = "0123456789abcdef0123456789abcdef";
 
@@ -41,7 +41,7 @@ final class ScriptedBroker implements Requests {
   }
 
   @Override
-  public boolean opensByAdding(String broker) {
+  public boolean opensImplicitly(String broker) {
     return opensByAdding;
   }
 

@@ -9,41 +9,35 @@ import java.time.Duration;
 import javax.sql.DataSource;
 
 /**
- * Records the state of saga steps as rows of the table {@code escrow_step}, in the same database as their effects. A step's row and its effect are written in one local transaction. A duplicate command therefore has one effect, and a command that arrives after its undo has none. {@code escrowmq-saga} and the starter use this class; applications only create and clean the table. <p>Immutable and thread-safe. Supports PostgreSQL, MariaDB, MySQL and H2.
+ * Records the state of saga steps as rows of the table {@code escrow_step}, in the same database as
+ * their effects. A step's row and its effect are written in one local transaction. A duplicate
+ * command therefore has one effect, and a command that arrives after its undo has none. {@code
+ * escrowmq-saga} and the starter use this class; applications only create and clean the table.
+ *
+ * <p>Immutable and thread-safe. Supports PostgreSQL, MariaDB, MySQL and H2.
  */
 public final class Fence {
   private static final String TABLE = "escrow_step";
 
   private final Clock clock;
 
-  /**
-   * The state of a step. The names are stored, and must not change.
-   */
+  /** The state of a step. The names are stored, and must not change. */
   public enum State {
-    /**
-     * The current transaction has just created the row.
-     */
+    /** The current transaction has just created the row. */
     NEW,
-    /**
-     * An effect outside the database may have happened.
-     */
+    /** An effect outside the database may have happened. */
     BEGUN,
-    /**
-     * The step has had its effect.
-     */
+    /** The step has had its effect. */
     DONE,
-    /**
-     * The step has had its effect, and the effect is final.
-     */
+    /** The step has had its effect, and the effect is final. */
     CONFIRMED,
-    /**
-     * The step has no effect, and will never have one.
-     */
+    /** The step has no effect, and will never have one. */
     CLOSED
   }
 
   /**
    * The row of a step.
+   *
    * @param answer JSON with the step's answer, or with the reason why the step is closed
    */
   public record Row(State state, String answer) {}
@@ -52,15 +46,16 @@ public final class Fence {
     this.clock = clock;
   }
 
-  /**
-   * Returns a fence that uses the table in the connection's default schema.
-   */
+  /** Returns a fence that uses the table in the connection's default schema. */
   public static Fence create() {
     return new Fence(Clock.systemUTC());
   }
 
   /**
-   * Locks the row of a step until the transaction ends, waiting for any other transaction that holds the lock. A missing row is inserted first, because locks on nonexistent rows cause deadlocks.
+   * Locks the row of a step until the transaction ends, waiting for any other transaction that
+   * holds the lock. A missing row is inserted first, because locks on nonexistent rows cause
+   * deadlocks.
+   *
    * @param connection a connection with auto-commit off
    * @return the row; if it is {@link State#NEW}, {@link #write} it or roll back
    * @throws IllegalStateException if the connection is in auto-commit mode
@@ -86,15 +81,13 @@ public final class Fence {
     }
   }
 
-  /**
-   * Inserts the row unless it exists. Returns false if it may have existed.
-   */
+  /** Inserts the row unless it exists. Returns false if it may have existed. */
   private boolean insert(Connection connection, String stepId) throws SQLException {
-    Vendor vendor = Vendor.of(connection);
+    InboxDialect inboxDialect = InboxDialect.of(connection);
     // "insert ignore" would take a shared lock, so two transactions that wait for a third would
     // then deadlock.
     String unlessThere =
-        switch (vendor) {
+        switch (inboxDialect) {
           case POSTGRESQL -> " on conflict do nothing";
           case MARIADB -> " on duplicate key update step_id = step_id";
           case OTHER -> "";
@@ -109,15 +102,13 @@ public final class Fence {
       insert.setLong(2, clock.millis());
       // MariaDB counts a matched row like an inserted one, unless its driver is configured
       // otherwise.
-      return vendor == Vendor.OTHER
-          ? Vendor.insertOrGoBack(connection, insert)
-          : insert.executeUpdate() == 1 && vendor == Vendor.POSTGRESQL;
+      return inboxDialect == InboxDialect.OTHER
+          ? InboxDialect.insertWithSavepoint(connection, insert)
+          : insert.executeUpdate() == 1 && inboxDialect == InboxDialect.POSTGRESQL;
     }
   }
 
-  /**
-   * Updates a row that the transaction has locked.
-   */
+  /** Updates a row that the transaction has locked. */
   public void write(Connection connection, String stepId, Row row) throws SQLException {
     // A new row keeps its time, so that no index changes. MariaDB assigns from left to right.
     try (PreparedStatement update =
@@ -138,20 +129,24 @@ public final class Fence {
   }
 
   /**
-   * Deletes rows that have not changed for the given time, by both this machine's clock and the database's. Keep rows for longer than the age of the oldest open saga plus the retention of messages.
+   * Deletes rows that have not changed for the given time, by both this machine's clock and the
+   * database's. Keep rows for longer than the age of the oldest open saga plus the retention of
+   * messages.
+   *
    * @return the number of deleted rows
    */
   public int clean(DataSource database, Duration olderThan) throws SQLException {
-    return Vendor.clean(database, TABLE, clock, olderThan);
+    return InboxDialect.clean(database, TABLE, clock, olderThan);
   }
 
   /**
    * Returns the script that creates the table.
+   *
    * @param product the name that {@link java.sql.DatabaseMetaData#getDatabaseProductName} returns
    */
   public static String ddl(String product) {
     String text =
-        switch (Vendor.named(product)) {
+        switch (InboxDialect.named(product)) {
           case POSTGRESQL -> "text";
           case MARIADB -> "mediumtext character set utf8mb4";
           case OTHER -> "varchar(262144)";

@@ -30,10 +30,13 @@ import javax.sql.DataSource;
  */
 public final class Inbox {
 
+  /** The maximum length of a group name and of a message key, in characters. */
+  public static final int MAX_CHARACTERS = 255;
+
   /**
-   * The maximum length of a group name and of a message key, in characters.
+   * @deprecated Use {@link #MAX_CHARACTERS}.
    */
-  public static final int MOST_CHARACTERS = 255;
+  @Deprecated public static final int MOST_CHARACTERS = MAX_CHARACTERS;
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,62}");
 
@@ -54,6 +57,7 @@ public final class Inbox {
 
   /**
    * Returns an inbox that uses the table {@code escrow_inbox} in the given schema.
+   *
    * @throws IllegalArgumentException if the name is not a plain identifier
    */
   public static Inbox inSchema(String schema) {
@@ -64,29 +68,33 @@ public final class Inbox {
     return new Inbox(schema + ".escrow_inbox", Clock.systemUTC());
   }
 
-  /**
-   * Returns a copy with another clock, for tests.
-   */
+  /** Returns a copy with another clock, for tests. */
   Inbox withClock(Clock changed) {
     return new Inbox(table, changed);
   }
 
   /**
-   * Runs the work in a new transaction, unless the group has already processed the message. If the work fails, the transaction is rolled back and the failure is rethrown; let the message be redelivered.
+   * Runs the work in a new transaction, unless the group has already processed the message. If the
+   * work fails, the transaction is rolled back and the failure is rethrown; let the message be
+   * redelivered.
+   *
    * @param messageKey a business key, such as the payment's number
    * @param content data that is identical in every delivery of the message, normally its body
    * @return false if the message was a duplicate; acknowledge it in either case
-   * @throws ReusedKeyException if the group has processed a message with this key and different content
+   * @throws ReusedKeyException if the group has processed a message with this key and different
+   *     content
    * @throws SQLException if the database fails; the message must be redelivered
    */
   public <X extends Exception> boolean once(
       DataSource database, String group, String messageKey, byte[] content, Work<X> work)
       throws X, SQLException {
-    return once(database, Entry.of(group, messageKey, content), work);
+    return once(database, InboxEntry.of(group, messageKey, content), work);
   }
 
   /**
-   * Runs the work in a new transaction without comparing content. Only the key identifies a duplicate, so a different message with the same key has no effects.
+   * Runs the work in a new transaction without comparing content. Only the key identifies a
+   * duplicate, so a different message with the same key has no effects.
+   *
    * @return false if the key was already known; acknowledge the message in either case
    * @throws SQLException if the database fails; the message must be redelivered
    * @deprecated Message ids can repeat (see {@link ReusedKeyException}), so pass the content too.
@@ -94,17 +102,17 @@ public final class Inbox {
   @Deprecated
   public <X extends Exception> boolean once(
       DataSource database, String group, String messageKey, Work<X> work) throws X, SQLException {
-    return once(database, new Entry(group, messageKey, null), work);
+    return once(database, new InboxEntry(group, messageKey, null), work);
   }
 
-  private <X extends Exception> boolean once(DataSource database, Entry entry, Work<X> work)
-      throws X, SQLException {
+  private <X extends Exception> boolean once(
+      DataSource database, InboxEntry inboxEntry, Work<X> work) throws X, SQLException {
     try (Connection connection = database.getConnection()) {
       boolean before = connection.getAutoCommit();
       connection.setAutoCommit(false);
       boolean complete = false;
       try {
-        boolean first = once(connection, entry, work);
+        boolean first = once(connection, inboxEntry, work);
         connection.commit();
         complete = true;
         return first;
@@ -118,24 +126,32 @@ public final class Inbox {
   }
 
   /**
-   * Runs the work in the connection's open transaction, unless the group has already processed the message. The caller commits and then acknowledges the message; if this method throws, the caller rolls back. In a Spring transaction, get the connection from {@code DataSourceUtils.getConnection(dataSource)}.
+   * Runs the work in the connection's open transaction, unless the group has already processed the
+   * message. The caller commits and then acknowledges the message; if this method throws, the
+   * caller rolls back. In a Spring transaction, get the connection from {@code
+   * DataSourceUtils.getConnection(dataSource)}.
+   *
    * @param connection a connection with auto-commit off
    * @param group the consumer group, for which the effects happen once
-   * @param messageKey a key that is the same for all deliveries of a message and differs for every other message: a business key, such as the payment's number
+   * @param messageKey a key that is the same for all deliveries of a message and differs for every
+   *     other message: a business key, such as the payment's number
    * @param content data that is identical in every delivery of the message, normally its body
    * @return false if the message was a duplicate
-   * @throws ReusedKeyException if the group has processed a message with this key and different content
+   * @throws ReusedKeyException if the group has processed a message with this key and different
+   *     content
    * @throws IllegalStateException if the connection is in auto-commit mode
    * @throws IllegalArgumentException if the group or the key is empty or too long
    */
   public <X extends Exception> boolean once(
       Connection connection, String group, String messageKey, byte[] content, Work<X> work)
       throws X, SQLException {
-    return once(connection, Entry.of(group, messageKey, content), work);
+    return once(connection, InboxEntry.of(group, messageKey, content), work);
   }
 
   /**
-   * Runs the work in the connection's open transaction without comparing content. Only the key identifies a duplicate, so a different message with the same key has no effects.
+   * Runs the work in the connection's open transaction without comparing content. Only the key
+   * identifies a duplicate, so a different message with the same key has no effects.
+   *
    * @return false if the key was already known
    * @throws IllegalStateException if the connection is in auto-commit mode
    * @throws IllegalArgumentException if the group or the key is empty or too long
@@ -144,19 +160,19 @@ public final class Inbox {
   @Deprecated
   public <X extends Exception> boolean once(
       Connection connection, String group, String messageKey, Work<X> work) throws X, SQLException {
-    return once(connection, new Entry(group, messageKey, null), work);
+    return once(connection, new InboxEntry(group, messageKey, null), work);
   }
 
-  private <X extends Exception> boolean once(Connection connection, Entry entry, Work<X> work)
-      throws X, SQLException {
-    check("group", entry.group());
-    check("message key", entry.messageKey());
+  private <X extends Exception> boolean once(
+      Connection connection, InboxEntry inboxEntry, Work<X> work) throws X, SQLException {
+    check("group", inboxEntry.group());
+    check("message key", inboxEntry.messageKey());
     if (connection.getAutoCommit()) {
       throw new IllegalStateException(
           "the connection commits every statement by itself, so the effects could stay without the"
               + " note about them: switch auto-commit off, or use once(DataSource, ...)");
     }
-    if (!Vendor.of(connection).insert(connection, table, entry, clock.millis())) {
+    if (!InboxDialect.of(connection).insert(connection, table, inboxEntry, clock.millis())) {
       return false;
     }
     boolean complete = false;
@@ -166,26 +182,33 @@ public final class Inbox {
       return true;
     } finally {
       if (!complete) {
-        forget(connection, entry);
+        deleteRow(connection, inboxEntry);
       }
     }
   }
 
   /**
-   * Deletes the rows of previously processed messages, in batches. Keep rows for as long as a duplicate can arrive, which is at most the retention of the messages. A row counts as old only by both this machine's clock and the database's, because one of them may be wrong.
+   * Deletes the rows of previously processed messages, in batches. Keep rows for as long as a
+   * duplicate can arrive, which is at most the retention of the messages. A row counts as old only
+   * by both this machine's clock and the database's, because one of them may be wrong.
+   *
    * @return the number of deleted rows
    */
   public int clean(DataSource database, Duration olderThan) throws SQLException {
-    return Vendor.clean(database, table, clock, olderThan);
+    return InboxDialect.clean(database, table, clock, olderThan);
   }
 
   /**
-   * Returns the script that creates the table, which is the same for every database with the types {@code varchar} and {@code bigint}. Keys are compared exactly. On MariaDB and MySQL, whose string comparisons ignore trailing spaces, keys are therefore stored as UTF-8 bytes.
+   * Returns the script that creates the table, which is the same for every database with the types
+   * {@code varchar} and {@code bigint}. Keys are compared exactly. On MariaDB and MySQL, whose
+   * string comparisons ignore trailing spaces, keys are therefore stored as UTF-8 bytes.
+   *
    * @param product the name that {@link java.sql.DatabaseMetaData#getDatabaseProductName} returns
    */
   public static String ddl(String product) {
     // Four bytes for each character.
-    String type = Vendor.named(product) == Vendor.MARIADB ? "varbinary(1020)" : "varchar(255)";
+    String type =
+        InboxDialect.named(product) == InboxDialect.MARIADB ? "varbinary(1020)" : "varchar(255)";
     return """
     create table escrow_inbox (
       consumer_group  %1$s not null,
@@ -200,14 +223,15 @@ public final class Inbox {
   }
 
   /**
-   * Deletes the row again, so that the message is not lost if the caller commits despite the failure.
+   * Deletes the row again, so that the message is not lost if the caller commits despite the
+   * failure.
    */
-  private void forget(Connection connection, Entry entry) {
+  private void deleteRow(Connection connection, InboxEntry inboxEntry) {
     try (PreparedStatement statement =
         connection.prepareStatement(
             "delete from " + table + " where consumer_group = ? and message_key = ?")) {
-      statement.setString(1, entry.group());
-      statement.setString(2, entry.messageKey());
+      statement.setString(1, inboxEntry.group());
+      statement.setString(2, inboxEntry.messageKey());
       statement.executeUpdate();
     } catch (SQLException e) {
       // The transaction is broken and can no longer be committed, so there is nothing to delete.
@@ -226,11 +250,11 @@ public final class Inbox {
 
   private static void check(String what, String value) {
     int length = value.length();
-    if (length == 0 || length > MOST_CHARACTERS) {
+    if (length == 0 || length > MAX_CHARACTERS) {
       throw new IllegalArgumentException(
           "the %s has %s characters (%s bytes), it may have 1 to %s"
               .formatted(
-                  what, length, value.getBytes(StandardCharsets.UTF_8).length, MOST_CHARACTERS));
+                  what, length, value.getBytes(StandardCharsets.UTF_8).length, MAX_CHARACTERS));
     }
   }
 }

@@ -13,14 +13,24 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a final answer to whether a local transaction committed, even while it is still running or after its process has died. A transaction that sends messages writes a row {@code 'C'} under its key, which is committed together with its other changes. A check-back inserts a row {@code 'R'} unless a row exists, and then reads the row. The primary key makes the check-back wait for a transaction that has written its row, and makes a transaction that has not written it yet fail. <p>A server can also query this table directly; see {@code docs/transactions.md}. Immutable and thread-safe. Supports PostgreSQL, MariaDB, MySQL and H2.
+ * Gives a final answer to whether a local transaction committed, even while it is still running or
+ * after its process has died. A transaction that sends messages writes a row {@code 'C'} under its
+ * key, which is committed together with its other changes. A check-back inserts a row {@code 'R'}
+ * unless a row exists, and then reads the row. The primary key makes the check-back wait for a
+ * transaction that has written its row, and makes a transaction that has not written it yet fail.
+ *
+ * <p>A server can also query this table directly; see {@code docs/transactions.md}. Immutable and
+ * thread-safe. Supports PostgreSQL, MariaDB, MySQL and H2.
  */
 public final class Journal {
 
+  /** The maximum length of a key, in characters. */
+  public static final int MAX_CHARACTERS = 64;
+
   /**
-   * The maximum length of a key, in characters.
+   * @deprecated Use {@link #MAX_CHARACTERS}.
    */
-  public static final int MOST_CHARACTERS = 64;
+  @Deprecated public static final int MOST_CHARACTERS = MAX_CHARACTERS;
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,62}");
   private static final int STATEMENT_SECONDS = 3;
@@ -36,15 +46,14 @@ public final class Journal {
     this.table = table;
   }
 
-  /**
-   * Returns a journal that uses the table {@code escrow_tx} in the connection's default schema.
-   */
+  /** Returns a journal that uses the table {@code escrow_tx} in the connection's default schema. */
   public static Journal create() {
     return new Journal("escrow_tx");
   }
 
   /**
    * Returns a journal that uses the table {@code escrow_tx} in the given schema.
+   *
    * @throws IllegalArgumentException if the name is not a plain identifier
    */
   public static Journal inSchema(String schema) {
@@ -55,9 +64,7 @@ public final class Journal {
     return new Journal(schema + ".escrow_tx");
   }
 
-  /**
-   * Returns the script that creates the table, for all supported databases.
-   */
+  /** Returns the script that creates the table, for all supported databases. */
   public static String ddl() {
     return """
     create table escrow_tx (
@@ -69,14 +76,16 @@ public final class Journal {
   }
 
   /**
-   * Records, as part of the transaction, that the transaction commits. This should be its last statement, because check-backs for it wait from then on.
+   * Records, as part of the transaction, that the transaction commits. This should be its last
+   * statement, because check-backs for it wait from then on.
+   *
    * @param connection the connection with the open transaction
    * @param key the transaction's key, 1 to 64 characters; it must never be reused
    * @throws LateCommitException if the transaction may no longer commit; roll it back
    * @throws SQLException if the database fails; roll the transaction back
    */
   public void committing(Connection connection, String key) throws SQLException {
-    if (key.isEmpty() || key.length() > MOST_CHARACTERS) {
+    if (key.isEmpty() || key.length() > MAX_CHARACTERS) {
       throw new IllegalArgumentException("a key has 1 to 64 characters, not " + key.length());
     }
     if (connection.getAutoCommit()) {
@@ -106,12 +115,15 @@ public final class Journal {
   }
 
   /**
-   * Returns the name that distinguishes this journal from those of other databases. A journal cannot answer for a transaction whose key begins with another name. The name is a row of the table, created on first use.
+   * Returns the name that distinguishes this journal from those of other databases. A journal
+   * cannot answer for a transaction whose key begins with another name. The name is a row of the
+   * table, created on first use.
+   *
    * @return 12 letters and digits
    * @throws SQLException if the database fails
    */
   public String name(DataSource database) throws SQLException {
-    return committingEach(
+    return withAutoCommit(
         database,
         connection -> {
           String known =
@@ -129,17 +141,16 @@ public final class Journal {
   }
 
   /**
-   * Whether the given name is one of this journal's. A journal has several names if more than one process created one concurrently at first use.
+   * Whether the given name is one of this journal's. A journal has several names if more than one
+   * process created one concurrently at first use.
    */
   public boolean hasName(DataSource database, String name) throws SQLException {
     return recorded(database, NAMES + name) != null;
   }
 
-  /**
-   * Whether the journal has no transaction, decided or not.
-   */
+  /** Whether the journal has no transaction, decided or not. */
   public boolean isEmpty(DataSource database) throws SQLException {
-    return committingEach(
+    return withAutoCommit(
         database,
         connection ->
             text(connection, "select min(tx_id) from " + table + " where state <> ?", NAMED)
@@ -147,7 +158,8 @@ public final class Journal {
   }
 
   /**
-   * Returns the recorded outcome of a transaction. Unlike {@link #hasCommitted}, this method writes nothing, so a transaction without a recorded outcome may still commit.
+   * Returns the recorded outcome of a transaction. Unlike {@link #hasCommitted}, this method writes
+   * nothing, so a transaction without a recorded outcome may still commit.
    */
   public Optional<Boolean> written(DataSource database, String key) throws SQLException {
     return Optional.ofNullable(recorded(database, key)).map(COMMITTED::equals);
@@ -155,7 +167,9 @@ public final class Journal {
 
   /**
    * Determines whether the transaction committed. The answer is final.
-   * @return empty if the outcome cannot be determined now, because the transaction is about to commit or the database is busy; retry later
+   *
+   * @return empty if the outcome cannot be determined now, because the transaction is about to
+   *     commit or the database is busy; retry later
    * @throws SQLException if the database does not respond or rejects the statements
    */
   public Optional<Boolean> hasCommitted(DataSource database, String key) throws SQLException {
@@ -181,10 +195,11 @@ public final class Journal {
   }
 
   /**
-   * Deletes the rows of transactions that will get no more check-backs, because the server acknowledged their decision several minutes ago.
+   * Deletes the rows of transactions that will get no more check-backs, because the server
+   * acknowledged their decision several minutes ago.
    */
   public void forget(DataSource database, Collection<String> keys) throws SQLException {
-    committingEach(
+    withAutoCommit(
         database,
         connection -> {
           try (PreparedStatement statement =
@@ -198,18 +213,14 @@ public final class Journal {
         });
   }
 
-  /**
-   * An action on a connection.
-   */
+  /** An action on a connection. */
   @FunctionalInterface
   private interface OnConnection<T extends @Nullable Object> {
     T apply(Connection connection) throws SQLException;
   }
 
-  /**
-   * Runs the action on a connection in auto-commit mode.
-   */
-  private static <T extends @Nullable Object> T committingEach(
+  /** Runs the action on a connection in auto-commit mode. */
+  private static <T extends @Nullable Object> T withAutoCommit(
       DataSource database, OnConnection<T> action) throws SQLException {
     try (Connection connection = database.getConnection()) {
       boolean autoCommit = connection.getAutoCommit();
@@ -223,16 +234,14 @@ public final class Journal {
   }
 
   private @Nullable String recorded(DataSource database, String key) throws SQLException {
-    return committingEach(database, connection -> stateOf(connection, key));
+    return withAutoCommit(database, connection -> stateOf(connection, key));
   }
 
   private @Nullable String stateOf(Connection connection, String key) throws SQLException {
     return text(connection, "select state from " + table + " where tx_id = ?", key);
   }
 
-  /**
-   * Returns the first column of the first row.
-   */
+  /** Returns the first column of the first row. */
   private static @Nullable String text(Connection connection, String query, String parameter)
       throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(query)) {
@@ -276,9 +285,7 @@ public final class Journal {
     return String.valueOf(e.getSQLState()).startsWith(INTEGRITY);
   }
 
-  /**
-   * Whether the failure is due to a transaction in flight, a deadlock or a statement timeout.
-   */
+  /** Whether the failure is due to a transaction in flight, a deadlock or a statement timeout. */
   private static boolean isBusy(SQLException e) {
     String state = String.valueOf(e.getSQLState());
     return e instanceof SQLTimeoutException

@@ -1,11 +1,11 @@
 package io.escrowmq.light;
 
-import io.escrowmq.light.internal.Address;
 import io.escrowmq.light.internal.ClientClock;
-import io.escrowmq.light.internal.Codes;
-import io.escrowmq.light.internal.Frame;
-import io.escrowmq.light.internal.Properties;
-import io.escrowmq.light.internal.Signer;
+import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.PropertyCodec;
+import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.light.internal.RequestSigner;
+import io.escrowmq.light.internal.ServerEndpoint;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -33,34 +33,39 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EscrowClient implements AutoCloseable {
 
-  private final Session session;
-  private final Sender sender;
-  private final CheckBacks checkBacks;
+  private final ClientContext clientContext;
+  private final MessageDispatcher messageDispatcher;
+  private final CheckBackDispatcher checkBackDispatcher;
   private final @Nullable Transactions transactions;
   private final Set<Subscription> subscriptions = ConcurrentHashMap.newKeySet();
   private volatile boolean closing;
 
   private EscrowClient(Builder settings) {
-    Transport transport =
-        new Transport(
-            settings.tls, settings.signer, settings.timeout, settings.events, settings.clock);
-    Session.Ids ids = new Session.Ids();
-    String clientId = "light-" + ProcessHandle.current().pid() + "-" + ids.next();
-    Routes routes = new Routes(transport, settings.servers, clientId, this::asked);
+    ClientTransport clientTransport =
+        new ClientTransport(
+            settings.tls,
+            settings.requestSigner,
+            settings.timeout,
+            settings.events,
+            settings.clock);
+    ClientContext.IdGenerator idGenerator = new ClientContext.IdGenerator();
+    String clientId = "light-" + ProcessHandle.current().pid() + "-" + idGenerator.next();
+    TopicRouteCache topicRouteCache =
+        new TopicRouteCache(clientTransport, settings.servers, clientId, this::handleBrokerRequest);
     // Needed even without transactions: Apache RocketMQ pushes replies only to producers.
-    routes.brokers().produceAs(settings.producerGroup);
-    this.checkBacks = new CheckBacks(transport);
-    this.session =
-        new Session(
-            transport,
-            routes,
-            ids,
+    topicRouteCache.brokerRegistry().addProducerGroup(settings.producerGroup);
+    this.checkBackDispatcher = new CheckBackDispatcher(clientTransport);
+    this.clientContext =
+        new ClientContext(
+            clientTransport,
+            topicRouteCache,
+            idGenerator,
             clientId,
             settings.producerGroup,
             new ConcurrentHashMap<>(),
-            new Replies());
-    this.sender = new Sender(session);
-    routes.start();
+            new ReplyCorrelator());
+    this.messageDispatcher = new MessageDispatcher(clientContext);
+    topicRouteCache.start();
     this.transactions =
         settings.checkBack == null
             ? null
@@ -69,7 +74,9 @@ public final class EscrowClient implements AutoCloseable {
 
   /**
    * Returns a builder for a new client.
-   * @param servers the name server addresses as {@code host:9876}, separated by semicolons or commas
+   *
+   * @param servers the name server addresses as {@code host:9876}, separated by semicolons or
+   *     commas
    * @throws IllegalArgumentException if the list is malformed
    */
   public static Builder at(String servers) {
@@ -78,32 +85,41 @@ public final class EscrowClient implements AutoCloseable {
 
   /**
    * Sends a message and waits until a broker has stored it.
+   *
    * @throws ClientException if the message is not known to be stored within the timeout
    */
   public Sent send(Outgoing message) {
     requireUsable();
-    return Futures.await(
-        sender.send(message, session.transport().deadline()), () -> "sending " + message);
+    return ClientFutures.await(
+        messageDispatcher.send(message, clientContext.clientTransport().deadline()),
+        () -> "sending " + message);
   }
 
   /**
-   * Sends a message asynchronously. Order is preserved only among messages with the same ordering key.
-   * @return a future that completes on a small thread pool shared by all callbacks of this client. A failure is a {@link ClientException}, of kind {@code BUSY} while 8,192 messages or 32 MiB are in flight
+   * Sends a message asynchronously. Order is preserved only among messages with the same ordering
+   * key.
+   *
+   * @return a future that completes on a small thread pool shared by all callbacks of this client.
+   *     A failure is a {@link ClientException}, of kind {@code BUSY} while 8,192 messages or 32 MiB
+   *     are in flight
    */
   public CompletableFuture<Sent> sendAsync(Outgoing message) {
     requireUsable();
-    return sender.sendAsync(message);
+    return messageDispatcher.sendAsync(message);
   }
 
   /**
-   * Sends several messages and waits until all sends have completed. Each message succeeds or fails independently; for atomicity, {@link #begin} a transaction.
-   * @return a completed future for each message, in the same order: {@code join()} returns the send result or throws with a {@link ClientException} as the cause
+   * Sends several messages and waits until all sends have completed. Each message succeeds or fails
+   * independently; for atomicity, {@link #begin} a transaction.
+   *
+   * @return a completed future for each message, in the same order: {@code join()} returns the send
+   *     result or throws with a {@link ClientException} as the cause
    */
   public List<CompletableFuture<Sent>> sendEach(List<Outgoing> messages) {
     requireUsable();
-    List<CompletableFuture<Sent>> all = sender.sendEach(messages);
+    List<CompletableFuture<Sent>> all = messageDispatcher.sendEach(messages);
     for (CompletableFuture<Sent> one : all) {
-      Futures.await(
+      ClientFutures.await(
           one.handle((sent, failure) -> true), () -> "sending " + all.size() + " messages");
     }
     return Collections.unmodifiableList(all);
@@ -111,74 +127,90 @@ public final class EscrowClient implements AutoCloseable {
 
   /**
    * Sends a message and waits for a listener's {@link Received#reply}.
-   * @param patience the total timeout for the send and the reply
-   * @throws ClientException {@code NO_REPLY} if the message is stored but no reply arrived in time; otherwise as for {@link #send}
+   *
+   * @param timeout the total timeout for the send and the reply
+   * @throws ClientException {@code NO_REPLY} if the message is stored but no reply arrived in time;
+   *     otherwise as for {@link #send}
    */
-  public byte[] request(Outgoing message, Duration patience) {
-    return new Wire(this).request(message, patience).body();
+  public byte[] request(Outgoing message, Duration timeout) {
+    return new Wire(this).request(message, timeout).body();
   }
 
   /**
-   * Returns the transactions of a producer group and starts answering the group's check-backs. An alternative to {@link Builder#transactions} for applications that learn the group name later or have several groups.
+   * Returns the transactions of a producer group and starts answering the group's check-backs. An
+   * alternative to {@link Builder#transactions} for applications that learn the group name later or
+   * have several groups.
+   *
    * @throws IllegalStateException if this client already answers check-backs for the group
    */
-  public Transactions transactions(String group, CheckBack answers) {
-    Objects.requireNonNull(answers, "answers");
+  public Transactions transactions(String group, CheckBack checkBack) {
+    Objects.requireNonNull(checkBack, "answers");
     // A half message from an official producer in this group has an id that the application did not
     // choose, so the application cannot know its outcome.
-    answerFor(
+    registerCheckBack(
         group,
         (key, held) ->
-            held.topic().equals(Codes.TRANSACTION_TOPIC)
-                ? answers.outcomeOf(key)
+            held.topic().equals(ProtocolCodes.TRANSACTION_TOPIC)
+                ? checkBack.outcomeOf(key)
                 : Outcome.UNKNOWN);
-    return new Transactions(this, group, session.transport().timeout());
+    return new Transactions(this, group, clientContext.clientTransport().timeout());
   }
 
-  void answerFor(String group, CheckBacks.Answers answers) {
+  void registerCheckBack(String group, CheckBackDispatcher.OutcomeResolver checkBack) {
     requireUsable();
-    checkBacks.add(Properties.checked("the producer group", group), answers);
-    session.routes().brokers().produceAs(group);
-    session.routes().brokers().keepAll(Codes.TRANSACTION_TOPIC);
+    checkBackDispatcher.add(PropertyCodec.checked("the producer group", group), checkBack);
+    clientContext.topicRouteCache().brokerRegistry().addProducerGroup(group);
+    clientContext
+        .topicRouteCache()
+        .brokerRegistry()
+        .keepAllConnected(ProtocolCodes.TRANSACTION_TOPIC);
   }
 
-  Session session() {
-    return session;
+  ClientContext clientContext() {
+    return clientContext;
   }
 
-  Sender sender() {
-    return sender;
+  MessageDispatcher messageDispatcher() {
+    return messageDispatcher;
   }
 
   /**
    * Begins a transaction. Nothing is sent before the first message.
-   * @param key identifies the transaction to the {@link CheckBack}. Must be unique within the producer group and never reused; 1 to 255 bytes of UTF-8
+   *
+   * @param key identifies the transaction to the {@link CheckBack}. Must be unique within the
+   *     producer group and never reused; 1 to 255 bytes of UTF-8
    * @throws IllegalStateException if the client was started without {@link Builder#transactions}
    */
   public Transaction begin(String key) {
     if (transactions == null) {
       throw new IllegalStateException(
-          "no check-back handler could resolve this transaction after a crash: start the" + " client with transactions(group, checkBack)");
+          "no check-back handler could resolve this transaction after a crash: start the"
+              + " client with transactions(group, checkBack)");
     }
     return transactions.begin(key);
   }
 
   /**
-   * Subscribes a listener that receives messages one at a time, until the subscription or the client is closed.
+   * Subscribes a listener that receives messages one at a time, until the subscription or the
+   * client is closed.
    */
   public Subscription listen(Listening listening, Listener<Received> listener) {
     return listen(listening, 1, messages -> listener.handle(messages.get(0)));
   }
 
   /**
-   * Subscribes a listener that receives the available messages in batches; the client does not wait to fill a batch. If the listener fails on a batch, the messages are passed again one at a time.
-   * @param most the maximum batch size: 1 to 256, or up to 1,024 with {@link Listening#byQueue} or a broadcast
+   * Subscribes a listener that receives the available messages in batches; the client does not wait
+   * to fill a batch. If the listener fails on a batch, the messages are passed again one at a time.
+   *
+   * @param maxBatchSize the maximum batch size: 1 to 256, or up to 1,024 with {@link
+   *     Listening#byQueue} or a broadcast
    */
-  public Subscription listen(Listening listening, int most, Listener<List<Received>> listener) {
-    int limit = listening.pops() ? Listening.MOST_AT_ONCE : Listening.MOST_PULLED;
-    if (most < 1 || most > limit) {
+  public Subscription listen(
+      Listening listening, int maxBatchSize, Listener<List<Received>> listener) {
+    int limit = listening.isPop() ? Listening.MAX_POP_BATCH_SIZE : Listening.MAX_PULL_BATCH_SIZE;
+    if (maxBatchSize < 1 || maxBatchSize > limit) {
       throw new IllegalArgumentException(
-          "this listener gets 1 to " + limit + " messages at once, not " + most);
+          "this listener gets 1 to " + limit + " messages at once, not " + maxBatchSize);
     }
     synchronized (subscriptions) {
       if (closing) {
@@ -186,46 +218,56 @@ public final class EscrowClient implements AutoCloseable {
       }
       Subscription subscription =
           new Subscription(
-              session, listening, new Workers.Calling(listener, most), subscriptions::remove);
+              clientContext,
+              listening,
+              new ListenerPool.BatchListener(listener, maxBatchSize),
+              subscriptions::remove);
       subscriptions.add(subscription);
       subscription.start();
       return subscription;
     }
   }
 
-  private int asked(Link broker, Frame request) {
+  private int handleBrokerRequest(ServerChannel broker, InboundFrame request) {
     switch (request.code()) {
-      case Codes.PUSH_REPLY ->
-          session.replies().arrived(new Received.Origin(session, broker), request);
-      case Codes.CHECK_TRANSACTION -> checkBacks.asked(broker, request);
-      case Codes.MEMBERS_CHANGED -> tell(request.field("consumerGroup"), request);
-      case Codes.OFFSETS_RESET -> tell(request.field("group"), request);
+      case ProtocolCodes.PUSH_REPLY ->
+          clientContext
+              .replyCorrelator()
+              .onReply(new Received.Origin(clientContext, broker), request);
+      case ProtocolCodes.CHECK_TRANSACTION -> checkBackDispatcher.dispatch(broker, request);
+      case ProtocolCodes.MEMBERS_CHANGED ->
+          notifyRebalancer(request.field("consumerGroup"), request);
+      case ProtocolCodes.OFFSETS_RESET -> notifyRebalancer(request.field("group"), request);
       default -> {
-        return Codes.NOT_SUPPORTED;
+        return ProtocolCodes.NOT_SUPPORTED;
       }
     }
-    return Codes.SUCCESS;
+    return ProtocolCodes.SUCCESS;
   }
 
-  private void tell(String group, Frame request) {
-    Member member = session.members().get(group);
-    if (member != null) {
-      member.told(request);
+  private void notifyRebalancer(String group, InboundFrame request) {
+    QueueRebalancer queueRebalancer = clientContext.rebalancers().get(group);
+    if (queueRebalancer != null) {
+      queueRebalancer.handleNotification(request);
     }
   }
 
   /**
-   * Throws if the client is closed or closing. Listeners that are finishing their last messages may still send.
+   * Throws if the client is closed or closing. Listeners that are finishing their last messages may
+   * still send.
    */
   void requireUsable() {
-    if (session.transport().isClosed()
-        || (closing && !(Thread.currentThread() instanceof Workers.Worker))) {
+    if (clientContext.clientTransport().isClosed()
+        || (closing && !(Thread.currentThread() instanceof ListenerPool.ListenerThread))) {
       throw new IllegalStateException("the client is closed");
     }
   }
 
   /**
-   * Closes the subscriptions, waits for in-flight messages, and shuts down connections and threads, all within about 20 s. Sends that are still in flight then fail. Open transactions stay open, and brokers check back with another client. When called from a listener, returns immediately and closes in the background.
+   * Closes the subscriptions, waits for in-flight messages, and shuts down connections and threads,
+   * all within about 20 s. Sends that are still in flight then fail. Open transactions stay open,
+   * and brokers check back with another client. When called from a listener, returns immediately
+   * and closes in the background.
    */
   @Override
   public void close() {
@@ -233,7 +275,7 @@ public final class EscrowClient implements AutoCloseable {
       closing = true;
     }
     subscriptions.forEach(Subscription::beginToClose);
-    Closing.run(session.clock(), this::finish);
+    GracefulShutdown.run(clientContext.clock(), this::finish);
   }
 
   private void finish(long deadlineNanos) throws InterruptedException {
@@ -241,31 +283,29 @@ public final class EscrowClient implements AutoCloseable {
       for (Subscription subscription : subscriptions) {
         subscription.finish(deadlineNanos);
       }
-      sender.drain(deadlineNanos);
+      messageDispatcher.drain(deadlineNanos);
     } finally {
       subscriptions.forEach(Subscription::abandon);
-      session.transport().close();
-      session.routes().close();
-      sender.close();
-      session.replies().close();
-      checkBacks.close();
+      clientContext.clientTransport().close();
+      clientContext.topicRouteCache().close();
+      messageDispatcher.close();
+      clientContext.replyCorrelator().close();
+      checkBackDispatcher.close();
     }
   }
 
-  static Duration positive(String what, Duration time) {
+  static Duration checkDuration(String name, Duration time) {
     if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(Duration.ofDays(1)) > 0) {
-      throw new IllegalArgumentException(what + " must be between 1 ms and one day, not " + time);
+      throw new IllegalArgumentException(name + " must be between 1 ms and one day, not " + time);
     }
     return time;
   }
 
-  /**
-   * Builds an {@link EscrowClient}. Not thread-safe.
-   */
+  /** Builds an {@link EscrowClient}. Not thread-safe. */
   public static final class Builder {
 
-    private final List<Address> servers;
-    private @Nullable Signer signer;
+    private final List<ServerEndpoint> servers;
+    private @Nullable RequestSigner requestSigner;
     private @Nullable SSLContext tls;
     private String producerGroup = "EMQ_LIGHT";
     private @Nullable CheckBack checkBack;
@@ -276,23 +316,25 @@ public final class EscrowClient implements AutoCloseable {
     private Builder(String servers) {
       List<String> each = Stream.of(servers.split("[;,]", -1)).filter(it -> !it.isBlank()).toList();
       this.servers =
-          (each.isEmpty() ? List.of(servers) : each).stream().map(Address::parse).toList();
+          (each.isEmpty() ? List.of(servers) : each).stream().map(ServerEndpoint::parse).toList();
     }
 
-    /**
-     * Signs every request with these credentials, for servers that require authentication.
-     */
+    /** Signs every request with these credentials, for servers that require authentication. */
     public Builder user(String name, String secret) {
       if (name.isEmpty() || secret.isEmpty()) {
         throw new IllegalArgumentException("the user name and the secret must not be empty");
       }
-      signer = new Signer(name, secret);
+      requestSigner = new RequestSigner(name, secret);
       return this;
     }
 
     /**
-     * Enables TLS for all connections. A server's certificate must be trusted by the context and must match the host name used to reach the server: both the configured name and the advertised one.
-     * @param context {@code SSLContext.getDefault()}, or a context that trusts your own certificate authority
+     * Enables TLS for all connections. A server's certificate must be trusted by the context and
+     * must match the host name used to reach the server: both the configured name and the
+     * advertised one.
+     *
+     * @param context {@code SSLContext.getDefault()}, or a context that trusts your own certificate
+     *     authority
      */
     public Builder tls(SSLContext context) {
       tls = Objects.requireNonNull(context, "context");
@@ -301,35 +343,37 @@ public final class EscrowClient implements AutoCloseable {
 
     /**
      * Enables {@link EscrowClient#begin} and answers the group's check-backs from startup.
-     * @param group the producer group, which must be shared by all instances of one application and by no other application
+     *
+     * @param group the producer group, which must be shared by all instances of one application and
+     *     by no other application
      */
     public Builder transactions(String group, CheckBack answers) {
-      producerGroup = Properties.checked("the producer group", group);
+      producerGroup = PropertyCodec.checked("the producer group", group);
       checkBack = Objects.requireNonNull(answers, "answers");
       return this;
     }
 
     /**
-     * Sets the producer group under which operators see this client. Ignored if {@link #transactions} is used.
+     * Sets the producer group under which operators see this client. Ignored if {@link
+     * #transactions} is used.
      */
     public Builder name(String group) {
       if (checkBack == null) {
-        producerGroup = Properties.checked("the producer group", group);
+        producerGroup = PropertyCodec.checked("the producer group", group);
       }
       return this;
     }
 
     /**
-     * Sets how long a request is retried. The default is 15 s, which is longer than a leader election.
+     * Sets how long a request is retried. The default is 15 s, which is longer than a leader
+     * election.
      */
     public Builder timeout(Duration time) {
-      timeout = positive("the timeout", time);
+      timeout = checkDuration("the timeout", time);
       return this;
     }
 
-    /**
-     * Sets the listener for client events.
-     */
+    /** Sets the listener for client events. */
     public Builder events(ClientEvents listener) {
       events = Objects.requireNonNull(listener, "listener");
       return this;
@@ -341,9 +385,7 @@ public final class EscrowClient implements AutoCloseable {
       return this;
     }
 
-    /**
-     * Starts connecting and returns immediately. No server needs to be available yet.
-     */
+    /** Starts connecting and returns immediately. No server needs to be available yet. */
     public EscrowClient start() {
       return new EscrowClient(this);
     }

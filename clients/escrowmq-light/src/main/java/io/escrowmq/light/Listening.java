@@ -1,9 +1,9 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.ConsumerGroupSpec;
 import io.escrowmq.light.internal.DelayLevels;
-import io.escrowmq.light.internal.Group;
-import io.escrowmq.light.internal.Properties;
-import io.escrowmq.light.internal.Selection;
+import io.escrowmq.light.internal.PropertyCodec;
+import io.escrowmq.light.internal.SubscriptionFilter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,222 +14,267 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The settings of a subscription: topics, filters and consumption mode. Immutable: each method returns a new instance. A new group starts at the oldest message of the topic.
+ * The settings of a subscription: topics, filters and consumption mode. Immutable: each method
+ * returns a new instance. A new group starts at the oldest message of the topic.
  */
 public final class Listening {
 
-  /**
-   * The maximum number of messages that a broker returns for one pop.
-   */
-  static final int MOST_AT_ONCE = 256;
+  /** The maximum number of messages that a broker returns for one pop. */
+  static final int MAX_POP_BATCH_SIZE = 256;
 
-  /**
-   * The maximum number of messages that a broker returns for one pull.
-   */
-  static final int MOST_PULLED = 1_024;
+  /** The maximum number of messages that a broker returns for one pull. */
+  static final int MAX_PULL_BATCH_SIZE = 1_024;
 
-  private static final int MOST_THREADS = 1_024;
-  private static final Duration LONGEST = Duration.ofHours(12);
+  private static final int MAX_THREADS = 1_024;
+  private static final Duration MAX_DURATION = Duration.ofHours(12);
 
-  /**
-   * These backoffs are short because later messages of the queue wait too.
-   */
-  private static final List<Duration> ORDERED_PAUSES =
+  /** These backoffs are short because later messages of the queue wait too. */
+  private static final List<Duration> ORDERED_BACKOFFS =
       IntStream.of(1, 2, 4, 8, 16, 30).mapToObj(Duration::ofSeconds).toList();
 
   /**
    * The handling of listener failures.
-   * @param pauses the retry backoffs; empty for the defaults
-   * @param attempts the maximum number of attempts; empty for the group's limit, which does not apply to ordered consumption
+   *
+   * @param backoffs the retry backoffs; empty for the defaults
+   * @param attempts the maximum number of attempts; empty for the group's limit, which does not
+   *     apply to ordered consumption
    */
-  record Failures(List<Duration> pauses, OptionalInt attempts, Optional<FailureHandler> handler) {}
+  record FailurePolicy(
+      List<Duration> backoffs, OptionalInt attempts, Optional<FailureHandler> handler) {}
 
-  private final Group group;
-  private final Group whole;
+  private final ConsumerGroupSpec consumerGroupSpec;
+  private final ConsumerGroupSpec groupWithRetries;
   private final boolean ordered;
   private final int threads;
   private final Duration lease;
-  private final Failures failures;
+  private final FailurePolicy failurePolicy;
 
-  private Listening(Group group, boolean ordered, int threads, Duration lease, Failures failures) {
-    this.group = group;
-    this.whole = group.manner() == Group.Manner.PULL ? group.withRetries() : group;
+  private Listening(
+      ConsumerGroupSpec consumerGroupSpec,
+      boolean ordered,
+      int threads,
+      Duration lease,
+      FailurePolicy failurePolicy) {
+    this.consumerGroupSpec = consumerGroupSpec;
+    this.groupWithRetries =
+        consumerGroupSpec.mode() == ConsumerGroupSpec.ConsumeMode.PULL
+            ? consumerGroupSpec.withRetries()
+            : consumerGroupSpec;
     this.ordered = ordered;
     this.threads = threads;
     this.lease = lease;
-    this.failures = failures;
+    this.failurePolicy = failurePolicy;
   }
 
   /**
    * Subscribes to all messages of a topic.
-   * @param group the consumer group. The clients of a group share the messages, and every group receives each message
+   *
+   * @param group the consumer group. The clients of a group share the messages, and every group
+   *     receives each message
    */
   public static Listening to(String topic, String group) {
-    Selection all = Selection.all(Properties.checked("the topic", topic));
-    return of(new Group(Properties.checked("the group", group), Group.Manner.POP, List.of(all)));
+    SubscriptionFilter all = SubscriptionFilter.all(PropertyCodec.checked("the topic", topic));
+    return of(
+        new ConsumerGroupSpec(
+            PropertyCodec.checked("the group", group),
+            ConsumerGroupSpec.ConsumeMode.POP,
+            List.of(all)));
   }
 
-  static Listening of(Group group) {
+  static Listening of(ConsumerGroupSpec consumerGroupSpec) {
     return new Listening(
-        group,
+        consumerGroupSpec,
         false,
         8,
         Duration.ofMinutes(1),
-        new Failures(List.of(), OptionalInt.empty(), Optional.empty()));
+        new FailurePolicy(List.of(), OptionalInt.empty(), Optional.empty()));
   }
 
   /**
-   * Adds all messages of another topic. Subsequent calls of {@link #tags} and {@link #where} apply to that topic.
+   * Adds all messages of another topic. Subsequent calls of {@link #tags} and {@link #where} apply
+   * to that topic.
    */
   public Listening and(String topic) {
-    if (group.selections().stream().anyMatch(it -> it.topic().equals(topic))) {
+    if (consumerGroupSpec.subscriptionFilters().stream().anyMatch(it -> it.topic().equals(topic))) {
       throw new IllegalArgumentException("topic " + topic + " is named twice");
     }
-    List<Selection> all = new ArrayList<>(group.selections());
-    all.add(Selection.all(Properties.checked("the topic", topic)));
-    return with(group.manner(), all);
+    List<SubscriptionFilter> all = new ArrayList<>(consumerGroupSpec.subscriptionFilters());
+    all.add(SubscriptionFilter.all(PropertyCodec.checked("the topic", topic)));
+    return with(consumerGroupSpec.mode(), all);
   }
 
-  private Listening with(Group.Manner manner, List<Selection> selections) {
+  private Listening with(
+      ConsumerGroupSpec.ConsumeMode consumeMode, List<SubscriptionFilter> subscriptionFilters) {
     return new Listening(
-        new Group(group.name(), manner, selections), ordered, threads, lease, failures);
+        new ConsumerGroupSpec(consumerGroupSpec.name(), consumeMode, subscriptionFilters),
+        ordered,
+        threads,
+        lease,
+        failurePolicy);
   }
 
   /**
-   * Receives only messages with one of these tags. Other messages are skipped for the whole group, so all clients of the group must use the same filter.
+   * Receives only messages with one of these tags. Other messages are skipped for the whole group,
+   * so all clients of the group must use the same filter.
    */
   public Listening tags(String... tags) {
     for (String tag : tags) {
-      if (Properties.checked("a tag", tag).contains("||")
+      if (PropertyCodec.checked("a tag", tag).contains("||")
           || !tag.strip().equals(tag)
           || tag.equals("*")) {
         throw new IllegalArgumentException(
             "a tag must not be *, contain || or have surrounding whitespace: '" + tag + "'");
       }
     }
-    return selecting(topic -> Selection.tags(topic, String.join("||", tags)));
+    return selecting(topic -> SubscriptionFilter.tags(topic, String.join("||", tags)));
   }
 
   /**
    * Receives only messages whose properties satisfy a condition; otherwise like {@link #tags}.
-   * @param condition an SQL expression, for example {@code amount > 1000 and region in ('eu', 'uk')}
+   *
+   * @param condition an SQL expression, for example {@code amount > 1000 and region in ('eu',
+   *     'uk')}
    */
   public Listening where(String condition) {
-    return selecting(topic -> Selection.where(topic, condition));
+    return selecting(topic -> SubscriptionFilter.where(topic, condition));
   }
 
-  private Listening selecting(Function<String, Selection> selection) {
-    List<Selection> all = new ArrayList<>(group.selections());
-    Selection last = all.remove(all.size() - 1);
-    Selection some = selection.apply(last.topic());
+  private Listening selecting(Function<String, SubscriptionFilter> subscriptionFilter) {
+    List<SubscriptionFilter> all = new ArrayList<>(consumerGroupSpec.subscriptionFilters());
+    SubscriptionFilter last = all.remove(all.size() - 1);
+    SubscriptionFilter some = subscriptionFilter.apply(last.topic());
     if (some.isAll() || !last.isAll()) {
       throw new IllegalArgumentException(
-          "a topic takes one non-empty filter: either tags or a condition, which may refer" + " to TAGS");
+          "a topic takes one non-empty filter: either tags or a condition, which may refer"
+              + " to TAGS");
     }
     all.add(some);
-    return with(group.manner(), all);
+    return with(consumerGroupSpec.mode(), all);
   }
 
   /**
-   * Assigns the queues among the group's clients, and each client reads its own queues, as official consumers do; official consumers may be in the same group. This costs brokers less than leasing single messages, and the queues of a crashed client are reassigned immediately. However, a slow client delays its queues, and clients beyond the number of queues stay idle. All clients of a group must use the same mode, and a client can have only one such subscription per group at a time.
+   * Assigns the queues among the group's clients, and each client reads its own queues, as official
+   * consumers do; official consumers may be in the same group. This costs brokers less than leasing
+   * single messages, and the queues of a crashed client are reassigned immediately. However, a slow
+   * client delays its queues, and clients beyond the number of queues stay idle. All clients of a
+   * group must use the same mode, and a client can have only one such subscription per group at a
+   * time.
    */
   public Listening byQueue() {
-    return with(Group.Manner.PULL, group.selections());
+    return with(ConsumerGroupSpec.ConsumeMode.PULL, consumerGroupSpec.subscriptionFilters());
   }
 
   /**
-   * Delivers to every client of the group each message that is sent while the client is subscribed. A message on which the listener fails is not retried, unless the {@link #onFailure} handler requests a retry.
+   * Delivers to every client of the group each message that is sent while the client is subscribed.
+   * A message on which the listener fails is not retried, unless the {@link #onFailure} handler
+   * requests a retry.
    */
   public Listening broadcast() {
-    return with(Group.Manner.BROADCAST, group.selections());
+    return with(ConsumerGroupSpec.ConsumeMode.BROADCAST, consumerGroupSpec.subscriptionFilters());
   }
 
   /**
-   * Processes the messages of each queue sequentially, and therefore also those of each {@link Outgoing#orderedBy ordering key}. A message on which the listener fails is retried until the subscription closes or {@link #attempts} is reached, and blocks the rest of its queue. If the subscription closes during the retries, its in-flight messages use up one of the group's attempts, except with {@link #byQueue}.
+   * Processes the messages of each queue sequentially, and therefore also those of each {@link
+   * Outgoing#orderedBy ordering key}. A message on which the listener fails is retried until the
+   * subscription closes or {@link #attempts} is reached, and blocks the rest of its queue. If the
+   * subscription closes during the retries, its in-flight messages use up one of the group's
+   * attempts, except with {@link #byQueue}.
    */
   public Listening ordered() {
-    return new Listening(group, true, threads, lease, failures);
+    return new Listening(consumerGroupSpec, true, threads, lease, failurePolicy);
   }
 
-  /**
-   * Sets the number of threads that call the listener: 1 to 1,024. The default is 8.
-   */
+  /** Sets the number of threads that call the listener: 1 to 1,024. The default is 8. */
   public Listening concurrency(int count) {
-    if (count < 1 || count > MOST_THREADS) {
+    if (count < 1 || count > MAX_THREADS) {
       throw new IllegalArgumentException(
-          "the concurrency must be 1 to " + MOST_THREADS + ", not " + count);
+          "the concurrency must be 1 to " + MAX_THREADS + ", not " + count);
     }
-    return new Listening(group, ordered, count, lease, failures);
+    return new Listening(consumerGroupSpec, ordered, count, lease, failurePolicy);
   }
 
   /**
-   * Sets the lease duration, which is how long the messages of a crashed client wait before another client receives them: 1 s to 12 hours. The default is one minute. A running client renews its leases. Leases are not used with {@link #byQueue}.
+   * Sets the lease duration, which is how long the messages of a crashed client wait before another
+   * client receives them: 1 s to 12 hours. The default is one minute. A running client renews its
+   * leases. Leases are not used with {@link #byQueue}.
    */
   public Listening lease(Duration time) {
     return new Listening(
-        group, ordered, threads, within(Duration.ofSeconds(1), "lease", time), failures);
+        consumerGroupSpec,
+        ordered,
+        threads,
+        checkRange(Duration.ofSeconds(1), "lease", time),
+        failurePolicy);
   }
 
   /**
-   * Sets the backoffs after the first, second, ... failure of a message; the last value applies to all later failures. By default the backoff grows from 10 s to 2 hours, or from 1 s to 30 s for ordered consumption.
-   * @param times 1 ms to 12 hours each. For unordered consumption {@link #byQueue}, brokers apply a minimum of 1 s
+   * Sets the backoffs after the first, second, ... failure of a message; the last value applies to
+   * all later failures. By default the backoff grows from 10 s to 2 hours, or from 1 s to 30 s for
+   * ordered consumption.
+   *
+   * @param times 1 ms to 12 hours each. For unordered consumption {@link #byQueue}, brokers apply a
+   *     minimum of 1 s
    */
   public Listening retryAfter(Duration... times) {
     if (times.length == 0) {
       throw new IllegalArgumentException("specify at least one retry pause");
     }
     List<Duration> all =
-        Stream.of(times).map(it -> within(Duration.ofMillis(1), "pause", it)).toList();
-    return with(new Failures(all, failures.attempts(), failures.handler()));
+        Stream.of(times).map(it -> checkRange(Duration.ofMillis(1), "pause", it)).toList();
+    return with(new FailurePolicy(all, failurePolicy.attempts(), failurePolicy.handler()));
   }
 
   /**
-   * Sets the maximum number of attempts: a message that fails on the last attempt becomes a dead letter, also with ordered consumption. Except with {@link #byQueue}, the group's own limit applies as well.
-   * @param most 1 or more
+   * Sets the maximum number of attempts: a message that fails on the last attempt becomes a dead
+   * letter, also with ordered consumption. Except with {@link #byQueue}, the group's own limit
+   * applies as well.
+   *
+   * @param maxAttempts 1 or more
    */
-  public Listening attempts(int most) {
-    if (most < 1) {
-      throw new IllegalArgumentException("the number of attempts must be 1 or more, not " + most);
-    }
-    return with(new Failures(failures.pauses(), OptionalInt.of(most), failures.handler()));
-  }
-
-  /**
-   * Sets the handler that decides how to treat a message on which the listener fails.
-   */
-  public Listening onFailure(FailureHandler handler) {
-    return with(new Failures(failures.pauses(), failures.attempts(), Optional.of(handler)));
-  }
-
-  private Listening with(Failures others) {
-    return new Listening(group, ordered, threads, lease, others);
-  }
-
-  private static Duration within(Duration least, String what, Duration time) {
-    if (time.compareTo(least) < 0 || time.compareTo(LONGEST) > 0) {
+  public Listening attempts(int maxAttempts) {
+    if (maxAttempts < 1) {
       throw new IllegalArgumentException(
-          "a " + what + " must last from " + least.toMillis() + " ms to 12 hours, not " + time);
+          "the number of attempts must be 1 or more, not " + maxAttempts);
+    }
+    return with(
+        new FailurePolicy(
+            failurePolicy.backoffs(), OptionalInt.of(maxAttempts), failurePolicy.handler()));
+  }
+
+  /** Sets the handler that decides how to treat a message on which the listener fails. */
+  public Listening onFailure(FailureHandler handler) {
+    return with(
+        new FailurePolicy(
+            failurePolicy.backoffs(), failurePolicy.attempts(), Optional.of(handler)));
+  }
+
+  private Listening with(FailurePolicy others) {
+    return new Listening(consumerGroupSpec, ordered, threads, lease, others);
+  }
+
+  private static Duration checkRange(Duration min, String name, Duration time) {
+    if (time.compareTo(min) < 0 || time.compareTo(MAX_DURATION) > 0) {
+      throw new IllegalArgumentException(
+          "a " + name + " must last from " + min.toMillis() + " ms to 12 hours, not " + time);
     }
     return time;
   }
 
-  /**
-   * Returns the group, including its retry topic if the group has to read that topic.
-   */
-  Group group() {
-    return whole;
+  /** Returns the group, including its retry topic if the group has to read that topic. */
+  ConsumerGroupSpec consumerGroupSpec() {
+    return groupWithRetries;
   }
 
-  boolean pops() {
-    return group.manner() == Group.Manner.POP;
+  boolean isPop() {
+    return consumerGroupSpec.mode() == ConsumerGroupSpec.ConsumeMode.POP;
   }
 
-  boolean broadcasts() {
-    return group.manner() == Group.Manner.BROADCAST;
+  boolean isBroadcast() {
+    return consumerGroupSpec.mode() == ConsumerGroupSpec.ConsumeMode.BROADCAST;
   }
 
-  Failures failures() {
-    return failures;
+  FailurePolicy failurePolicy() {
+    return failurePolicy;
   }
 
   boolean isOrdered() {
@@ -245,16 +290,17 @@ public final class Listening {
   }
 
   /**
-   * Returns the configured backoff after this attempt, counted from 1, or empty if the application configured none.
+   * Returns the configured backoff after this attempt, counted from 1, or empty if the application
+   * configured none.
    */
-  Optional<Duration> pauseAfter(int attempt) {
-    return failures.pauses().isEmpty()
+  Optional<Duration> backoffAfter(int attempt) {
+    return failurePolicy.backoffs().isEmpty()
         ? Optional.empty()
-        : Optional.of(nth(failures.pauses(), attempt));
+        : Optional.of(nth(failurePolicy.backoffs(), attempt));
   }
 
-  Duration usualPauseAfter(int attempt) {
-    return nth(ordered ? ORDERED_PAUSES : DelayLevels.usualPauses(), attempt);
+  Duration defaultBackoffAfter(int attempt) {
+    return nth(ordered ? ORDERED_BACKOFFS : DelayLevels.defaultBackoffs(), attempt);
   }
 
   private static Duration nth(List<Duration> pauses, int attempt) {
@@ -263,6 +309,6 @@ public final class Listening {
 
   @Override
   public String toString() {
-    return group.toString();
+    return consumerGroupSpec.toString();
   }
 }

@@ -3,8 +3,8 @@ package io.escrowmq.light;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.light.internal.ClientClock;
-import io.escrowmq.light.internal.Properties;
-import io.escrowmq.light.internal.Request;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.StoredMessage;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -13,19 +13,19 @@ import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message to send. Immutable, provided that the body array is not modified: each method returns a new instance. Sending the same instance twice produces two messages. <p>Apart from the body, no string of a message may be empty or contain control characters; methods throw {@link IllegalArgumentException} for such strings.
+ * A message to send. Immutable, provided that the body array is not modified: each method returns a
+ * new instance. Sending the same instance twice produces two messages.
+ *
+ * <p>Apart from the body, no string of a message may be empty or contain control characters;
+ * methods throw {@link IllegalArgumentException} for such strings.
  */
 public final class Outgoing {
 
-  /**
-   * The largest body that a server can be configured to accept, leaving room for the header.
-   */
-  private static final int MOST_BODY_BYTES = 256 << 20;
+  /** The largest body that a server can be configured to accept, leaving room for the header. */
+  private static final int MAX_BODY_BYTES = 256 << 20;
 
-  /**
-   * Servers accept this many bytes of properties, including the properties that they add.
-   */
-  private static final int MOST_PROPERTY_CHARACTERS = Short.MAX_VALUE;
+  /** Servers accept this many bytes of properties, including the properties that they add. */
+  private static final int MAX_PROPERTY_CHARACTERS = Short.MAX_VALUE;
 
   private final String topic;
   private final byte[] body;
@@ -33,10 +33,10 @@ public final class Outgoing {
   private final @Nullable IntUnaryOperator queue;
 
   private Outgoing(String topic, byte[] body, String properties, @Nullable IntUnaryOperator queue) {
-    if (properties.length() > MOST_PROPERTY_CHARACTERS) {
+    if (properties.length() > MAX_PROPERTY_CHARACTERS) {
       throw new IllegalArgumentException(
           "tag, keys and properties have more than %s characters; move some into the body"
-              .formatted(MOST_PROPERTY_CHARACTERS));
+              .formatted(MAX_PROPERTY_CHARACTERS));
     }
     this.topic = topic;
     this.body = body;
@@ -46,134 +46,129 @@ public final class Outgoing {
 
   /**
    * Creates a message for a topic.
-   * @param body not copied, so it must not be modified until the send has completed. Servers accept up to 4 MiB by default
+   *
+   * @param body not copied, so it must not be modified until the send has completed. Servers accept
+   *     up to 4 MiB by default
    */
   public static Outgoing to(String topic, byte[] body) {
-    if (body.length > MOST_BODY_BYTES) {
+    if (body.length > MAX_BODY_BYTES) {
       throw new IllegalArgumentException(
           "no server accepts a body of " + body.length + " bytes; send a reference to it");
     }
-    return new Outgoing(Properties.checked("the topic", topic), body, "", null);
+    return new Outgoing(PropertyCodec.checked("the topic", topic), body, "", null);
   }
 
-  /**
-   * Creates a message with a UTF-8 text body.
-   */
+  /** Creates a message with a UTF-8 text body. */
   public static Outgoing to(String topic, String body) {
     return to(topic, body.getBytes(UTF_8));
   }
 
-  /**
-   * Sets the tag by which listeners filter; see {@link Listening#tags}.
-   */
+  /** Sets the tag by which listeners filter; see {@link Listening#tags}. */
   public Outgoing tag(String tag) {
-    return with(Properties.TAG, Properties.checked("the tag", tag));
+    return with(PropertyCodec.TAG, PropertyCodec.checked("the tag", tag));
   }
 
   /**
-   * Adds a key by which operators can look up the message, such as an order number. A key must not contain spaces.
+   * Adds a key by which operators can look up the message, such as an order number. A key must not
+   * contain spaces.
    */
   public Outgoing key(String key) {
-    if (Properties.checked("the key", key).contains(" ")) {
+    if (PropertyCodec.checked("the key", key).contains(" ")) {
       throw new IllegalArgumentException("a key must not contain spaces: '" + key + "'");
     }
-    return with(Properties.KEYS, find(Properties.KEYS).map(keys -> keys + " " + key).orElse(key));
+    return with(
+        PropertyCodec.KEYS, find(PropertyCodec.KEYS).map(keys -> keys + " " + key).orElse(key));
   }
 
   /**
    * Sets a property that listeners can read and filter by. Names reserved by servers are rejected.
    */
   public Outgoing property(String name, String value) {
-    if (Properties.isReserved(Properties.checked("the name of a property", name))) {
+    if (PropertyCodec.isReserved(PropertyCodec.checked("the name of a property", name))) {
       throw new IllegalArgumentException(
           "a property cannot be called " + name + ", which is reserved by servers");
     }
-    return with(name, Properties.checked("the property " + name, value));
+    return with(name, PropertyCodec.checked("the property " + name, value));
   }
 
   /**
-   * Sets the ordering key. All messages of the topic with this key go to one queue, and each is sent after the previous one is stored. If a send fails, the sends queued behind it at that time fail too. Later sends proceed, and a message whose outcome is unknown may appear among them. Use {@link Listening#ordered} to preserve the order on the consumer side.
+   * Sets the ordering key. All messages of the topic with this key go to one queue, and each is
+   * sent after the previous one is stored. If a send fails, the sends queued behind it at that time
+   * fail too. Later sends proceed, and a message whose outcome is unknown may appear among them.
+   * Use {@link Listening#ordered} to preserve the order on the consumer side.
    */
   public Outgoing orderedBy(String orderingKey) {
-    return with(Properties.ORDERING_KEY, Properties.checked("the ordering key", orderingKey));
+    return with(PropertyCodec.ORDERING_KEY, PropertyCodec.checked("the ordering key", orderingKey));
   }
 
-  /**
-   * Sets the earliest delivery time, measured by the server's clock.
-   */
+  /** Sets the earliest delivery time, measured by the server's clock. */
   public Outgoing deliverAt(Instant time) {
-    return with(Properties.DELIVER_AT, Long.toString(Math.max(1, time.toEpochMilli())));
+    return with(PropertyCodec.DELIVER_AT, Long.toString(Math.max(1, time.toEpochMilli())));
   }
 
   /**
-   * Sets an idempotency key: the message is stored once, however often the application sends it with this key, for example after {@link ClientException.Kind#OUTCOME_UNKNOWN} or an application restart. A different message with the same key is rejected. The client's own retries do not need this key.
-   * @param key up to 255 characters, unique among the messages of this user. Servers retain the key for 7 days by default
+   * Sets an idempotency key: the message is stored once, however often the application sends it
+   * with this key, for example after {@link ClientException.Kind#OUTCOME_UNKNOWN} or an application
+   * restart. A different message with the same key is rejected. The client's own retries do not
+   * need this key.
+   *
+   * @param key up to 255 characters, unique among the messages of this user. Servers retain the key
+   *     for 7 days by default
    */
   public Outgoing idempotencyKey(String key) {
-    return with(Properties.IDEMPOTENCY_KEY, Properties.checked("the idempotency key", key));
+    return with(PropertyCodec.IDEMPOTENCY_KEY, PropertyCodec.checked("the idempotency key", key));
   }
 
-  /**
-   * Returns the destination topic.
-   */
+  /** Returns the destination topic. */
   public String topic() {
     return topic;
   }
 
   Outgoing with(String name, String value) {
-    return new Outgoing(topic, body, Properties.with(properties, name, value), queue);
+    return new Outgoing(topic, body, PropertyCodec.with(properties, name, value), queue);
   }
 
-  /**
-   * Sets a function that maps the number of queues to the index of the target queue.
-   */
-  Outgoing in(IntUnaryOperator choice) {
+  /** Sets a function that maps the number of queues to the index of the target queue. */
+  Outgoing withQueueSelector(IntUnaryOperator choice) {
     return new Outgoing(topic, body, properties, choice);
   }
 
-  /**
-   * Returns the target queue, or empty if the message may go to any queue.
-   */
-  Optional<Route.Place> placeIn(Route route) {
+  /** Returns the target queue, or empty if the message may go to any queue. */
+  Optional<PublishedRoute.TargetQueue> selectQueue(PublishedRoute publishedRoute) {
     return queue == null
-        ? find(Properties.ORDERING_KEY).map(route::placeOf)
-        : Optional.of(route.placeOf(queue));
+        ? find(PropertyCodec.ORDERING_KEY).map(publishedRoute::selectQueue)
+        : Optional.of(publishedRoute.selectQueue(queue));
   }
 
-  /**
-   * Returns this message in the form in which a broker would deliver it.
-   */
+  /** Returns this message in the form in which a broker would deliver it. */
   StoredMessage unstored(String id) {
     return StoredMessage.unstored(
         topic,
         ByteBuffer.wrap(body),
-        Properties.with(properties, Properties.ID, id),
+        PropertyCodec.with(properties, PropertyCodec.ID, id),
         0,
         ClientClock.SYSTEM.nowMs());
   }
 
-  /**
-   * Returns the message's preset id, or a new id.
-   */
-  String id(Session.Ids ids) {
-    return find(Properties.ID).orElseGet(ids::next);
+  /** Returns the message's preset id, or a new id. */
+  String id(ClientContext.IdGenerator idGenerator) {
+    return find(PropertyCodec.ID).orElseGet(idGenerator::next);
   }
 
   Optional<String> find(String name) {
-    return Properties.find(properties, name);
+    return PropertyCodec.find(properties, name);
   }
 
   int sizeBytes() {
     return body.length + properties.length();
   }
 
-  /**
-   * Adds this message to a request, under the given id.
-   */
-  Request into(Request request, String producerGroup, int queueId, long bornMs, String id) {
-    return request
-        .sending(producerGroup, topic, queueId, bornMs, 0)
-        .with("properties", Properties.with(properties, Properties.ID, id))
+  /** Adds this message to a request, under the given id. */
+  OutboundRequest toRequest(
+      OutboundRequest outboundRequest, String producerGroup, int queueId, long bornMs, String id) {
+    return outboundRequest
+        .withSendFields(producerGroup, topic, queueId, bornMs, 0)
+        .with("properties", PropertyCodec.with(properties, PropertyCodec.ID, id))
         .withBody(body);
   }
 

@@ -1,13 +1,13 @@
 package io.escrowmq.light;
 
-import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.ConsumerGroupSpec;
 import io.escrowmq.light.internal.DelayLevels;
-import io.escrowmq.light.internal.Frame;
-import io.escrowmq.light.internal.Group;
-import io.escrowmq.light.internal.Progress;
+import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.QueueName;
-import io.escrowmq.light.internal.Selection;
+import io.escrowmq.light.internal.QueueOffsetTracker;
 import io.escrowmq.light.internal.StoredMessage;
+import io.escrowmq.light.internal.SubscriptionFilter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,238 +20,243 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pulls the messages of one queue while the queue is assigned to this member, one request at a time and without a dedicated thread. Thread-safe and non-blocking.
+ * Pulls the messages of one queue while the queue is assigned to this member, one request at a time
+ * and without a dedicated thread. Thread-safe and non-blocking.
  */
 final class QueueReader {
 
   private static final Logger log = LoggerFactory.getLogger(QueueReader.class);
 
-  private static final int FEWEST_AT_ONCE = 32;
+  private static final int MIN_PULL_BATCH_SIZE = 32;
 
   /**
    * The maximum number of offsets by which the reader runs ahead of the oldest unfinished message.
    */
-  private static final int MOST_SPAN = 4_096;
+  private static final int MAX_OFFSET_SPAN = 4_096;
 
-  private static final long FAILURE_PAUSE_MS = 1_000;
-  private static final long VAIN_PAUSE_MS = 10;
-  private static final long LOCKED_PAUSE_MS = 200;
+  private static final long FAILURE_BACKOFF_MS = 1_000;
+  private static final long EMPTY_PULL_BACKOFF_MS = 10;
+  private static final long LOCK_RETRY_BACKOFF_MS = 200;
 
-  /**
-   * The broker makes the next owner wait up to 2 s for this owner's final offset.
-   */
-  private static final long HANDOVER_MS = 1_500;
+  /** The broker makes the next owner wait up to 2 s for this owner's final offset. */
+  private static final long HANDOVER_TIMEOUT_MS = 1_500;
 
-  private final Session session;
-  private final Workers workers;
-  private final Claim claim;
-  private final Consumer<QueueReader> rest;
-  private final Progress progress = new Progress();
+  private final ClientContext clientContext;
+  private final ListenerPool listenerPool;
+  private final QueueOwnership queueOwnership;
+  private final Consumer<QueueReader> onIdle;
+  private final QueueOffsetTracker queueOffsetTracker = new QueueOffsetTracker();
 
-  /**
-   * True while this reader has too many unfinished messages to pull again.
-   */
+  /** True while this reader has too many unfinished messages to pull again. */
   private final AtomicBoolean full = new AtomicBoolean();
 
   private final AtomicBoolean ending = new AtomicBoolean();
   private final CompletableFuture<Long> ended = new CompletableFuture<>();
-  private volatile @Nullable ClientException trouble;
+  private volatile @Nullable ClientException lastFailure;
 
   /**
    * Creates a reader without starting it.
-   * @param rest arranges for {@link #pull} to be called when the workers have capacity
+   *
+   * @param onIdle arranges for {@link #pull} to be called when the workers have capacity
    */
-  QueueReader(Session session, Workers workers, Claim claim, Consumer<QueueReader> rest) {
-    this.session = session;
-    this.workers = workers;
-    this.claim = claim;
-    this.rest = rest;
+  QueueReader(
+      ClientContext clientContext,
+      ListenerPool listenerPool,
+      QueueOwnership queueOwnership,
+      Consumer<QueueReader> onIdle) {
+    this.clientContext = clientContext;
+    this.listenerPool = listenerPool;
+    this.queueOwnership = queueOwnership;
+    this.onIdle = onIdle;
   }
 
   QueueName queue() {
-    return claim.queue();
+    return queueOwnership.queue();
   }
 
-  /**
-   * Starts at the group's committed offset or, for a broadcast, at the given position.
-   */
-  void start(Claim.Place place) {
-    if (!progress.isClosed()) {
+  /** Starts at the group's committed offset or, for a broadcast, at the given position. */
+  void start(QueueOwnership.StartPosition startPosition) {
+    if (!queueOffsetTracker.isClosed()) {
       then(
-          claim.take(place),
+          queueOwnership.acquire(startPosition),
           offset -> {
-            if (offset == Group.NO_OFFSET) { // the previous owner still holds the lock
-              session.later(LOCKED_PAUSE_MS, () -> start(place));
-            } else if (progress.fetched(List.of(), offset)) {
+            if (offset == ConsumerGroupSpec.NO_OFFSET) { // the previous owner still holds the lock
+              clientContext.schedule(LOCK_RETRY_BACKOFF_MS, () -> start(startPosition));
+            } else if (queueOffsetTracker.fetched(List.of(), offset)) {
               next();
             }
           },
-          () -> start(place));
+          () -> start(startPosition));
     }
   }
 
   boolean hasStarted() {
-    return progress.next() != Group.NO_OFFSET;
+    return queueOffsetTracker.next() != ConsumerGroupSpec.NO_OFFSET;
   }
 
   private void next() {
     full.set(true);
-    goOn();
+    pullIfAllowed();
   }
 
   /**
-   * With ordered consumption, one thread processes all fetched messages, so the next pull must wait until that thread has finished.
+   * With ordered consumption, one thread processes all fetched messages, so the next pull must wait
+   * until that thread has finished.
    */
-  private void goOn() {
+  private void pullIfAllowed() {
     if (full.get()
-        && progress.span() <= (isOrdered() ? 0 : MOST_SPAN)
+        && queueOffsetTracker.span() <= (isOrdered() ? 0 : MAX_OFFSET_SPAN)
         && full.compareAndSet(true, false)) {
-      if (workers.wanted() > 0) {
+      if (listenerPool.demand() > 0) {
         pull();
       } else {
-        rest.accept(this);
+        onIdle.accept(this);
       }
     }
   }
 
   void pull() {
-    if (!progress.isClosed()) {
-      int count = Math.max(Math.max(FEWEST_AT_ONCE, workers.batch()), workers.wanted());
+    if (!queueOffsetTracker.isClosed()) {
+      int count =
+          Math.max(Math.max(MIN_PULL_BATCH_SIZE, listenerPool.batchSize()), listenerPool.demand());
       then(
-          claim.pull(progress, count).thenApply(this::took), pauseMs -> later(pauseMs), this::next);
+          queueOwnership.pull(queueOffsetTracker, count).thenApply(this::handleResponse),
+          pauseMs -> scheduleNext(pauseMs),
+          this::next);
     }
   }
 
-  private void later(long pauseMs) {
+  private void scheduleNext(long pauseMs) {
     if (pauseMs == 0) {
       next();
     } else {
-      session.later(pauseMs, this::next);
+      clientContext.schedule(pauseMs, this::next);
     }
   }
 
   /**
-   * Passes the pulled messages to the workers and returns the delay before the next pull, in milliseconds.
+   * Passes the pulled messages to the workers and returns the delay before the next pull, in
+   * milliseconds.
    */
-  private long took(Frame answer) {
-    long end = answer.number("nextBeginOffset");
-    if (answer.code() == Codes.OFFSET_MOVED && end < progress.next()) {
-      log.warn("{} goes back to offset {}, where {} ends", workers, end, queue());
-      moveTo(Math.min(end, progress.done()));
+  private long handleResponse(InboundFrame response) {
+    long end = response.number("nextBeginOffset");
+    if (response.code() == ProtocolCodes.OFFSET_MOVED && end < queueOffsetTracker.next()) {
+      log.warn("{} goes back to offset {}, where {} ends", listenerPool, end, queue());
+      moveTo(Math.min(end, queueOffsetTracker.committableOffset()));
       return 0;
     }
-    Selection selection = workers.listening().group().selection(queue().topic());
+    SubscriptionFilter subscriptionFilter =
+        listenerPool.listening().consumerGroupSpec().selection(queue().topic());
     List<StoredMessage> messages =
-        answer.code() == Codes.SUCCESS ? StoredMessage.allOf(answer.body()) : new ArrayList<>();
-    messages.removeIf(message -> !selection.takes(message));
-    if (progress.fetched(messages, end) && !messages.isEmpty()) {
-      List<Held> held = new ArrayList<>(messages.size());
-      messages.forEach(message -> held.add(new Pulled(message)));
-      workers.take(held, answer.body().remaining());
+        response.code() == ProtocolCodes.SUCCESS
+            ? StoredMessage.allOf(response.body())
+            : new ArrayList<>();
+    messages.removeIf(message -> !subscriptionFilter.accepts(message));
+    if (queueOffsetTracker.fetched(messages, end) && !messages.isEmpty()) {
+      List<InFlightMessage> inFlightMessage = new ArrayList<>(messages.size());
+      messages.forEach(message -> inFlightMessage.add(new PulledMessage(message)));
+      listenerPool.accept(inFlightMessage, response.body().remaining());
     }
-    return answer.code() == Codes.NOT_FOUND ? VAIN_PAUSE_MS : 0;
+    return response.code() == ProtocolCodes.NOT_FOUND ? EMPTY_PULL_BACKOFF_MS : 0;
   }
 
-  private <T> void then(CompletableFuture<T> request, Consumer<T> next, Runnable again) {
-    Futures.then(
+  private <T> void then(CompletableFuture<T> request, Consumer<T> next, Runnable retry) {
+    ClientFutures.whenComplete(
         request,
         (value, failure) -> {
-          if (failure != null && trouble == null && !progress.isClosed()) {
+          if (failure != null && lastFailure == null && !queueOffsetTracker.isClosed()) {
             log.warn("{}; retrying every second", failure.getMessage());
           }
-          trouble = failure;
+          lastFailure = failure;
           if (value == null) {
-            session.later(FAILURE_PAUSE_MS, again);
+            clientContext.schedule(FAILURE_BACKOFF_MS, retry);
           } else {
             next.accept(value);
           }
         });
   }
 
-  Optional<ClientException> trouble() {
-    return Optional.ofNullable(progress.isClosed() ? null : trouble);
+  Optional<ClientException> lastFailure() {
+    return Optional.ofNullable(queueOffsetTracker.isClosed() ? null : lastFailure);
   }
 
-  /**
-   * Renews the lock and commits the offset when due. Called on the timer thread.
-   */
-  void care(long nowNanos) {
+  /** Renews the lock and commits the offset when due. Called on the timer thread. */
+  void tick(long nowNanos) {
     if (hasStarted() && !ending.get()) {
-      claim.renewIfDue(nowNanos);
-      if (!claim.isSafe()) {
+      queueOwnership.renewIfDue(nowNanos);
+      if (!queueOwnership.isSafe()) {
         close();
-      } else if (!progress.isClosed()) { // once closed, the broker would take a commit for the final one
-        claim.commitIfDue(progress.done(), nowNanos);
+      } else if (!queueOffsetTracker
+          .isClosed()) { // once closed, the broker would take a commit for the final one
+        queueOwnership.commitIfDue(queueOffsetTracker.committableOffset(), nowNanos);
       }
     }
   }
 
   /**
-   * Starts no further messages. The reader ends when the listeners have finished their current messages.
+   * Starts no further messages. The reader ends when the listeners have finished their current
+   * messages.
    */
   void close() {
-    progress.close();
-    endIfQuiet();
+    queueOffsetTracker.close();
+    endIfIdle();
   }
 
   /**
-   * Closes the reader because the queue was reassigned. Unless consumption is ordered, the wait for listeners is bounded.
+   * Closes the reader because the queue was reassigned. Unless consumption is ordered, the wait for
+   * listeners is bounded.
    */
   void handOver() {
-    if (progress.close() && !isOrdered()) {
-      session.later(HANDOVER_MS, this::end);
+    if (queueOffsetTracker.close() && !isOrdered()) {
+      clientContext.schedule(HANDOVER_TIMEOUT_MS, this::end);
     }
-    endIfQuiet();
+    endIfIdle();
   }
 
-  /**
-   * Ends the reader, so that the queue's next reader starts at this offset.
-   */
+  /** Ends the reader, so that the queue's next reader starts at this offset. */
   void moveTo(long offset) {
-    progress.moveTo(offset);
+    queueOffsetTracker.moveTo(offset);
     if (isOrdered()) {
-      endIfQuiet();
+      endIfIdle();
     } else {
       end();
     }
   }
 
-  private void endIfQuiet() {
-    if (progress.isClosed() && progress.isQuiet()) {
+  private void endIfIdle() {
+    if (queueOffsetTracker.isClosed() && queueOffsetTracker.isIdle()) {
       end();
     }
   }
 
-  /**
-   * Ends the reader without waiting for listeners.
-   */
+  /** Ends the reader without waiting for listeners. */
   void end() {
-    progress.close();
+    queueOffsetTracker.close();
     if (ending.compareAndSet(false, true)) {
-      long done = progress.done();
-      Futures.then(claim.giveUp(done, progress.isQuiet()), (told, failure) -> ended.complete(done));
+      long done = queueOffsetTracker.committableOffset();
+      ClientFutures.whenComplete(
+          queueOwnership.release(done, queueOffsetTracker.isIdle()),
+          (result, failure) -> ended.complete(done));
     }
   }
 
-  /**
-   * Returns a future that completes with the final offset when the reader has ended.
-   */
+  /** Returns a future that completes with the final offset when the reader has ended. */
   CompletableFuture<Long> ended() {
     return ended;
   }
 
   private boolean isOrdered() {
-    return workers.listening().isOrdered();
+    return listenerPool.listening().isOrdered();
   }
 
   /**
    * A message pulled from this queue. Only offsets and failed messages are reported to the broker.
    */
-  private final class Pulled implements Held {
+  private final class PulledMessage implements InFlightMessage {
     private final StoredMessage message;
     private boolean begun;
 
-    Pulled(StoredMessage message) {
+    PulledMessage(StoredMessage message) {
       this.message = message;
     }
 
@@ -261,13 +266,13 @@ final class QueueReader {
     }
 
     @Override
-    public Link broker() {
-      return claim.broker();
+    public ServerChannel broker() {
+      return queueOwnership.broker();
     }
 
     @Override
     public boolean isValid() {
-      return claim.isSafe() && !progress.isClosed();
+      return queueOwnership.isSafe() && !queueOffsetTracker.isClosed();
     }
 
     @Override
@@ -275,34 +280,33 @@ final class QueueReader {
       if (begun) {
         return isValid();
       }
-      begun = claim.isSafe() && progress.begin();
+      begun = queueOwnership.isSafe() && queueOffsetTracker.begin();
       return begun;
     }
 
     @Override
     public void acknowledge() {
-      progress.finish(message.offset());
-      endIfQuiet();
-      workers.unsettled().decrementAndGet();
-      goOn();
+      queueOffsetTracker.finish(message.offset());
+      endIfIdle();
+      listenerPool.unsettled().decrementAndGet();
+      pullIfAllowed();
     }
 
-    /**
-     * The committed offset cannot advance past a dropped message, so the reader is closed.
-     */
+    /** The committed offset cannot advance past a dropped message, so the reader is closed. */
     @Override
     public void drop() {
       if (begun) {
-        progress.abort();
+        queueOffsetTracker.abort();
       }
       close();
-      workers.unsettled().decrementAndGet();
+      listenerPool.unsettled().decrementAndGet();
     }
 
     @Override
     public boolean retryLater(int attempt, Optional<Duration> pause) {
       boolean taken =
-          workers.sendBack(this, pause.map(DelayLevels::of).orElse(DelayLevels.USUAL), attempt);
+          listenerPool.sendBack(
+              this, pause.map(DelayLevels::of).orElse(DelayLevels.DEFAULT), attempt);
       if (taken) {
         acknowledge();
       }

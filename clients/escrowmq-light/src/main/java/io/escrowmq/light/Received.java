@@ -2,7 +2,7 @@ package io.escrowmq.light;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.escrowmq.light.internal.Properties;
+import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.StoredMessage;
 import java.time.Instant;
 import java.util.Arrays;
@@ -12,9 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A message delivered to a listener. Immutable.
- */
+/** A message delivered to a listener. Immutable. */
 public final class Received {
 
   private final StoredMessage message;
@@ -22,10 +20,8 @@ public final class Received {
   private final int attempt;
   private final @Nullable Origin origin;
 
-  /**
-   * The client that received the message, and the broker that delivered it.
-   */
-  record Origin(Session session, Link broker) {}
+  /** The client that received the message, and the broker that delivered it. */
+  record Origin(ClientContext clientContext, ServerChannel broker) {}
 
   Received(StoredMessage message, String topic, int attempt, @Nullable Origin origin) {
     this.message = message;
@@ -35,12 +31,14 @@ public final class Received {
   }
 
   /**
-   * Creates a message as a listener would receive it, for tests that call a listener without a server.
+   * Creates a message as a listener would receive it, for tests that call a listener without a
+   * server.
+   *
    * @param attempt see {@link #attempt}
    */
   public static Received of(Outgoing message, int attempt) {
     return new Received(
-        message.unstored(message.id(new Session.Ids())).after(attempt - 1),
+        message.unstored(message.id(new ClientContext.IdGenerator())).withAttempts(attempt - 1),
         message.topic(),
         attempt,
         null);
@@ -62,99 +60,90 @@ public final class Received {
   }
 
   /**
-   * Returns the message id, which is the same in every delivery and equals the sender's {@link Sent#id}.
+   * Returns the message id, which is the same in every delivery and equals the sender's {@link
+   * Sent#id}.
    */
   public String id() {
     return message.id();
   }
 
-  /**
-   * Returns the topic of the message.
-   */
+  /** Returns the topic of the message. */
   public String topic() {
     return topic;
   }
 
   /**
    * Returns a copy of the body.
-   * @throws IllegalStateException if the producer compressed the body with LZ4 or Zstandard, or if the decompressed body exceeds 64 MiB
+   *
+   * @throws IllegalStateException if the producer compressed the body with LZ4 or Zstandard, or if
+   *     the decompressed body exceeds 64 MiB
    */
   public byte[] body() {
-    return StoredMessage.unpack(message.body(), message.systemFlag());
+    return StoredMessage.decompress(message.body(), message.systemFlag());
   }
 
-  /**
-   * Returns the {@link #body} decoded as UTF-8.
-   */
+  /** Returns the {@link #body} decoded as UTF-8. */
   public String text() {
     return new String(body(), UTF_8);
   }
 
   /** See {@link Outgoing#tag}. */
   public Optional<String> tag() {
-    return property(Properties.TAG);
+    return property(PropertyCodec.TAG);
   }
 
   /** See {@link Outgoing#key}. */
   public List<String> keys() {
-    return Arrays.stream(property(Properties.KEYS).orElse("").split(" ", -1))
+    return Arrays.stream(property(PropertyCodec.KEYS).orElse("").split(" ", -1))
         .filter(key -> !key.isEmpty())
         .toList();
   }
 
   /** See {@link Outgoing#orderedBy}. */
   public Optional<String> orderingKey() {
-    return property(Properties.ORDERING_KEY);
+    return property(PropertyCodec.ORDERING_KEY);
   }
 
-  /**
-   * Returns a property, which may also be one that a server added.
-   */
+  /** Returns a property, which may also be one that a server added. */
   public Optional<String> property(String name) {
     return message.property(name);
   }
 
-  /**
-   * Returns the user properties set by the sender.
-   */
+  /** Returns the user properties set by the sender. */
   public Map<String, String> properties() {
-    Map<String, String> own = Properties.all(message.properties());
-    own.keySet().removeIf(Properties::isReserved);
+    Map<String, String> own = PropertyCodec.all(message.properties());
+    own.keySet().removeIf(PropertyCodec::isReserved);
     return Collections.unmodifiableMap(own);
   }
 
-  /**
-   * Returns the send time, measured by the sender's clock.
-   */
+  /** Returns the send time, measured by the sender's clock. */
   public Instant sentAt() {
     return Instant.ofEpochMilli(message.bornMs());
   }
 
-  /**
-   * Returns the number of this delivery attempt to the group, starting at 1.
-   */
+  /** Returns the number of this delivery attempt to the group, starting at 1. */
   public int attempt() {
     return attempt;
   }
 
-  /**
-   * Whether the sender expects a {@link #reply}.
-   */
+  /** Whether the sender expects a {@link #reply}. */
   public boolean isRequest() {
-    return property(Properties.REPLY_TO).isPresent();
+    return property(PropertyCodec.REPLY_TO).isPresent();
   }
 
   /**
    * Replies to an {@link EscrowClient#request}. Replies are not stored.
+   *
    * @return false if the requesting client is no longer connected
    * @throws IllegalStateException if this message is not a request
    * @throws ClientException if the broker rejects the reply or does not respond
    */
   public boolean reply(byte[] body) {
     if (!isRequest()) {
-      throw new IllegalStateException("no reply is expected to " + this + "; check isRequest() first");
+      throw new IllegalStateException(
+          "no reply is expected to " + this + "; check isRequest() first");
     }
-    return Replies.send(this, Replies.replyTo(this, body));
+    return ReplyCorrelator.send(this, ReplyCorrelator.replyTo(this, body));
   }
 
   @Override

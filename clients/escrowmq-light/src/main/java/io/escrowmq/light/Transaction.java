@@ -1,9 +1,9 @@
 package io.escrowmq.light;
 
-import io.escrowmq.light.internal.Codes;
-import io.escrowmq.light.internal.Frame;
-import io.escrowmq.light.internal.Properties;
-import io.escrowmq.light.internal.Request;
+import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.PropertyCodec;
+import io.escrowmq.light.internal.ProtocolCodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,28 +14,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A set of messages that become visible atomically. All messages are held by one broker, which the first message determines. For use by one thread at a time. <p>The guarantee depends on this order: {@link #send} all messages, commit the application's local transaction, then {@link #commit}. If the process crashes in between, the broker calls the {@link CheckBack} of any client in the producer group.
+ * A set of messages that become visible atomically. All messages are held by one broker, which the
+ * first message determines. For use by one thread at a time.
+ *
+ * <p>The guarantee depends on this order: {@link #send} all messages, commit the application's
+ * local transaction, then {@link #commit}. If the process crashes in between, the broker calls the
+ * {@link CheckBack} of any client in the producer group.
  */
 public final class Transaction {
 
   private static final Logger log = LoggerFactory.getLogger(Transaction.class);
 
-  private final Transactions of;
+  private final Transactions transactions;
   private final String key;
-  private @Nullable Link broker;
+  private @Nullable ServerChannel broker;
   private @Nullable String id;
   private int added;
   private @Nullable ClientException failure;
   private Outcome decided = Outcome.UNKNOWN;
 
-  Transaction(Transactions of, String key) {
-    this.of = of;
+  Transaction(Transactions transactions, String key) {
+    this.transactions = transactions;
     this.key = key;
   }
 
-  /**
-   * Returns the key passed to {@link EscrowClient#begin}.
-   */
+  /** Returns the key passed to {@link EscrowClient#begin}. */
   public String key() {
     return key;
   }
@@ -46,17 +49,22 @@ public final class Transaction {
   }
 
   /**
-   * Adds messages in one round trip, up to 1,024 per transaction. When this method returns, the messages are held durably and are invisible until the decision. Messages of one queue appear in the order in which they were added.
-   * @throws ClientException if any message is not known to be held; the transaction can then only be rolled back
-   * @throws IllegalArgumentException if a message has an idempotency key; the transaction's key serves that purpose
+   * Adds messages in one round trip, up to 1,024 per transaction. When this method returns, the
+   * messages are held durably and are invisible until the decision. Messages of one queue appear in
+   * the order in which they were added.
+   *
+   * @throws ClientException if any message is not known to be held; the transaction can then only
+   *     be rolled back
+   * @throws IllegalArgumentException if a message has an idempotency key; the transaction's key
+   *     serves that purpose
    * @throws IllegalStateException if the transaction is decided or can only be rolled back
    */
   public void sendAll(List<Outgoing> messages) {
-    requireWhole();
+    requireNoFailure();
     if (decided != Outcome.UNKNOWN) {
       throw new IllegalStateException("transaction " + key + " was decided as " + decided);
     }
-    if (messages.stream().anyMatch(it -> it.find(Properties.IDEMPOTENCY_KEY).isPresent())) {
+    if (messages.stream().anyMatch(it -> it.find(PropertyCodec.IDEMPOTENCY_KEY).isPresent())) {
       throw new IllegalArgumentException(
           "a message of a transaction cannot have an idempotency key");
     }
@@ -69,51 +77,71 @@ public final class Transaction {
   }
 
   private void add(List<Outgoing> messages) {
-    String what = "adding a message to transaction " + key;
-    long deadline = of.deadline();
-    List<Route.Place> places = new ArrayList<>();
-    messages.forEach(message -> places.add(placeOf(message, what, deadline)));
-    List<CompletableFuture<Frame>> answers = new ArrayList<>();
+    String description = "adding a message to transaction " + key;
+    long deadline = transactions.deadline();
+    List<PublishedRoute.TargetQueue> targetQueues = new ArrayList<>();
+    messages.forEach(message -> targetQueues.add(selectQueue(message, description, deadline)));
+    List<CompletableFuture<InboundFrame>> responses = new ArrayList<>();
     for (int i = 0; i < messages.size(); i++) {
-      Request request = new Request(Codes.ADD_TO_TRANSACTION).with("sequence", added++);
-      request =
-          id == null ? request.with("transactionKey", key) : request.with("transactionId", id);
-      Route.Place place = places.get(i);
-      long nowMs = of.session().clock().nowMs();
+      OutboundRequest outboundRequest =
+          new OutboundRequest(ProtocolCodes.ADD_TO_TRANSACTION).with("sequence", added++);
+      outboundRequest =
+          id == null
+              ? outboundRequest.with("transactionKey", key)
+              : outboundRequest.with("transactionId", id);
+      PublishedRoute.TargetQueue targetQueue = targetQueues.get(i);
+      long nowMs = transactions.clientContext().clock().nowMs();
       Outgoing message = messages.get(i);
-      request =
-          message.into(request, of.group(), place.queue(), nowMs, message.id(of.session().ids()));
+      outboundRequest =
+          message.toRequest(
+              outboundRequest,
+              transactions.group(),
+              targetQueue.queue(),
+              nowMs,
+              message.id(transactions.clientContext().idGenerator()));
       // A single message is fastest on this thread; several messages are batched by a writer
       // thread.
-      answers.add(of.ask(place.broker(), request, what, deadline, messages.size() == 1));
+      responses.add(
+          transactions.send(
+              targetQueue.broker(), outboundRequest, description, deadline, messages.size() == 1));
     }
     // Wait for all responses first: if one message is rejected, a rollback still has to find the
     // others.
-    Futures.await(Futures.allEnded(answers), () -> what);
-    answers.stream()
+    ClientFutures.await(ClientFutures.allCompleted(responses), () -> description);
+    responses.stream()
         .filter(it -> !it.isCompletedExceptionally())
         .findFirst()
         .ifPresent(held -> id = held.join().field("transactionId"));
-    answers.forEach(answer -> Futures.await(answer, () -> what));
+    responses.forEach(response -> ClientFutures.await(response, () -> description));
   }
 
   /**
-   * Chooses a message's queue. The same transaction key maps to the same broker, so the transaction is found again after a crash.
+   * Chooses a message's queue. The same transaction key maps to the same broker, so the transaction
+   * is found again after a crash.
    */
-  private Route.Place placeOf(Outgoing message, String what, long deadline) {
-    Route route =
-        Futures.await(of.session().routes().forSending(message.topic(), deadline), () -> what);
-    Optional<Route.Place> ordered = message.placeIn(route);
-    Link holder =
+  private PublishedRoute.TargetQueue selectQueue(
+      Outgoing message, String description, long deadline) {
+    PublishedRoute publishedRoute =
+        ClientFutures.await(
+            transactions.clientContext().topicRouteCache().forSending(message.topic(), deadline),
+            () -> description);
+    Optional<PublishedRoute.TargetQueue> ordered = message.selectQueue(publishedRoute);
+    ServerChannel holder =
         broker != null
             ? broker
-            : ordered.map(Route.Place::broker).orElseGet(() -> route.senderOf(key));
+            : ordered
+                .map(PublishedRoute.TargetQueue::broker)
+                .orElseGet(() -> publishedRoute.writableBrokerOf(key));
     broker = holder;
-    Route.Place place = ordered.orElse(new Route.Place(holder, Request.ANY_QUEUE));
-    if (!route.exists()) { // this message creates its topic
-      return place.broker().equals(holder) ? place : new Route.Place(holder, Request.ANY_QUEUE);
+    PublishedRoute.TargetQueue targetQueue =
+        ordered.orElse(new PublishedRoute.TargetQueue(holder, OutboundRequest.ANY_QUEUE));
+    if (!publishedRoute.exists()) { // this message creates its topic
+      return targetQueue.broker().equals(holder)
+          ? targetQueue
+          : new PublishedRoute.TargetQueue(holder, OutboundRequest.ANY_QUEUE);
     }
-    if (!place.broker().equals(holder) || !route.senders().contains(holder)) {
+    if (!targetQueue.broker().equals(holder)
+        || !publishedRoute.writableBrokers().contains(holder)) {
       throw new ClientException(
           ClientException.Kind.REFUSED,
           ("%s belongs to another broker than %s, which holds transaction %s. Give the topic queues"
@@ -121,59 +149,65 @@ public final class Transaction {
                   + " transaction for each broker")
               .formatted(message, holder.name(), key));
     }
-    return place;
+    return targetQueue;
   }
 
   /**
    * Makes all messages visible atomically. May be repeated.
-   * @throws ClientException {@code CONFLICT} if the transaction was already rolled back elsewhere. {@code UNAVAILABLE} and {@code OUTCOME_UNKNOWN} need no action, because the broker will check back
-   * @throws IllegalStateException if the transaction was rolled back through this object, or can only be rolled back
+   *
+   * @throws ClientException {@code CONFLICT} if the transaction was already rolled back elsewhere.
+   *     {@code UNAVAILABLE} and {@code OUTCOME_UNKNOWN} need no action, because the broker will
+   *     check back
+   * @throws IllegalStateException if the transaction was rolled back through this object, or can
+   *     only be rolled back
    */
   public void commit() {
-    requireWhole();
-    Futures.await(decide(Outcome.COMMIT, true), () -> what(Outcome.COMMIT));
+    requireNoFailure();
+    ClientFutures.await(decide(Outcome.COMMIT, true), () -> describe(Outcome.COMMIT));
   }
 
   /**
-   * Like {@link #commit}, but does not wait: once the local transaction has committed, the application's user need not wait for an unavailable broker. A failure is also logged.
+   * Like {@link #commit}, but does not wait: once the local transaction has committed, the
+   * application's user need not wait for an unavailable broker. A failure is also logged.
+   *
    * @return a future that fails with a {@link ClientException} as the cause
    */
   public Future<?> commitAsync() {
-    requireWhole();
+    requireNoFailure();
     return inBackground(decide(Outcome.COMMIT, false));
   }
 
   /**
    * Discards all messages. May be repeated.
+   *
    * @throws ClientException as for {@link #commit}
    * @throws IllegalStateException if the transaction was committed through this object
    */
   public void rollback() {
-    Futures.await(decide(Outcome.ROLLBACK, true), () -> what(Outcome.ROLLBACK));
+    ClientFutures.await(decide(Outcome.ROLLBACK, true), () -> describe(Outcome.ROLLBACK));
   }
 
-  /**
-   * Like {@link #rollback}, but does not wait; see {@link #commitAsync}.
-   */
+  /** Like {@link #rollback}, but does not wait; see {@link #commitAsync}. */
   public Future<?> rollbackAsync() {
     return inBackground(decide(Outcome.ROLLBACK, false));
   }
 
   private Future<?> inBackground(CompletableFuture<?> decision) {
-    of.sender().deciding(this, decision);
-    Futures.then(
+    transactions.messageDispatcher().trackDecision(this, decision);
+    ClientFutures.whenComplete(
         decision,
-        (answer, why) -> {
-          if (why != null && why.kind() == ClientException.Kind.CONFLICT) {
-            log.error("Transaction {} already has the opposite decision: {}", key, why.getMessage());
-          } else if (why != null) {
-            log.warn("{}; the broker will check back", why.getMessage());
+        (response, cause) -> {
+          if (cause != null && cause.kind() == ClientException.Kind.CONFLICT) {
+            log.error(
+                "Transaction {} already has the opposite decision: {}", key, cause.getMessage());
+          } else if (cause != null) {
+            log.warn("{}; the broker will check back", cause.getMessage());
           }
         });
     return decision.copy();
   }
 
-  private void requireWhole() {
+  private void requireNoFailure() {
     if (failure != null) {
       throw new IllegalStateException("transaction " + key + " can only be rolled back", failure);
     }
@@ -184,44 +218,47 @@ public final class Transaction {
       throw new IllegalStateException("transaction " + key + " was decided as " + decided);
     }
     decided = outcome;
-    Link holder = broker;
+    ServerChannel holder = broker;
     if (holder == null || added == 0 || mayBeForeign()) {
-      return Futures.DONE;
+      return ClientFutures.DONE;
     }
-    long deadline = of.deadline();
+    long deadline = transactions.deadline();
     if (id != null) {
-      return of.ask(holder, decision(id, outcome), what(outcome), deadline, mayBlock);
+      return transactions.send(
+          holder, decision(id, outcome), describe(outcome), deadline, mayBlock);
     }
     // No message was acknowledged, but one may still reach the broker.
-    Request opening =
-        new Request(Codes.OPEN_TRANSACTION)
-            .with("producerGroup", of.group())
+    OutboundRequest opening =
+        new OutboundRequest(ProtocolCodes.OPEN_TRANSACTION)
+            .with("producerGroup", transactions.group())
             .with("transactionKey", key);
-    return of.ask(holder, opening, what(outcome), deadline, mayBlock)
+    return transactions
+        .send(holder, opening, describe(outcome), deadline, mayBlock)
         .thenCompose(opened ->
-            of.ask(
+            transactions.send(
                 holder,
                 decision(opened.field("transactionId"), outcome),
-                what(outcome),
+                describe(outcome),
                 deadline,
                 false));
   }
 
-  private Request decision(String transactionId, Outcome outcome) {
-    Request decision =
-        new Request(Codes.DECIDE_TRANSACTION)
-            .with("producerGroup", of.group())
+  private OutboundRequest decision(String transactionId, Outcome outcome) {
+    OutboundRequest decision =
+        new OutboundRequest(ProtocolCodes.DECIDE_TRANSACTION)
+            .with("producerGroup", transactions.group())
             .with("transactionId", transactionId)
             .with("decision", outcome.name());
     return outcome == Outcome.COMMIT ? decision.with("messages", "0-" + (added - 1)) : decision;
   }
 
-  private String what(Outcome outcome) {
+  private String describe(Outcome outcome) {
     return (outcome == Outcome.COMMIT ? "committing" : "rolling back") + " transaction " + key;
   }
 
   /**
-   * Whether the key may belong to another caller's transaction. If the transaction is this caller's after all, the broker will check back.
+   * Whether the key may belong to another caller's transaction. If the transaction is this caller's
+   * after all, the broker will check back.
    */
   private boolean mayBeForeign() {
     return id == null && failure != null && failure.kind() != ClientException.Kind.OUTCOME_UNKNOWN;

@@ -1,8 +1,8 @@
 package io.escrowmq.light;
 
-import io.escrowmq.light.internal.Frame;
-import io.escrowmq.light.internal.Properties;
-import io.escrowmq.light.internal.Request;
+import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.PropertyCodec;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,39 +20,45 @@ public final class Transactions {
   }
 
   /**
-   * Returns a copy with its own timeout for adding messages and for deciding. Useful because the application holds database locks during those calls.
+   * Returns a copy with its own timeout for adding messages and for deciding. Useful because the
+   * application holds database locks during those calls.
    */
   public Transactions timeout(Duration time) {
-    return new Transactions(client, group, EscrowClient.positive("the timeout", time));
+    return new Transactions(client, group, EscrowClient.checkDuration("the timeout", time));
   }
 
-  /**
-   * See {@link EscrowClient#begin}.
-   */
+  /** See {@link EscrowClient#begin}. */
   public Transaction begin(String key) {
     client.requireUsable();
-    return new Transaction(this, Properties.checked("the key of a transaction", key));
+    return new Transaction(this, PropertyCodec.checked("the key of a transaction", key));
   }
 
   String group() {
     return group;
   }
 
-  Session session() {
-    return client.session();
+  ClientContext clientContext() {
+    return client.clientContext();
   }
 
-  Sender sender() {
-    return client.sender();
+  MessageDispatcher messageDispatcher() {
+    return client.messageDispatcher();
   }
 
   long deadline() {
-    return session().clock().nanos() + timeout.toNanos();
+    return clientContext().clock().nanos() + timeout.toNanos();
   }
 
-  CompletableFuture<Frame> ask(
-      Link broker, Request request, String what, long deadline, boolean mayBlock) {
-    return Exchange.begin(
-        session().transport(), new Exchange.Ask(broker, request, what), deadline, mayBlock);
+  CompletableFuture<InboundFrame> send(
+      ServerChannel broker,
+      OutboundRequest outboundRequest,
+      String description,
+      long deadline,
+      boolean mayBlock) {
+    return RetryingRequest.begin(
+        clientContext().clientTransport(),
+        new RetryingRequest.FixedOperation(broker, outboundRequest, description),
+        deadline,
+        mayBlock);
   }
 }

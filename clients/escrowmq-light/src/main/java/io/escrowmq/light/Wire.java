@@ -1,13 +1,13 @@
 package io.escrowmq.light;
 
-import io.escrowmq.light.internal.Address;
-import io.escrowmq.light.internal.Codes;
-import io.escrowmq.light.internal.Frame;
-import io.escrowmq.light.internal.Group;
-import io.escrowmq.light.internal.Properties;
+import io.escrowmq.light.internal.ConsumerGroupSpec;
+import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.PropertyCodec;
+import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.QueueName;
-import io.escrowmq.light.internal.Request;
-import io.escrowmq.light.internal.Signer;
+import io.escrowmq.light.internal.RequestSigner;
+import io.escrowmq.light.internal.ServerEndpoint;
 import io.escrowmq.light.internal.StoredMessage;
 import java.time.Duration;
 import java.util.List;
@@ -20,38 +20,41 @@ import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Protocol-level access to a client. Intended only for EscrowMQ's own libraries of the same version, which must stay compatible with their behavior on the official client. Applications must not use this class, which may change in any release. Thread-safe; methods throw {@link ClientException}.
+ * Protocol-level access to a client. Intended only for EscrowMQ's own libraries of the same
+ * version, which must stay compatible with their behavior on the official client. Applications must
+ * not use this class, which may change in any release. Thread-safe; methods throw {@link
+ * ClientException}.
  */
 public final class Wire {
 
-  private static final long CARE_MS = 100;
-  private static final int PREPARING_LOOKS = 100;
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long TICK_INTERVAL_MS = 100;
+  private static final int MAX_PREPARE_POLLS = 100;
+  private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final EscrowClient client;
-  private final Session session;
+  private final ClientContext clientContext;
 
   /**
-   * Receives the queues of a topic that are assigned to a member, after each rebalance. Must not block.
+   * Receives the queues of a topic that are assigned to a member, after each rebalance. Must not
+   * block.
    */
   @FunctionalInterface
   public interface Shares {
     void shared(String topic, List<QueueName> all, List<QueueName> mine);
   }
 
-  /**
-   * Creates an instance that uses the connections of a client.
-   */
+  /** Creates an instance that uses the connections of a client. */
   public Wire(EscrowClient client) {
     this.client = client;
-    this.session = client.session();
+    this.clientContext = client.clientContext();
   }
 
   /**
-   * Sets a property of any name, including reserved names such as the message id. Name and value may contain any character except the separators.
+   * Sets a property of any name, including reserved names such as the message id. Name and value
+   * may contain any character except the separators.
    */
   public static Outgoing with(Outgoing message, String name, String value) {
-    if (name.isEmpty() || Properties.hasSeparator(name) || Properties.hasSeparator(value)) {
+    if (name.isEmpty() || PropertyCodec.hasSeparator(name) || PropertyCodec.hasSeparator(value)) {
       throw new IllegalArgumentException(
           "the property '" + name + "' has no name, or a character U+0001 or U+0002: encode it");
     }
@@ -59,288 +62,300 @@ public final class Wire {
   }
 
   /**
-   * Sets a function that maps the number of queues on all brokers to the index of the target queue. The function must not block.
+   * Sets a function that maps the number of queues on all brokers to the index of the target queue.
+   * The function must not block.
    */
   public static Outgoing in(Outgoing message, IntUnaryOperator choice) {
-    return message.in(choice);
+    return message.withQueueSelector(choice);
   }
 
-  /**
-   * Returns subscription settings for the topics, filters and mode of a group.
-   */
-  public static Listening listening(Group group) {
-    return Listening.of(group);
+  /** Returns subscription settings for the topics, filters and mode of a group. */
+  public static Listening listening(ConsumerGroupSpec consumerGroupSpec) {
+    return Listening.of(consumerGroupSpec);
   }
 
-  /**
-   * Returns the message with all the metadata that the broker delivered.
-   */
+  /** Returns the message with all the metadata that the broker delivered. */
   public static StoredMessage stored(Received message) {
     return message.stored();
   }
 
-  /**
-   * Returns the name of the delivering broker, or empty if the message was created for a test.
-   */
+  /** Returns the name of the delivering broker, or empty if the message was created for a test. */
   public static Optional<String> broker(Received message) {
     return message.broker();
   }
 
-  /**
-   * Returns the id of the client that received the message.
-   */
+  /** Returns the id of the client that received the message. */
   public static String receiver(Received message) {
-    return message.origin().session().clientId();
+    return message.origin().clientContext().clientId();
   }
 
   /**
-   * Returns the code of the last error response, or {@link Codes#NONE} if there was none.
+   * Returns the code of the last error response, or {@link ProtocolCodes#NONE} if there was none.
    */
   public static int code(ClientException failure) {
     return failure.code();
   }
 
   /**
-   * Stops a subscription from fetching and returns immediately. The subscription must still be closed.
+   * Stops a subscription from fetching and returns immediately. The subscription must still be
+   * closed.
    */
   public static void beginToClose(Subscription subscription) {
     subscription.beginToClose();
   }
 
-  /**
-   * Returns the message that {@link Received#reply} would send.
-   */
-  public static Outgoing replyTo(Received question, byte[] body) {
-    return Replies.replyTo(question, body);
+  /** Returns the message that {@link Received#reply} would send. */
+  public static Outgoing replyTo(Received received, byte[] body) {
+    return ReplyCorrelator.replyTo(received, body);
   }
 
   /**
-   * Sends a reply through the broker that delivered a message. Returns false if the requester is gone.
+   * Sends a reply through the broker that delivered a message. Returns false if the requester is
+   * gone.
    */
-  public static boolean reply(Received question, Outgoing reply) {
-    return Replies.send(question, reply);
+  public static boolean reply(Received received, Outgoing reply) {
+    return ReplyCorrelator.send(received, reply);
   }
 
   /**
-   * Sends a message to the broker that delivered another message, and waits. The message may be stored twice.
+   * Sends a message to the broker that delivered another message, and waits. The message may be
+   * stored twice.
    */
   public static void sendBeside(Received other, Outgoing message) {
-    Session session = other.origin().session();
-    Request request =
-        message.into(
-            new Request(Codes.SEND),
-            session.producerGroup(),
-            Request.ANY_QUEUE,
-            session.clock().nowMs(),
-            session.ids().next());
-    await(session.ask(other.origin().broker(), request, "sending " + message));
+    ClientContext clientContext = other.origin().clientContext();
+    OutboundRequest outboundRequest =
+        message.toRequest(
+            new OutboundRequest(ProtocolCodes.SEND),
+            clientContext.producerGroup(),
+            OutboundRequest.ANY_QUEUE,
+            clientContext.clock().nowMs(),
+            clientContext.idGenerator().next());
+    await(clientContext.send(other.origin().broker(), outboundRequest, "sending " + message));
   }
 
-  /**
-   * Waits for a future that has its own timeout.
-   */
+  /** Waits for a future that has its own timeout. */
   public static <T> T await(CompletableFuture<T> request) {
-    return Futures.await(request, () -> "a request");
+    return ClientFutures.await(request, () -> "a request");
   }
 
   /**
    * Sends a reply and waits for a reply to that reply.
+   *
    * @param reply builds the reply from the correlation id that the confirming reply must carry
    * @return false if no confirming reply arrived in time
    */
   public static boolean exchange(
-      Received question, Function<String, Outgoing> reply, Duration patience) {
-    return question.origin().session().replies().exchange(question, reply, patience);
+      Received received, Function<String, Outgoing> reply, Duration timeout) {
+    return received.origin().clientContext().replyCorrelator().exchange(received, reply, timeout);
   }
 
-  /**
-   * Like {@link EscrowClient#request}, but returns the whole reply message.
-   */
-  public Received request(Outgoing message, Duration patience) {
+  /** Like {@link EscrowClient#request}, but returns the whole reply message. */
+  public Received request(Outgoing message, Duration timeout) {
     client.requireUsable();
-    return session
-        .replies()
+    return clientContext
+        .replyCorrelator()
         .request(
-            session, client.sender(), message, EscrowClient.positive("the timeout", patience));
+            clientContext,
+            client.messageDispatcher(),
+            message,
+            EscrowClient.checkDuration("the timeout", timeout));
   }
 
   /**
-   * Like {@link EscrowClient#send}, but neither waits for nor fails with other messages that have the same ordering key.
+   * Like {@link EscrowClient#send}, but neither waits for nor fails with other messages that have
+   * the same ordering key.
    */
   public Sent sendAlone(Outgoing message) {
     client.requireUsable();
-    return Futures.await(client.sender().sendAlone(message), () -> "sending " + message);
+    return ClientFutures.await(
+        client.messageDispatcher().sendUnordered(message), () -> "sending " + message);
   }
 
-  /**
-   * Whether no name server is reachable.
-   */
+  /** Whether no name server is reachable. */
   public boolean isCutOff() {
     return outage().isPresent();
   }
 
-  /**
-   * Returns the connection failure, including the address, if no name server is reachable.
-   */
+  /** Returns the connection failure, including the address, if no name server is reachable. */
   public Optional<ClientException> outage() {
-    return session.routes().outage();
+    return clientContext.topicRouteCache().outage();
   }
 
-  /**
-   * Like {@link EscrowClient#sendAsync}, but blocks while too many messages are in flight.
-   */
+  /** Like {@link EscrowClient#sendAsync}, but blocks while too many messages are in flight. */
   public CompletableFuture<Sent> sendPaced(Outgoing message) {
     client.requireUsable();
-    return client.sender().sendPaced(message);
+    return client.messageDispatcher().sendPaced(message);
   }
 
   /**
-   * Returns a future with the same outcome that completes on a callback thread, which the application may block.
+   * Returns a future with the same outcome that completes on a callback thread, which the
+   * application may block.
    */
   public <T> CompletableFuture<T> told(CompletableFuture<T> outcome) {
-    return client.sender().told(outcome);
+    return client.messageDispatcher().onCallbackThread(outcome);
   }
 
   /**
-   * Connects to all brokers and waits briefly for the connections, so that the first message need not wait.
+   * Connects to all brokers and waits briefly for the connections, so that the first message need
+   * not wait.
    */
   public void prepare() {
-    Routes routes = session.routes();
-    CompletableFuture<?> greeted =
-        routes
-            .ask(Codes.TRANSACTION_TOPIC)
+    TopicRouteCache topicRouteCache = clientContext.topicRouteCache();
+    CompletableFuture<?> handshakes =
+        topicRouteCache
+            .query(ProtocolCodes.TRANSACTION_TOPIC)
             .thenCompose(all ->
-                Futures.allEnded(
-                    all.shares().stream()
-                        .map(
-                            it -> session.ask(it.broker(), routes.brokers().greeting(), "greeting"))
+                ClientFutures.allCompleted(
+                    all.brokerQueues().stream()
+                        .map(it ->
+                            clientContext.send(
+                                it.broker(),
+                                topicRouteCache.brokerRegistry().handshakeRequest(),
+                                "greeting"))
                         .toList()));
-    for (int look = 0; look < PREPARING_LOOKS && routes.outage().isEmpty(); look++) {
-      if (Futures.endsInTime(greeted, LOOK_NANOS)) {
+    for (int poll = 0; poll < MAX_PREPARE_POLLS && topicRouteCache.outage().isEmpty(); poll++) {
+      if (ClientFutures.awaitCompletion(handshakes, POLL_INTERVAL_NANOS)) {
         return;
       }
     }
   }
 
-  /**
-   * Returns a new unique message id.
-   */
+  /** Returns a new unique message id. */
   public String newId() {
-    return session.ids().next();
+    return clientContext.idGenerator().next();
   }
 
-  /**
-   * Signs subsequent requests as another user. An empty name disables signing.
-   */
+  /** Signs subsequent requests as another user. An empty name disables signing. */
   public void signAs(String user, String secret) {
-    session.transport().signWith(user.isEmpty() ? null : new Signer(user, secret));
+    clientContext
+        .clientTransport()
+        .signWith(user.isEmpty() ? null : new RequestSigner(user, secret));
   }
 
-  /**
-   * Runs a non-blocking task after a delay, unless the client is closed by then.
-   */
+  /** Runs a non-blocking task after a delay, unless the client is closed by then. */
   public void later(Duration pause, Runnable task) {
-    session.later(pause.toMillis(), task);
+    clientContext.schedule(pause.toMillis(), task);
   }
 
-  /**
-   * Starts answering the check-backs for a producer group's single half messages.
-   */
-  public void answerFor(String group, Function<StoredMessage, Outcome> answers) {
-    client.answerFor(
+  /** Starts answering the check-backs for a producer group's single half messages. */
+  public void answerFor(String group, Function<StoredMessage, Outcome> resolver) {
+    client.registerCheckBack(
         group,
         (key, held) ->
-            held.topic().equals(Codes.TRANSACTION_TOPIC) ? Outcome.UNKNOWN : answers.apply(held));
+            held.topic().equals(ProtocolCodes.TRANSACTION_TOPIC)
+                ? Outcome.UNKNOWN
+                : resolver.apply(held));
   }
 
   /**
-   * Fetches a topic's readable queues from a name server, sorted. Returns an empty list if the topic does not exist.
+   * Fetches a topic's readable queues from a name server, sorted. Returns an empty list if the
+   * topic does not exist.
    */
   public List<QueueName> readQueues(String topic) {
-    return await(session.routes().ask(topic)).readQueues(topic);
+    return await(clientContext.topicRouteCache().query(topic)).readQueues(topic);
   }
 
   /**
-   * Returns a topic's writable queues, sorted. For a missing topic, returns the queues that the topic will have.
+   * Returns a topic's writable queues, sorted. For a missing topic, returns the queues that the
+   * topic will have.
    */
   public CompletableFuture<List<QueueName>> writeQueues(String topic) {
-    return session
-        .routes()
-        .forSending(topic, session.transport().deadline())
-        .thenApply(route -> route.writeQueues(topic));
+    return clientContext
+        .topicRouteCache()
+        .forSending(topic, clientContext.clientTransport().deadline())
+        .thenApply(publishedRoute -> publishedRoute.writeQueues(topic));
   }
 
-  /**
-   * Returns a random writable queue of a topic, preferring a healthy broker.
-   */
+  /** Returns a random writable queue of a topic, preferring a healthy broker. */
   public CompletableFuture<QueueName> anyQueue(String topic) {
-    return session
-        .routes()
-        .forSending(topic, session.transport().deadline())
-        .thenApply(route -> {
-          String broker = Link.choose(route.senders(), session.clock().random().nextInt()).name();
-          List<QueueName> its =
-              route.writeQueues(topic).stream().filter(it -> it.broker().equals(broker)).toList();
-          return its.get(session.clock().random().nextInt(its.size()));
+    return clientContext
+        .topicRouteCache()
+        .forSending(topic, clientContext.clientTransport().deadline())
+        .thenApply(publishedRoute -> {
+          String broker =
+              ServerChannel.choose(
+                      publishedRoute.writableBrokers(), clientContext.clock().random().nextInt())
+                  .name();
+          List<QueueName> brokerQueues =
+              publishedRoute.writeQueues(topic).stream()
+                  .filter(it -> it.broker().equals(broker))
+                  .toList();
+          return brokerQueues.get(clientContext.clock().random().nextInt(brokerQueues.size()));
         });
   }
 
-  /**
-   * Fetches the names of the brokers that host a topic from a name server.
-   */
+  /** Fetches the names of the brokers that host a topic from a name server. */
   public List<String> brokers(String topic) {
-    return await(session.routes().ask(topic)).shares().stream()
-        .filter(Route.Share::listed)
+    return await(clientContext.topicRouteCache().query(topic)).brokerQueues().stream()
+        .filter(PublishedRoute.BrokerQueues::listed)
         .map(it -> it.broker().name())
         .toList();
   }
 
-  /**
-   * Returns the address of a broker that has appeared in a route.
-   */
-  public Address address(String broker) {
-    return session.routes().brokers().named(broker).address();
+  /** Returns the address of a broker that has appeared in a route. */
+  public ServerEndpoint address(String broker) {
+    return clientContext.topicRouteCache().brokerRegistry().named(broker).serverEndpoint();
   }
 
   /**
-   * Sends a request to a broker that has appeared in a route, and retries if no response arrives. Callbacks on the returned future must not block.
-   * @param others additional response codes that count as success
+   * Sends a request to a broker that has appeared in a route, and retries if no response arrives.
+   * Callbacks on the returned future must not block.
+   *
+   * @param acceptedCodes additional response codes that count as success
    */
-  public CompletableFuture<Frame> ask(
-      String broker, Request request, String what, Set<Integer> others) {
-    Exchange.Ask ask =
-        new Exchange.Ask(
-            session.routes().brokers().named(broker), request, what, others, () -> true);
-    return request.limitMs() > Request.USUAL_LIMIT_MS
-        ? session.askPatiently(ask)
-        : Exchange.begin(session.transport(), ask);
+  public CompletableFuture<InboundFrame> ask(
+      String broker,
+      OutboundRequest outboundRequest,
+      String description,
+      Set<Integer> acceptedCodes) {
+    RetryingRequest.FixedOperation fixedOperation =
+        new RetryingRequest.FixedOperation(
+            clientContext.topicRouteCache().brokerRegistry().named(broker),
+            outboundRequest,
+            description,
+            acceptedCodes,
+            () -> true);
+    return outboundRequest.timeoutMs() > OutboundRequest.DEFAULT_TIMEOUT_MS
+        ? clientContext.sendLongPoll(fixedOperation)
+        : RetryingRequest.begin(clientContext.clientTransport(), fixedOperation);
+  }
+
+  /** Like {@link #ask}, for an idempotent request that accepts only the success code. */
+  public CompletableFuture<InboundFrame> askRepeatable(
+      String broker, OutboundRequest outboundRequest, String description) {
+    ServerChannel serverChannel = clientContext.topicRouteCache().brokerRegistry().named(broker);
+    return RetryingRequest.begin(
+        clientContext.clientTransport(),
+        new RetryingRequest.FixedOperation(
+            serverChannel, outboundRequest, description, Set.of(), () -> true, true));
   }
 
   /**
-   * Like {@link #ask}, for an idempotent request that accepts only the success code.
+   * Sends a request to any name server and waits. {@link ProtocolCodes#NOTHING_STORED} counts as
+   * success.
    */
-  public CompletableFuture<Frame> askRepeatable(String broker, Request request, String what) {
-    Link link = session.routes().brokers().named(broker);
-    return Exchange.begin(
-        session.transport(), new Exchange.Ask(link, request, what, Set.of(), () -> true, true));
+  public InboundFrame askNameServer(OutboundRequest outboundRequest, String description) {
+    return await(
+        clientContext
+            .topicRouteCache()
+            .query(outboundRequest, description, ProtocolCodes.NOTHING_STORED));
   }
 
   /**
-   * Sends a request to any name server and waits. {@link Codes#NOTHING_STORED} counts as success.
+   * Joins a group whose queues are assigned among the members. Returns an action that leaves the
+   * group and waits for completion.
    */
-  public Frame askNameServer(Request request, String what) {
-    return await(session.routes().ask(request, what, Codes.NOTHING_STORED));
-  }
-
-  /**
-   * Joins a group whose queues are assigned among the members. Returns an action that leaves the group and waits for completion.
-   */
-  public Runnable join(Group group, Shares shares) {
-    Member member = new Member(session, group, shares::shared);
-    Future<?> care = session.transport().every(CARE_MS, () -> member.care(session.clock().nanos()));
+  public Runnable join(ConsumerGroupSpec consumerGroupSpec, Shares shares) {
+    QueueRebalancer queueRebalancer =
+        new QueueRebalancer(clientContext, consumerGroupSpec, shares::shared);
+    Future<?> tick =
+        clientContext
+            .clientTransport()
+            .scheduleRepeating(
+                TICK_INTERVAL_MS, () -> queueRebalancer.tick(clientContext.clock().nanos()));
     return () -> {
-      care.cancel(false);
-      await(member.leave());
+      tick.cancel(false);
+      await(queueRebalancer.leave());
     };
   }
 }

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.escrowmq.light.internal.Frames;
-import io.escrowmq.light.internal.Json;
+import io.escrowmq.light.internal.ClientFrameCodec;
+import io.escrowmq.light.internal.JsonElement;
 import io.escrowmq.light.internal.StoredMessage;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -26,14 +26,14 @@ final class ParsersFuzzTest {
 
   static void readsOrRefuses(byte[] bytes) {
     try {
-      Frames.read(new ByteArrayInputStream(bytes));
+      ClientFrameCodec.read(new ByteArrayInputStream(bytes));
     } catch (IOException refused) {
       log.debug("no frame", refused);
     }
     List<Runnable> others =
         List.of(
             () -> StoredMessage.allOf(ByteBuffer.wrap(bytes)),
-            () -> Json.parse(new String(bytes, UTF_8)));
+            () -> JsonElement.parse(new String(bytes, UTF_8)));
     for (Runnable parser : others) {
       try {
         parser.run();

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.escrowmq.light.internal.Address;
-import io.escrowmq.light.internal.Codes;
-import io.escrowmq.light.internal.Frame;
-import io.escrowmq.light.internal.Frames;
-import io.escrowmq.light.internal.Json;
+import io.escrowmq.light.internal.ClientFrameCodec;
+import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.JsonElement;
+import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.light.internal.ServerEndpoint;
 import io.escrowmq.light.internal.StoredMessage;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -46,7 +46,7 @@ final class ParsersTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {Codes.SEND, Codes.POP})
+  @ValueSource(ints = {ProtocolCodes.SEND, ProtocolCodes.POP})
   void aFrameIsReadAsItWasWritten(int code) throws IOException {
     for (int round = 0; round < ROUNDS; round++) {
       Map<String, String> fields = new HashMap<>();
@@ -54,13 +54,15 @@ final class ParsersTest {
       List<String> flat = new ArrayList<>();
       fields.forEach((name, value) -> Collections.addAll(flat, name, value));
       int opaque = random.nextInt();
-      ByteBuffer written = Frames.head(code, opaque, Frame.ANSWER, flat, 0);
+      ByteBuffer written = ClientFrameCodec.head(code, opaque, InboundFrame.RESPONSE, flat, 0);
       byte[] head = new byte[written.remaining()];
       written.get(head);
 
-      assertThat(Frames.read(new ByteArrayInputStream(head)))
+      assertThat(ClientFrameCodec.read(new ByteArrayInputStream(head)))
           .as("seed %d", seed)
-          .isEqualTo(new Frame(code, opaque, Frame.ANSWER, "", fields, ByteBuffer.allocate(0)));
+          .isEqualTo(
+              new InboundFrame(
+                  code, opaque, InboundFrame.RESPONSE, "", fields, ByteBuffer.allocate(0)));
       head[random.nextInt(head.length)] = (byte) random.nextInt();
       assertThatCode(() -> ParsersFuzzTest.readsOrRefuses(head))
           .as("seed %d", seed)
@@ -75,7 +77,7 @@ final class ParsersTest {
       byte[] message = ScriptedServer.message(round, body);
       StoredMessage read = StoredMessage.allOf(ByteBuffer.wrap(message)).get(0);
 
-      assertThat(StoredMessage.unpack(read.body(), 0))
+      assertThat(StoredMessage.decompress(read.body(), 0))
           .as("seed %d", seed)
           .isEqualTo(body.getBytes(UTF_8));
       message[random.nextInt(message.length)] = (byte) random.nextInt();
@@ -87,15 +89,15 @@ final class ParsersTest {
 
   @Test
   void anotherProtocolIsNamedAsTheCause() {
-    assertThatThrownBy(
-            () -> Frames.read(new ByteArrayInputStream("HTTP/1.1 400 Bad".getBytes(UTF_8))))
+    assertThatThrownBy(() ->
+            ClientFrameCodec.read(new ByteArrayInputStream("HTTP/1.1 400 Bad".getBytes(UTF_8))))
         .isInstanceOf(ProtocolException.class)
         .hasMessageContaining("check the port");
   }
 
   @Test
   void jsonHasALimitOfDepth() {
-    assertThatThrownBy(() -> Json.parse("[".repeat(100_000)))
+    assertThatThrownBy(() -> JsonElement.parse("[".repeat(100_000)))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
@@ -103,12 +105,12 @@ final class ParsersTest {
   void aCompressedBodyCountsUnpacked() throws IOException {
     ByteArrayOutputStream packed = new ByteArrayOutputStream();
     try (OutputStream out = new DeflaterOutputStream(packed)) {
-      out.write(new byte[StoredMessage.MOST_UNPACKED_BYTES + 1]);
+      out.write(new byte[StoredMessage.MAX_DECOMPRESSED_BYTES + 1]);
     }
     ByteBuffer body = ByteBuffer.wrap(packed.toByteArray());
 
-    assertThatThrownBy(() -> StoredMessage.unpack(body, 0x301)).hasMessageContaining("64 MiB");
-    assertThatThrownBy(() -> StoredMessage.unpack(body, 0x101)).hasMessageContaining("LZ4");
+    assertThatThrownBy(() -> StoredMessage.decompress(body, 0x301)).hasMessageContaining("64 MiB");
+    assertThatThrownBy(() -> StoredMessage.decompress(body, 0x101)).hasMessageContaining("LZ4");
   }
 
   @ParameterizedTest
@@ -142,8 +144,8 @@ final class ParsersTest {
 
   @Test
   void anIpv6AddressMayHaveBrackets() {
-    assertThat(Address.parse("[::1]:9876"))
-        .isEqualTo(Address.parse("::1:9876"))
-        .isEqualTo(new Address("::1", 9876));
+    assertThat(ServerEndpoint.parse("[::1]:9876"))
+        .isEqualTo(ServerEndpoint.parse("::1:9876"))
+        .isEqualTo(new ServerEndpoint("::1", 9876));
   }
 }

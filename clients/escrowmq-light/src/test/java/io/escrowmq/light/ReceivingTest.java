@@ -2,9 +2,9 @@ package io.escrowmq.light;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.light.internal.Codes;
 import io.escrowmq.light.internal.DelayLevels;
-import io.escrowmq.light.internal.Json;
+import io.escrowmq.light.internal.JsonElement;
+import io.escrowmq.light.internal.ProtocolCodes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -67,24 +67,24 @@ final class ReceivingTest {
       all.writeBytes(ScriptedServer.message(5 + i, bodies[i]));
     }
     server
-        .next(Codes.POP)
+        .next(ProtocolCodes.POP)
         .answer(
-            Codes.SUCCESS,
+            ProtocolCodes.SUCCESS,
             all.toByteArray(),
             lease(1, invisibleMs, "startOffsetInfo", "0 0 5", "restNum", "0"));
-    server.next(Codes.NOTIFICATION);
+    server.next(ProtocolCodes.NOTIFICATION);
   }
 
-  private static Json entryOf(ScriptedServer.Asked acknowledgement) {
-    return acknowledgement.frame().json().get("acks").items().get(0);
+  private static JsonElement entryOf(ScriptedServer.Asked acknowledgement) {
+    return acknowledgement.frame().jsonElement().get("acks").items().get(0);
   }
 
   @Test
   void itWaitsByANotificationAndNeverInAPop() throws Exception {
     client.listen(ORDERS, this::work);
-    ScriptedServer.Asked pop = server.next(Codes.POP);
-    pop.answer(Codes.POLLING_TIMEOUT);
-    server.next(Codes.NOTIFICATION).answer(Codes.SUCCESS, "hasMsg", "true");
+    ScriptedServer.Asked pop = server.next(ProtocolCodes.POP);
+    pop.answer(ProtocolCodes.POLLING_TIMEOUT);
+    server.next(ProtocolCodes.NOTIFICATION).answer(ProtocolCodes.SUCCESS, "hasMsg", "true");
     hand(60_000, "a");
 
     assertThat(pop.field("pollTime")).isEqualTo("0");
@@ -97,12 +97,12 @@ final class ReceivingTest {
     hand(60_000, "slow");
     assertThat(begun.take()).isEqualTo("slow");
     clock.advance(Duration.ofMillis(500));
-    ScriptedServer.Asked renewal = server.next(Codes.CHANGE_LEASE);
+    ScriptedServer.Asked renewal = server.next(ProtocolCodes.CHANGE_LEASE);
     mayEnd.release();
     Awaitility.await().until(() -> mayEnd.availablePermits() == 0);
-    renewal.answer(Codes.SUCCESS, lease(2, 60_000));
+    renewal.answer(ProtocolCodes.SUCCESS, lease(2, 60_000));
 
-    assertThat(entryOf(server.next(Codes.ACKNOWLEDGE)).get("rq").number()).isEqualTo(2);
+    assertThat(entryOf(server.next(ProtocolCodes.ACKNOWLEDGE)).get("rq").number()).isEqualTo(2);
   }
 
   @Test
@@ -120,13 +120,13 @@ final class ReceivingTest {
     client.listen(ORDERS, this::work);
     hand(60_000, "a", "b", "c", "last");
     mayEnd.release();
-    ScriptedServer.Asked first = server.next(Codes.ACKNOWLEDGE);
+    ScriptedServer.Asked first = server.next(ProtocolCodes.ACKNOWLEDGE);
     mayEnd.release(2);
     Awaitility.await().until(() -> begun.size() == 4);
-    first.answer(Codes.SUCCESS);
-    server.next(Codes.ACKNOWLEDGE).answer(Codes.BUSY);
+    first.answer(ProtocolCodes.SUCCESS);
+    server.next(ProtocolCodes.ACKNOWLEDGE).answer(ProtocolCodes.BUSY);
 
-    Json entry = entryOf(server.next(Codes.ACKNOWLEDGE));
+    JsonElement entry = entryOf(server.next(ProtocolCodes.ACKNOWLEDGE));
     assertThat(entry.get("so").number()).isEqualTo(5);
     assertThat(BitSet.valueOf(Base64.getDecoder().decode(entry.get("b").text())).stream())
         .containsExactly(1, 2);
@@ -147,10 +147,10 @@ final class ReceivingTest {
     Awaitility.await().until(() -> closing.getState() == Thread.State.TIMED_WAITING);
     mayEnd.release();
 
-    server.next(Codes.SEND).stored(0);
-    ScriptedServer.Asked acknowledgement = server.next(Codes.ACKNOWLEDGE);
+    server.next(ProtocolCodes.SEND).stored(0);
+    ScriptedServer.Asked acknowledgement = server.next(ProtocolCodes.ACKNOWLEDGE);
     assertThat(closing.isAlive()).isTrue();
-    acknowledgement.answer(Codes.SUCCESS);
+    acknowledgement.answer(ProtocolCodes.SUCCESS);
     closing.join();
   }
 
@@ -158,14 +158,17 @@ final class ReceivingTest {
   void inOrderAListenerThatIsInterruptedByClosingLeavesItsQueueFree() throws Exception {
     Subscription subscription = client.listen(ORDERS.ordered(), this::work);
     server
-        .next(Codes.POP)
-        .answer(Codes.SUCCESS, ScriptedServer.message(5, "a"), lease(1, 60_000, "restNum", "1"));
+        .next(ProtocolCodes.POP)
+        .answer(
+            ProtocolCodes.SUCCESS,
+            ScriptedServer.message(5, "a"),
+            lease(1, 60_000, "restNum", "1"));
     assertThat(begun.take()).isEqualTo("a");
     Thread.currentThread().interrupt();
     subscription.close();
 
     assertThat(Thread.interrupted()).isTrue();
-    assertThat(server.next(Codes.CHANGE_LEASE).field("invisibleTime")).isEqualTo("1");
+    assertThat(server.next(ProtocolCodes.CHANGE_LEASE).field("invisibleTime")).isEqualTo("1");
   }
 
   @Test
@@ -178,24 +181,24 @@ final class ReceivingTest {
         });
     hand(60_000, "stop");
     mayEnd.release();
-    server.next(Codes.ACKNOWLEDGE).answer(Codes.SUCCESS);
+    server.next(ProtocolCodes.ACKNOWLEDGE).answer(ProtocolCodes.SUCCESS);
 
     Awaitility.await("its threads to end")
         .until(() ->
             Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(Workers.Worker.class::isInstance));
+                .noneMatch(ListenerPool.ListenerThread.class::isInstance));
   }
 
   @Test
   void aRefusalIsTroubleUntilItEnds() throws Exception {
     Subscription subscription = client.listen(ORDERS, this::work);
-    server.next(Codes.POP).answer(16);
-    ScriptedServer.Asked again = server.next(Codes.POP);
+    server.next(ProtocolCodes.POP).answer(16);
+    ScriptedServer.Asked again = server.next(ProtocolCodes.POP);
     assertThat(subscription.trouble().orElseThrow())
         .hasMessageContainingAll("billing", "orders", "code 16");
 
-    again.answer(Codes.POLLING_TIMEOUT);
-    server.next(Codes.NOTIFICATION);
+    again.answer(ProtocolCodes.POLLING_TIMEOUT);
+    server.next(ProtocolCodes.NOTIFICATION);
     assertThat(subscription.trouble()).isEmpty();
   }
 
@@ -203,8 +206,8 @@ final class ReceivingTest {
   private ScriptedServer.Asked nextPull() throws InterruptedException {
     while (true) {
       ScriptedServer.Asked asked = server.next();
-      if (asked.frame().code() == Codes.MAX_OFFSET) {
-        asked.answer(Codes.SUCCESS, "offset", "5");
+      if (asked.frame().code() == ProtocolCodes.MAX_OFFSET) {
+        asked.answer(ProtocolCodes.SUCCESS, "offset", "5");
       } else if (asked.field("queueId").equals("0")) {
         return asked;
       }
@@ -214,10 +217,11 @@ final class ReceivingTest {
   @Test
   void aQueueThatGetsShorterIsReadAgainFromItsFirstUnfinishedMessage() throws Exception {
     client.listen(ORDERS.concurrency(4).broadcast(), this::work);
-    nextPull().answer(Codes.SUCCESS, ScriptedServer.message(5, "open"), "nextBeginOffset", "9");
+    nextPull()
+        .answer(ProtocolCodes.SUCCESS, ScriptedServer.message(5, "open"), "nextBeginOffset", "9");
     assertThat(begun.take()).isEqualTo("open");
 
-    nextPull().answer(Codes.OFFSET_MOVED, "nextBeginOffset", "7");
+    nextPull().answer(ProtocolCodes.OFFSET_MOVED, "nextBeginOffset", "7");
 
     assertThat(nextPull().field("queueOffset")).isEqualTo("5");
   }
@@ -230,15 +234,15 @@ final class ReceivingTest {
 
   @Test
   void asManyAreWantedAsTheListenerFinishesInASecond() {
-    Workload load = new Workload(ORDERS.concurrency(4), 1);
-    assertThat(load.wanted()).as("before anything is known").isEqualTo(4);
+    PrefetchLimiter load = new PrefetchLimiter(ORDERS.concurrency(4), 1);
+    assertThat(load.demand()).as("before anything is known").isEqualTo(4);
 
-    load.handled(1, TimeUnit.MILLISECONDS.toNanos(100));
-    assertThat(load.wanted()).isEqualTo(40);
-    load.queued(21);
-    assertThat(load.wanted()).as("more than half is there").isZero();
-    load.left(21);
-    load.popped(2, 8 << 20);
-    assertThat(load.wanted()).as("of 4 MiB each").isEqualTo(8);
+    load.onHandled(1, TimeUnit.MILLISECONDS.toNanos(100));
+    assertThat(load.demand()).isEqualTo(40);
+    load.onQueued(21);
+    assertThat(load.demand()).as("more than half is there").isZero();
+    load.onDequeued(21);
+    load.onFetched(2, 8 << 20);
+    assertThat(load.demand()).as("of 4 MiB each").isEqualTo(8);
   }
 }

@@ -3,9 +3,9 @@ package io.escrowmq.light;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.light.internal.Codes;
-import io.escrowmq.light.internal.Frame;
-import io.escrowmq.light.internal.Frames;
+import io.escrowmq.light.internal.ClientFrameCodec;
+import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.ProtocolCodes;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,7 +41,7 @@ final class ScriptedServer implements AutoCloseable {
   private volatile boolean silent;
 
   /** A request, and the connection that it came on. */
-  record Asked(Frame frame, Socket from) {
+  record Asked(InboundFrame frame, Socket from) {
 
     String field(String name) {
       return frame.field(name);
@@ -57,7 +57,8 @@ final class ScriptedServer implements AutoCloseable {
 
     void answer(int code, byte[] body, String... fields) {
       ByteBuffer head =
-          Frames.head(code, frame.opaque(), Frame.ANSWER, List.of(fields), body.length);
+          ClientFrameCodec.head(
+              code, frame.opaque(), InboundFrame.RESPONSE, List.of(fields), body.length);
       synchronized (from) {
         try {
           from.getOutputStream()
@@ -70,7 +71,7 @@ final class ScriptedServer implements AutoCloseable {
     }
 
     void stored(long offset) {
-      answer(Codes.SUCCESS, "queueId", "0", "queueOffset", Long.toString(offset));
+      answer(ProtocolCodes.SUCCESS, "queueId", "0", "queueOffset", Long.toString(offset));
     }
 
     void hangUp() throws IOException {
@@ -80,7 +81,7 @@ final class ScriptedServer implements AutoCloseable {
 
   ScriptedServer() throws IOException {
     port = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    Transport.daemons("scripted").newThread(this::accept).start();
+    ClientTransport.daemonThreadFactory("scripted").newThread(this::accept).start();
   }
 
   String address() {
@@ -128,12 +129,12 @@ final class ScriptedServer implements AutoCloseable {
       Runnable reader =
           () -> {
             try (connection) {
-              untilClosed(() -> take(new Asked(Frames.read(in), connection)));
+              untilClosed(() -> take(new Asked(ClientFrameCodec.read(in), connection)));
             } catch (IOException e) {
               throw new UncheckedIOException(e);
             }
           };
-      Transport.daemons("scripted").newThread(reader).start();
+      ClientTransport.daemonThreadFactory("scripted").newThread(reader).start();
     });
   }
 
@@ -153,12 +154,14 @@ final class ScriptedServer implements AutoCloseable {
 
   private void take(Asked request) {
     int code = request.frame().code();
-    if (code != Codes.ROUTE && code != Codes.HEARTBEAT && code != Codes.UNREGISTER) {
+    if (code != ProtocolCodes.ROUTE
+        && code != ProtocolCodes.HEARTBEAT
+        && code != ProtocolCodes.UNREGISTER) {
       asked.add(request);
     } else if (silent) {
       ignored.release();
     } else {
-      request.answer(Codes.SUCCESS, routeAsJson().getBytes(UTF_8));
+      request.answer(ProtocolCodes.SUCCESS, routeAsJson().getBytes(UTF_8));
     }
   }
 

@@ -3,8 +3,8 @@ package io.escrowmq.light;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.escrowmq.light.internal.Codes;
-import io.escrowmq.light.internal.Request;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.ProtocolCodes;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
@@ -30,7 +30,8 @@ final class SendingTest {
   /** Longer than the client's minimum interval between two attempts to connect. */
   private static final Duration RECONNECT_INTERVAL = Duration.ofMillis(100);
 
-  private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(Request.USUAL_LIMIT_MS);
+  private static final Duration ATTEMPT_TIMEOUT =
+      Duration.ofMillis(OutboundRequest.DEFAULT_TIMEOUT_MS);
   private static final Duration SHORT_TIMEOUT = Duration.ofMillis(1_200);
 
   private final ManualClock clock = new ManualClock();
@@ -53,7 +54,7 @@ final class SendingTest {
   }
 
   private static ClientException failureOf(CompletableFuture<?> send) {
-    return Futures.failureOf(
+    return ClientFutures.failureOf(
         Objects.requireNonNull(send.handle((sent, failure) -> failure).join(), "it succeeded"));
   }
 
@@ -64,7 +65,7 @@ final class SendingTest {
   /** Knows the route already: the timeout of a lookup runs in real time. */
   private EscrowClient impatient() {
     EscrowClient own = clientOf(server).timeout(SHORT_TIMEOUT).start();
-    own.session().routes().of(ORDER.topic()).join();
+    own.clientContext().topicRouteCache().of(ORDER.topic()).join();
     return own;
   }
 
@@ -107,8 +108,8 @@ final class SendingTest {
     server.routesTo(Map.of("a", server, "b", other));
     CompletableFuture<Sent> sent = client.sendAsync(ORDER);
     ScriptedServer broker = chosen();
-    broker.next().answer(Codes.NOT_SERVING);
-    broker.next().answer(Codes.BUSY);
+    broker.next().answer(ProtocolCodes.NOT_SERVING);
+    broker.next().answer(ProtocolCodes.BUSY);
     ScriptedServer.Asked third = broker.next();
     third.stored(0);
 
@@ -122,7 +123,7 @@ final class SendingTest {
     CompletableFuture<Sent> sent = client.sendAsync(ORDER);
     ScriptedServer full = chosen();
     while (chosen().equals(full)) {
-      full.next().answer(Codes.NOT_SERVING, "stored", "false");
+      full.next().answer(ProtocolCodes.NOT_SERVING, "stored", "false");
     }
     ScriptedServer.Asked elsewhere = chosen().next();
     elsewhere.stored(3);
@@ -134,7 +135,7 @@ final class SendingTest {
   @Test
   void aBrokerThatFallsSilentIsFollowedToItsNewServer() throws Exception {
     CompletableFuture<Sent> sent = client.sendAsync(ORDER);
-    server.next(Codes.SEND);
+    server.next(ProtocolCodes.SEND);
     server.routesTo(Map.of("a", other));
     clock.advance(Duration.ofSeconds(1));
     ScriptedServer.Asked again = other.next();
@@ -213,7 +214,7 @@ final class SendingTest {
     all.add(client.sendAsync(Outgoing.to("orders", "of bob").orderedBy("bob")));
     ScriptedServer.Asked unrelated = server.next();
     unrelated.stored(0);
-    first.answer(Codes.BUSY);
+    first.answer(ProtocolCodes.BUSY);
     ScriptedServer.Asked again = server.next();
     again.stored(0);
     ScriptedServer.Asked second = server.next();
@@ -282,7 +283,11 @@ final class SendingTest {
             client.sendEach(List.of(Outgoing.to("orders", "good"), Outgoing.to("orders", "bad"))));
     for (ScriptedServer.Asked one : List.of(server.next(), server.next())) {
       one.answer(
-          one.text().equals("good") ? Codes.SUCCESS : 13, "queueId", "1", "queueOffset", "4");
+          one.text().equals("good") ? ProtocolCodes.SUCCESS : 13,
+          "queueId",
+          "1",
+          "queueOffset",
+          "4");
     }
 
     assertThat(ended.join().get(0).join().queue()).isOne();
@@ -336,7 +341,7 @@ final class SendingTest {
     try (EscrowClient own = clientOf(server).transactions("shop", key -> Outcome.UNKNOWN).start()) {
       Transaction transaction = own.begin("t-1");
       CompletableFuture<Void> added = CompletableFuture.runAsync(() -> transaction.send(ORDER));
-      server.next().answer(Codes.KEY_USED);
+      server.next().answer(ProtocolCodes.KEY_USED);
       assertThat(failureOf(added).kind()).isEqualTo(ClientException.Kind.CONFLICT);
 
       transaction.rollback();
@@ -361,7 +366,7 @@ final class SendingTest {
   @Test
   void closingInAHurryFailsWhatIsUnanswered() throws Exception {
     CompletableFuture<Sent> sent = client.sendAsync(ORDER);
-    server.next(Codes.SEND);
+    server.next(ProtocolCodes.SEND);
     Thread.currentThread().interrupt();
     client.close();
 
@@ -380,11 +385,11 @@ final class SendingTest {
           });
       for (ScriptedServer.Asked add : List.of(server.next(), server.next(), server.next())) {
         assertThat(add.field("transactionKey")).isEqualTo("t-1");
-        add.answer(Codes.SUCCESS, "transactionId", "x");
+        add.answer(ProtocolCodes.SUCCESS, "transactionId", "x");
       }
-      hangUp(server.next(Codes.DECIDE_TRANSACTION));
-      ScriptedServer.Asked commit = server.next(Codes.DECIDE_TRANSACTION);
-      commit.answer(Codes.TRANSACTION_CONFLICT);
+      hangUp(server.next(ProtocolCodes.DECIDE_TRANSACTION));
+      ScriptedServer.Asked commit = server.next(ProtocolCodes.DECIDE_TRANSACTION);
+      commit.answer(ProtocolCodes.TRANSACTION_CONFLICT);
 
       assertThat(commit.field("messages")).isEqualTo("0-2");
       assertThat(failureOf(done).kind()).isEqualTo(ClientException.Kind.CONFLICT);
@@ -396,14 +401,14 @@ final class SendingTest {
     Transaction transaction = client.transactions("shop", key -> Outcome.UNKNOWN).begin("t-1");
     CompletableFuture<Void> added =
         CompletableFuture.runAsync(() -> transaction.sendAll(List.of(ORDER, ORDER)));
-    server.next().answer(Codes.MESSAGE_ILLEGAL);
-    server.next().answer(Codes.SUCCESS, "transactionId", "x");
+    server.next().answer(ProtocolCodes.MESSAGE_ILLEGAL);
+    server.next().answer(ProtocolCodes.SUCCESS, "transactionId", "x");
     assertThat(failureOf(added).kind()).isEqualTo(ClientException.Kind.REFUSED);
 
     Future<?> told = transaction.rollbackAsync();
 
-    ScriptedServer.Asked rollback = server.next(Codes.DECIDE_TRANSACTION);
-    rollback.answer(Codes.SUCCESS);
+    ScriptedServer.Asked rollback = server.next(ProtocolCodes.DECIDE_TRANSACTION);
+    rollback.answer(ProtocolCodes.SUCCESS);
     told.get();
     assertThat(rollback.frame().fields())
         .containsEntry("transactionId", "x")
@@ -415,14 +420,16 @@ final class SendingTest {
     try (EscrowClient own = clientOf(server).transactions("shop", key -> Outcome.UNKNOWN).start()) {
       Transaction transaction = own.begin("t-1");
       CompletableFuture<Void> added = CompletableFuture.runAsync(() -> transaction.send(ORDER));
-      server.next().answer(Codes.SYSTEM_ERROR);
+      server.next().answer(ProtocolCodes.SYSTEM_ERROR);
       assertThat(failureOf(added).kind()).isEqualTo(ClientException.Kind.OUTCOME_UNKNOWN);
       assertThatThrownBy(transaction::commit).hasMessageContaining("can only be rolled back");
 
       CompletableFuture<Void> ended = CompletableFuture.runAsync(transaction::rollback);
-      server.next(Codes.OPEN_TRANSACTION).answer(Codes.SUCCESS, "transactionId", "x");
+      server
+          .next(ProtocolCodes.OPEN_TRANSACTION)
+          .answer(ProtocolCodes.SUCCESS, "transactionId", "x");
       ScriptedServer.Asked decision = server.next();
-      decision.answer(Codes.SUCCESS);
+      decision.answer(ProtocolCodes.SUCCESS);
       ended.join();
       assertThat(decision.field("decision")).isEqualTo("ROLLBACK");
     }

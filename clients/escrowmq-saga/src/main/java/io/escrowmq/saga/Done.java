@@ -1,24 +1,26 @@
 package io.escrowmq.saga;
 
-import io.escrowmq.light.internal.Json;
+import io.escrowmq.light.internal.JsonElement;
 import java.util.List;
 
-/**
- * The answers of a saga's earlier steps. Immutable.
- */
+/** The answers of a saga's earlier steps. Immutable. */
 public final class Done {
-  private final Members answers;
+  private final JsonMembers answers;
   private final List<String> tooLarge;
-  private final Payloads payloads;
+  private final PayloadCodec payloadCodec;
 
-  Done(Members request, Payloads payloads) {
-    this.answers = Members.of(request.json("answers"));
-    this.tooLarge = Json.parse(request.json("tooLarge")).items().stream().map(Json::text).toList();
-    this.payloads = payloads;
+  Done(JsonMembers request, PayloadCodec payloadCodec) {
+    this.answers = JsonMembers.of(request.json("answers"));
+    this.tooLarge =
+        JsonElement.parse(request.json("tooLarge")).items().stream()
+            .map(JsonElement::text)
+            .toList();
+    this.payloadCodec = payloadCodec;
   }
 
   /**
-   * Whether the step has an answer. False for a step that was left out, comes later or runs in parallel with this one.
+   * Whether the step has an answer. False for a step that was left out, comes later or runs in
+   * parallel with this one.
    */
   public boolean has(String step) {
     return answers.has(step) || tooLarge.contains(step);
@@ -26,7 +28,9 @@ public final class Done {
 
   /**
    * Returns the answer of a step.
-   * @throws IllegalStateException if there is no answer, the answer is null, or it was too large to pass on
+   *
+   * @throws IllegalStateException if there is no answer, the answer is null, or it was too large to
+   *     pass on
    */
   public <A> A get(String step, Class<A> type) {
     if (tooLarge.contains(step)) {
@@ -36,11 +40,13 @@ public final class Done {
               + " is not passed on: with those before it, it has more than 512 KiB");
     }
     Object answer =
-        answers.has(step) ? payloads.read("the answer of " + step, answers.json(step), type) : null;
+        answers.has(step)
+            ? payloadCodec.read("the answer of " + step, answers.json(step), type)
+            : null;
     if (answer == null) {
       throw new IllegalStateException(
           "step " + step + " has no answer; the steps that are done: " + answers.raw().keySet());
     }
-    return Types.cast(answer);
+    return UncheckedCasts.cast(answer);
   }
 }

@@ -26,31 +26,29 @@ import org.slf4j.LoggerFactory;
 public final class EscrowSagas {
   private static final Logger log = LoggerFactory.getLogger(EscrowSagas.class);
 
-  /**
-   * The retry delays for a command whose reply no server accepted.
-   */
-  private static final Duration[] PAUSES = {
+  /** The retry delays for a command whose reply no server accepted. */
+  private static final Duration[] RETRY_DELAYS = {
     Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofSeconds(30)
   };
 
   private final EscrowClient client;
-  private final Payloads payloads;
+  private final PayloadCodec payloadCodec;
 
   @FunctionalInterface
   private interface Service {
-    Answer answer(Members command) throws Exception;
+    StepReply answer(JsonMembers command) throws Exception;
   }
 
-  /**
-   * Creates an instance, which opens no connections of its own.
-   */
+  /** Creates an instance, which opens no connections of its own. */
   public EscrowSagas(EscrowClient client, SagaJson json) {
     this.client = client;
-    this.payloads = new Payloads(json);
+    this.payloadCodec = new PayloadCodec(json);
   }
 
   /**
-   * Starts a saga, and returns when the start is stored. The call can be retried safely: a name and a key identify one saga until 7 days after its end.
+   * Starts a saga, and returns when the start is stored. The call can be retried safely: a name and
+   * a key identify one saga until 7 days after its end.
+   *
    * @throws ClientException as {@link EscrowClient#send}
    */
   public <T> void start(Saga<T> saga, String key, T input) {
@@ -60,6 +58,7 @@ public final class EscrowSagas {
 
   /**
    * Starts a saga if and only if the transaction commits.
+   *
    * @throws ClientException as {@link Transaction#send}
    */
   public <T> void start(Transaction transaction, Saga<T> saga, String key, T input) {
@@ -67,19 +66,23 @@ public final class EscrowSagas {
   }
 
   private <T> Outgoing startOf(Saga<T> saga, String key, T input) {
-    return Outgoing.to(Saga.TOPIC, saga.startOf(key, input, payloads.json()));
+    return Outgoing.to(Saga.TOPIC, saga.startOf(key, input, payloadCodec.json()));
   }
 
   /**
-   * Runs a saga's two-parameter functions when the server requests their commands. The topic and the consumer group are {@code NAME-compose}.
+   * Runs a saga's two-parameter functions when the server requests their commands. The topic and
+   * the consumer group are {@code NAME-compose}.
    */
   public Subscription serve(Saga<?> saga) {
     String topic = saga.composeTopic();
-    return serve(Listening.to(topic, topic), request -> saga.compose(request, payloads));
+    return serve(Listening.to(topic, topic), request -> saga.compose(request, payloadCodec));
   }
 
   /**
-   * Serves a step whose effects happen exactly once, guarded by a row in the table {@code escrow_step}. All instances that serve the step must use the same database. The topic and the consumer group have the step's name.
+   * Serves a step whose effects happen exactly once, guarded by a row in the table {@code
+   * escrow_step}. All instances that serve the step must use the same database. The topic and the
+   * consumer group have the step's name.
+   *
    * @throws IllegalArgumentException if the step does not declare how it is undone
    */
   public Subscription serve(Step<?, ?> step, DataSource database) {
@@ -90,35 +93,39 @@ public final class EscrowSagas {
    * Serves a step like {@link #serve(Step, DataSource)}, but with the transactions of a framework.
    */
   public Subscription serve(Step<?, ?> step, LocalTransactions database) {
-    return serve(new Participant(step, Optional.of(database), payloads));
+    return serve(new StepParticipant(step, Optional.of(database), payloadCodec));
   }
 
   /**
-   * Serves an {@link Step#outside} step without a database. The external provider must give the guarantees that the table would: one effect for each id, and no effect for an id that was undone, even if the undo arrived first.
+   * Serves an {@link Step#outside} step without a database. The external provider must give the
+   * guarantees that the table would: one effect for each id, and no effect for an id that was
+   * undone, even if the undo arrived first.
    */
   public Subscription serve(Step<?, ?> step) {
-    return serve(new Participant(step, Optional.empty(), payloads));
+    return serve(new StepParticipant(step, Optional.empty(), payloadCodec));
   }
 
-  private Subscription serve(Participant participant) {
-    Step<?, ?> step = participant.step();
+  private Subscription serve(StepParticipant stepParticipant) {
+    Step<?, ?> step = stepParticipant.step();
     return serve(
-        Listening.to(step.name(), step.name()).concurrency(step.threads()), participant::answer);
+        Listening.to(step.name(), step.name()).concurrency(step.threads()),
+        stepParticipant::answer);
   }
 
   /**
-   * Serves commands. A failure is also sent as a reply: the server counts it and resends the command. A command is acknowledged after its reply is sent.
+   * Serves commands. A failure is also sent as a reply: the server counts it and resends the
+   * command. A command is acknowledged after its reply is sent.
    */
   private Subscription serve(Listening listening, Service service) {
     return client.listen(
-        listening.byQueue().retryAfter(PAUSES),
+        listening.byQueue().retryAfter(RETRY_DELAYS),
         message -> {
-          Members command = Members.of(message.text());
+          JsonMembers command = JsonMembers.of(message.text());
           Wire.sendBeside(message, Outgoing.to(Saga.TOPIC, answer(service, command).to(command)));
         });
   }
 
-  private static Answer answer(Service service, Members command) {
+  private static StepReply answer(Service service, JsonMembers command) {
     try {
       return service.answer(command);
     } catch (Exception e) { // any exception from the application
@@ -129,7 +136,7 @@ public final class EscrowSagas {
           command.text("key"),
           command.text("action").replace("compose", "get its command from the saga's function"),
           e);
-      return Answer.failed(e.toString());
+      return StepReply.failed(e.toString());
     }
   }
 }

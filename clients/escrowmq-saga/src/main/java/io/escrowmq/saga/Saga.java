@@ -2,7 +2,7 @@ package io.escrowmq.saga;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.escrowmq.light.internal.Json;
+import io.escrowmq.light.internal.JsonElement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definition of a saga's steps. The server sends each command to the topic with its step's name.
- * When a step is refused, the server has the other steps undone in reverse order. Immutable: each
- * method returns a new instance.
+ * The definition of a saga's steps. The server sends each command to the topic with its step's
+ * name. When a step is refused, the server has the other steps undone in reverse order. Immutable:
+ * each method returns a new instance.
  *
  * <pre>{@code
  * Saga.of("travel", Trip.class)
@@ -30,25 +30,22 @@ import org.jspecify.annotations.Nullable;
  * command leaves its step out. Methods throw {@link IllegalArgumentException} for an invalid
  * definition.
  *
- *
  * @param <T> the type of the saga's input
  */
 public final class Saga<T> {
-  /**
-   * The topic that receives starts and replies.
-   */
+  /** The topic that receives starts and replies. */
   public static final String TOPIC = "EMQ_SAGA";
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_|-]{1,100}");
-  private static final int MOST_STEPS = 64;
-  private static final int MOST_SIDE_BY_SIDE = 16;
-  private static final int LONGEST_KEY = 255;
-  private static final int MOST_START_BYTES = 1 << 20;
+  private static final int MAX_STEPS = 64;
+  private static final int MAX_PARALLEL_STEPS = 16;
+  private static final int MAX_KEY_LENGTH = 255;
+  private static final int MAX_START_BYTES = 1 << 20;
 
   private final String name;
   private final Class<T> input;
-  private final List<Part<T>> steps;
-  private final Map<String, BiFunction<T, Done, ? extends @Nullable Object>> later;
+  private final List<StepDefinition<T>> steps;
+  private final Map<String, BiFunction<T, Done, ? extends @Nullable Object>> composers;
 
   private enum Place {
     NEXT,
@@ -56,10 +53,8 @@ public final class Saga<T> {
     PIVOT
   }
 
-  /**
-   * A step. It has no function here if its command is composed later.
-   */
-  private record Part<T>(
+  /** A step. It has no function here if its command is composed later. */
+  private record StepDefinition<T>(
       String name,
       Place place,
       @Nullable Function<T, ? extends @Nullable Object> atStart,
@@ -68,16 +63,17 @@ public final class Saga<T> {
   private Saga(
       String name,
       Class<T> input,
-      List<Part<T>> steps,
-      Map<String, BiFunction<T, Done, ? extends @Nullable Object>> later) {
+      List<StepDefinition<T>> steps,
+      Map<String, BiFunction<T, Done, ? extends @Nullable Object>> composers) {
     this.name = name;
     this.input = input;
     this.steps = List.copyOf(steps);
-    this.later = Map.copyOf(later);
+    this.composers = Map.copyOf(composers);
   }
 
   /**
    * Creates a saga without steps.
+   *
    * @param name up to 100 characters of a-z, A-Z, 0-9, -, _ and |, like the names of steps
    */
   public static <T> Saga<T> of(String name, Class<T> input) {
@@ -89,20 +85,20 @@ public final class Saga<T> {
       throw new IllegalArgumentException(
           "'"
               + name
-              + "' is not a valid name of a saga or step: use 1 to 100 characters of a-z," + " A-Z, 0-9, -, _ and |");
+              + "' is not a valid name of a saga or step: use 1 to 100 characters of a-z,"
+              + " A-Z, 0-9, -, _ and |");
     }
     return name;
   }
 
-  /**
-   * Adds a step that begins when the previous steps are done.
-   */
+  /** Adds a step that begins when the previous steps are done. */
   public Saga<T> step(String step, Function<T, ? extends @Nullable Object> command) {
     return with(step, Place.NEXT, command);
   }
 
   /**
-   * Adds a step that begins when the previous steps are done, with a command that is built from their answers.
+   * Adds a step that begins when the previous steps are done, with a command that is built from
+   * their answers.
    */
   public Saga<T> step(String step, BiFunction<T, Done, ? extends @Nullable Object> command) {
     return with(step, Place.NEXT, null).retired(step, command);
@@ -115,29 +111,28 @@ public final class Saga<T> {
     return with(step, Place.TOGETHER, command);
   }
 
-  /**
-   * Adds a parallel step with a command that is built from earlier answers.
-   */
+  /** Adds a parallel step with a command that is built from earlier answers. */
   public Saga<T> together(String step, BiFunction<T, Done, ? extends @Nullable Object> command) {
     return with(step, Place.TOGETHER, null).retired(step, command);
   }
 
   /**
-   * Adds the pivot, the step that decides the saga: once it is done, nothing is undone, and later steps are retried until they succeed.
+   * Adds the pivot, the step that decides the saga: once it is done, nothing is undone, and later
+   * steps are retried until they succeed.
    */
   public Saga<T> pivot(String step, Function<T, ? extends @Nullable Object> command) {
     return with(step, Place.PIVOT, command);
   }
 
-  /**
-   * Adds the pivot with a command that is built from earlier answers.
-   */
+  /** Adds the pivot with a command that is built from earlier answers. */
   public Saga<T> pivot(String step, BiFunction<T, Done, ? extends @Nullable Object> command) {
     return with(step, Place.PIVOT, null).retired(step, command);
   }
 
   /**
-   * Sets the time limit of the most recently added step, including waiting and retries: 1 s to 30 days, one hour by default. When the limit expires, the saga turns back or, for the pivot, requests a final answer.
+   * Sets the time limit of the most recently added step, including waiting and retries: 1 s to 30
+   * days, one hour by default. When the limit expires, the saga turns back or, for the pivot,
+   * requests a final answer.
    */
   public Saga<T> within(Duration limit) {
     if (steps.isEmpty()
@@ -148,19 +143,20 @@ public final class Saga<T> {
     if (limit.compareTo(Duration.ofSeconds(1)) < 0 || limit.compareTo(Duration.ofDays(30)) > 0) {
       throw new IllegalArgumentException("a time limit is 1 s to 30 days, not " + limit);
     }
-    List<Part<T>> all = new ArrayList<>(steps);
-    Part<T> last = all.remove(all.size() - 1);
-    all.add(new Part<>(last.name(), last.place(), last.atStart(), limit));
-    return new Saga<>(name, input, all, later);
+    List<StepDefinition<T>> all = new ArrayList<>(steps);
+    StepDefinition<T> last = all.remove(all.size() - 1);
+    all.add(new StepDefinition<>(last.name(), last.place(), last.atStart(), limit));
+    return new Saga<>(name, input, all, composers);
   }
 
   /**
-   * Keeps the function of a step that new sagas no longer have, for the sagas that started with that step.
+   * Keeps the function of a step that new sagas no longer have, for the sagas that started with
+   * that step.
    */
   public Saga<T> retired(String step, BiFunction<T, Done, ? extends @Nullable Object> command) {
-    Map<String, BiFunction<T, Done, ? extends @Nullable Object>> all = new HashMap<>(later);
+    Map<String, BiFunction<T, Done, ? extends @Nullable Object>> all = new HashMap<>(composers);
     if (all.put(checked(step), command) != null) {
-      throw twice(step);
+      throw duplicateStep(step);
     }
     return new Saga<>(name, input, steps, all);
   }
@@ -168,19 +164,19 @@ public final class Saga<T> {
   private Saga<T> with(
       String step, Place place, @Nullable Function<T, ? extends @Nullable Object> atStart) {
     if (steps.stream().anyMatch(it -> it.name().equals(step))) {
-      throw twice(step);
+      throw duplicateStep(step);
     }
     if (List.of(TOPIC, endTopic(), composeTopic()).contains(step)) {
       throw new IllegalArgumentException("no step of saga " + name + " can be called " + step);
     }
-    if (steps.size() == MOST_STEPS || !fits(place)) {
+    if (steps.size() == MAX_STEPS || !fits(place)) {
       throw new IllegalArgumentException(
           "saga %s cannot have the step %s there: it has up to %s steps, 16 of them side by side, and one pivot, which runs alone; the first step has nothing to run together with"
-              .formatted(name, step, MOST_STEPS));
+              .formatted(name, step, MAX_STEPS));
     }
-    List<Part<T>> all = new ArrayList<>(steps);
-    all.add(new Part<>(checked(step), place, atStart, null));
-    return new Saga<>(name, input, all, later);
+    List<StepDefinition<T>> all = new ArrayList<>(steps);
+    all.add(new StepDefinition<>(checked(step), place, atStart, null));
+    return new Saga<>(name, input, all, composers);
   }
 
   private boolean fits(Place place) {
@@ -190,26 +186,22 @@ public final class Saga<T> {
           !steps.isEmpty()
               && steps.get(steps.size() - 1).place() != Place.PIVOT
               && steps.stream()
-                  .skip(Math.max(0, steps.size() - MOST_SIDE_BY_SIDE + 1))
+                  .skip(Math.max(0, steps.size() - MAX_PARALLEL_STEPS + 1))
                   .anyMatch(it -> it.place() != Place.TOGETHER);
       case PIVOT -> steps.stream().noneMatch(it -> it.place() == Place.PIVOT);
     };
   }
 
-  private IllegalArgumentException twice(String step) {
+  private IllegalArgumentException duplicateStep(String step) {
     return new IllegalArgumentException("saga " + name + " has two steps called " + step);
   }
 
-  /**
-   * Returns the saga's name.
-   */
+  /** Returns the saga's name. */
   public String name() {
     return name;
   }
 
-  /**
-   * Returns the topic to which the server sends a {@link SagaEnd} for each of these sagas.
-   */
+  /** Returns the topic to which the server sends a {@link SagaEnd} for each of these sagas. */
   public String endTopic() {
     return name + "-ended";
   }
@@ -218,62 +210,63 @@ public final class Saga<T> {
     return name + "-compose";
   }
 
-  /**
-   * Whether the saga has two-parameter functions, which the application must serve.
-   */
+  /** Whether the saga has two-parameter functions, which the application must serve. */
   public boolean composes() {
-    return !later.isEmpty();
+    return !composers.isEmpty();
   }
 
   /**
-   * Returns the body of the message to {@link #TOPIC} that starts a saga. The server's validation is also applied here, because a start that is enqueued in a database reaches the server only after the commit.
+   * Returns the body of the message to {@link #TOPIC} that starts a saga. The server's validation
+   * is also applied here, because a start that is enqueued in a database reaches the server only
+   * after the commit.
+   *
    * @param key distinguishes the saga from others with this name; 1 to 255 characters
    */
   public String startOf(String key, T value, SagaJson json) {
     if (steps.isEmpty()
         || key.isEmpty()
-        || key.length() > LONGEST_KEY
-        || key.codePoints().anyMatch(Saga::isNoLetter)) {
+        || key.length() > MAX_KEY_LENGTH
+        || key.codePoints().anyMatch(Saga::isIllegalInKey)) {
       throw new IllegalArgumentException(
           "saga "
               + name
               + " needs a step, and a key of 1 to "
-              + LONGEST_KEY
+              + MAX_KEY_LENGTH
               + " characters without control characters");
     }
-    Payloads payloads = new Payloads(json);
+    PayloadCodec payloadCodec = new PayloadCodec(json);
     StringJoiner all = new StringJoiner(",", "[", "]");
-    steps.forEach(step -> all.add(startOf(step, value, payloads)));
+    steps.forEach(step -> all.add(startOf(step, value, payloadCodec)));
     String kept =
         steps.stream().anyMatch(it -> it.atStart() == null)
-            ? ",\"input\":" + payloads.write("the input of " + name, value)
+            ? ",\"input\":" + payloadCodec.write("the input of " + name, value)
             : "";
     String start =
         "{\"saga\":"
-            + Json.quote(name)
+            + JsonElement.quote(name)
             + ",\"key\":"
-            + Json.quote(key)
+            + JsonElement.quote(key)
             + kept
             + ",\"steps\":"
             + all
             + "}";
-    if (start.getBytes(UTF_8).length > MOST_START_BYTES) {
+    if (start.getBytes(UTF_8).length > MAX_START_BYTES) {
       throw new IllegalArgumentException(
           "the commands of saga " + name + " have more than 1 MiB together: send references");
     }
     return start;
   }
 
-  private static boolean isNoLetter(int codePoint) {
+  private static boolean isIllegalInKey(int codePoint) {
     return Character.isISOControl(codePoint) || Character.getType(codePoint) == Character.SURROGATE;
   }
 
-  private String startOf(Part<T> step, T value, Payloads payloads) {
+  private String startOf(StepDefinition<T> step, T value, PayloadCodec payloadCodec) {
     String command =
         step.atStart() == null
             ? ",\"compose\":true"
             : ",\"command\":"
-                + payloads.write("the command of " + step.name(), step.atStart().apply(value));
+                + payloadCodec.write("the command of " + step.name(), step.atStart().apply(value));
     String place =
         switch (step.place()) {
           case NEXT -> "";
@@ -281,17 +274,15 @@ public final class Saga<T> {
           case PIVOT -> ",\"pivot\":true";
         };
     String within = step.within() == null ? "" : ",\"withinMs\":" + step.within().toMillis();
-    return "{\"name\":" + Json.quote(step.name()) + command + place + within + "}";
+    return "{\"name\":" + JsonElement.quote(step.name()) + command + place + within + "}";
   }
 
-  /**
-   * Builds the command that the server requests.
-   */
-  Answer compose(Members request, Payloads payloads) {
+  /** Builds the command that the server requests. */
+  StepReply compose(JsonMembers request, PayloadCodec payloadCodec) {
     String step = request.text("step");
-    BiFunction<T, Done, ? extends @Nullable Object> function = later.get(step);
+    BiFunction<T, Done, ? extends @Nullable Object> function = composers.get(step);
     if (function == null) {
-      return Answer.failed(
+      return StepReply.failed(
           "this instance has no function for step "
               + step
               + " of saga "
@@ -299,13 +290,15 @@ public final class Saga<T> {
               + ": keep it with retired(..) while sagas need it");
     }
     try {
-      T value = Types.cast(payloads.read("the input of " + name, request.json("input"), input));
-      return Answer.composed(
+      T value =
+          UncheckedCasts.cast(
+              payloadCodec.read("the input of " + name, request.json("input"), input));
+      return StepReply.composed(
           step,
-          payloads.write(
-              "the command of " + step, function.apply(value, new Done(request, payloads))));
+          payloadCodec.write(
+              "the command of " + step, function.apply(value, new Done(request, payloadCodec))));
     } catch (StepRefused refusal) {
-      return Answer.refused(Answer.reason(String.valueOf(refusal.getMessage())), false);
+      return StepReply.refused(StepReply.reason(String.valueOf(refusal.getMessage())), false);
     }
   }
 }

@@ -5,62 +5,65 @@ import java.sql.Connection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Defines how a service executes a step and how it undoes the step. Immutable: each method returns a new instance. Before a step is served, one of {@link #undo}, {@link #nothingToUndo} and {@link #cannotBeUndone} must be called.
+ * Defines how a service executes a step and how it undoes the step. Immutable: each method returns
+ * a new instance. Before a step is served, one of {@link #undo}, {@link #nothingToUndo} and {@link
+ * #cannotBeUndone} must be called.
+ *
  * @param <C> the type of the command
  * @param <A> the type of the answer
  */
 public final class Step<C, A> {
-  private static final int MOST_THREADS = 1_024;
+  private static final int MAX_THREADS = 1_024;
 
-  private final Doing<C, A> doing;
-  private final Undoing undoing;
+  private final Definition<C, A> definition;
+  private final UndoMode undoMode;
   private final @Nullable Sequel<C, A> undo;
   private final @Nullable Sequel<C, A> confirm;
   private final boolean outside;
   private final int threads;
 
-  /**
-   * Executes a step.
-   */
+  /** Executes a step. */
   @FunctionalInterface
   public interface Work<C, A> {
     /**
      * Applies the step's effect.
-     * @return the answer, which is passed to later steps, the undo and the confirmation; may be null
+     *
+     * @return the answer, which is passed to later steps, the undo and the confirmation; may be
+     *     null
      * @throws StepRefused to refuse the step permanently; any other exception causes a retry
      */
     @Nullable A on(C command, StepCall call) throws Exception;
   }
 
-  /**
-   * Undoes or confirms a step. It is retried until it succeeds.
-   */
+  /** Undoes or confirms a step. It is retried until it succeeds. */
   @FunctionalInterface
   public interface Sequel<C, A> {
     /**
      * Applies the undo or the confirmation.
-     * @param answer the value that the step returned; null in the undo of an {@link #outside} step that has not returned
+     *
+     * @param answer the value that the step returned; null in the undo of an {@link #outside} step
+     *     that has not returned
      */
     void on(C command, @Nullable A answer, StepCall call) throws Exception;
   }
 
-  private enum Undoing {
+  private enum UndoMode {
     NOT_SAID,
     POSSIBLE,
     IMPOSSIBLE
   }
 
-  private record Doing<C, A>(String name, Type command, Type answer, Work<C, A> work) {}
+  private record Definition<C, A>(String name, Type command, Type answer, Work<C, A> work) {}
 
   private Step(
-      Doing<C, A> doing,
-      Undoing undoing,
+      Definition<C, A> definition,
+      UndoMode undoMode,
       @Nullable Sequel<C, A> undo,
       @Nullable Sequel<C, A> confirm,
       boolean outside,
       int threads) {
-    this.doing = doing;
-    this.undoing = undoing;
+    this.definition = definition;
+    this.undoMode = undoMode;
     this.undo = undo;
     this.confirm = confirm;
     this.outside = outside;
@@ -69,6 +72,7 @@ public final class Step<C, A> {
 
   /**
    * Creates a step.
+   *
    * @param name the name used in the {@link Saga}, which is also the name of the step's topic
    */
   public static <C, A> Step<C, A> of(
@@ -76,13 +80,11 @@ public final class Step<C, A> {
     return ofTypes(name, command, answer, work);
   }
 
-  /**
-   * Creates a step with generic types, such as {@code List<Seat>}.
-   */
+  /** Creates a step with generic types, such as {@code List<Seat>}. */
   public static <C, A> Step<C, A> ofTypes(String name, Type command, Type answer, Work<C, A> work) {
     return new Step<>(
-        new Doing<>(Saga.checked(name), command, answer, work),
-        Undoing.NOT_SAID,
+        new Definition<>(Saga.checked(name), command, answer, work),
+        UndoMode.NOT_SAID,
         null,
         null,
         false,
@@ -90,60 +92,63 @@ public final class Step<C, A> {
   }
 
   /**
-   * Sets the function that undoes the step's effect. It is not called for a step that never had an effect.
+   * Sets the function that undoes the step's effect. It is not called for a step that never had an
+   * effect.
    */
   public Step<C, A> undo(Sequel<C, A> work) {
-    return new Step<>(doing, Undoing.POSSIBLE, work, confirm, outside, threads);
+    return new Step<>(definition, UndoMode.POSSIBLE, work, confirm, outside, threads);
   }
 
   /**
-   * Declares that the step's effect may remain when the saga turns back, for example because the step only reads or sends a notice.
+   * Declares that the step's effect may remain when the saga turns back, for example because the
+   * step only reads or sends a notice.
    */
   public Step<C, A> nothingToUndo() {
     return undo((command, answer, call) -> {});
   }
 
   /**
-   * Declares that the step cannot be undone, so it must be the pivot or come after it. The step refuses a saga that places it elsewhere.
+   * Declares that the step cannot be undone, so it must be the pivot or come after it. The step
+   * refuses a saga that places it elsewhere.
    */
   public Step<C, A> cannotBeUndone() {
-    return new Step<>(doing, Undoing.IMPOSSIBLE, null, confirm, outside, threads);
+    return new Step<>(definition, UndoMode.IMPOSSIBLE, null, confirm, outside, threads);
   }
 
   /**
-   * Makes the step try-confirm-cancel: the step only reserves, and the given function is called when all steps of the saga are done.
+   * Makes the step try-confirm-cancel: the step only reserves, and the given function is called
+   * when all steps of the saga are done.
    */
   public Step<C, A> confirm(Sequel<C, A> work) {
-    return new Step<>(doing, undoing, undo, work, outside, threads);
+    return new Step<>(definition, undoMode, undo, work, outside, threads);
   }
 
   /**
-   * Declares that the step's effect is outside the database, so the step may run several times. The step must pass {@link StepCall#id} to the provider as the idempotency key, and its undo must cancel by that id. The undo also runs after a refusal, because an earlier attempt may have succeeded.
+   * Declares that the step's effect is outside the database, so the step may run several times. The
+   * step must pass {@link StepCall#id} to the provider as the idempotency key, and its undo must
+   * cancel by that id. The undo also runs after a refusal, because an earlier attempt may have
+   * succeeded.
    */
   public Step<C, A> outside() {
-    return new Step<>(doing, undoing, undo, confirm, true, threads);
+    return new Step<>(definition, undoMode, undo, confirm, true, threads);
   }
 
-  /**
-   * Sets the number of commands that are processed concurrently: 1 to 1,024, 8 by default.
-   */
+  /** Sets the number of commands that are processed concurrently: 1 to 1,024, 8 by default. */
   public Step<C, A> concurrency(int count) {
-    if (count < 1 || count > MOST_THREADS) {
+    if (count < 1 || count > MAX_THREADS) {
       throw new IllegalArgumentException(
-          "the concurrency is 1 to " + MOST_THREADS + ", not " + count);
+          "the concurrency is 1 to " + MAX_THREADS + ", not " + count);
     }
-    return new Step<>(doing, undoing, undo, confirm, outside, count);
+    return new Step<>(definition, undoMode, undo, confirm, outside, count);
   }
 
-  /**
-   * Returns the step's name.
-   */
+  /** Returns the step's name. */
   public String name() {
-    return doing.name();
+    return definition.name();
   }
 
   void check(boolean hasDatabase) {
-    if (undoing == Undoing.NOT_SAID) {
+    if (undoMode == UndoMode.NOT_SAID) {
       throw new IllegalArgumentException(
           "step "
               + name()
@@ -164,7 +169,7 @@ public final class Step<C, A> {
   }
 
   boolean canBeUndone() {
-    return undoing == Undoing.POSSIBLE;
+    return undoMode == UndoMode.POSSIBLE;
   }
 
   boolean wantsConfirmation() {
@@ -179,35 +184,39 @@ public final class Step<C, A> {
     return threads;
   }
 
-  /**
-   * Executes the step, and returns its answer as JSON.
-   */
-  String run(Members command, @Nullable Connection connection, Payloads payloads) throws Exception {
+  /** Executes the step, and returns its answer as JSON. */
+  String run(JsonMembers command, @Nullable Connection connection, PayloadCodec payloadCodec)
+      throws Exception {
     if (!canBeUndone() && command.text("place").equals("before-pivot")) {
       throw new StepRefused(
           "step " + name() + " cannot be undone: make it the pivot, or put it behind that");
     }
-    return payloads.write(
+    return payloadCodec.write(
         "the answer of " + name(),
-        doing.work().on(commandOf(command, payloads), new StepCall(command, connection)));
+        definition.work().on(commandOf(command, payloadCodec), new StepCall(command, connection)));
   }
 
-  /**
-   * Undoes or confirms the step, as the command specifies.
-   */
-  void follow(Members command, String answer, @Nullable Connection connection, Payloads payloads)
+  /** Undoes or confirms the step, as the command specifies. */
+  void undoOrConfirm(
+      JsonMembers command,
+      String answer,
+      @Nullable Connection connection,
+      PayloadCodec payloadCodec)
       throws Exception {
     String action = command.text("action");
     Sequel<C, A> sequel = action.equals("undo") ? undo : confirm;
     if (sequel == null) {
       throw new IllegalStateException("this instance has no " + action + " for step " + name());
     }
-    A answered = Types.cast(payloads.read("the answer of " + name(), answer, doing.answer()));
-    sequel.on(commandOf(command, payloads), answered, new StepCall(command, connection));
+    A answered =
+        UncheckedCasts.cast(
+            payloadCodec.read("the answer of " + name(), answer, definition.answer()));
+    sequel.on(commandOf(command, payloadCodec), answered, new StepCall(command, connection));
   }
 
-  private C commandOf(Members command, Payloads payloads) {
-    return Types.cast(
-        payloads.read("the command of " + name(), command.json("command"), doing.command()));
+  private C commandOf(JsonMembers command, PayloadCodec payloadCodec) {
+    return UncheckedCasts.cast(
+        payloadCodec.read(
+            "the command of " + name(), command.json("command"), definition.command()));
   }
 }

@@ -5,7 +5,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** As an application would have it. */
 final class Jackson implements SagaJson {
-  static final Payloads PAYLOADS = new Payloads(new Jackson());
+  static final PayloadCodec PAYLOADS = new PayloadCodec(new Jackson());
 
   private final JsonMapper mapper = new JsonMapper();
 

@@ -3,12 +3,12 @@ package io.escrowmq.saga;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.saga.coordinator.Event;
 import io.escrowmq.saga.coordinator.EventReader;
-import io.escrowmq.saga.coordinator.Letters;
+import io.escrowmq.saga.coordinator.OperatorActions;
+import io.escrowmq.saga.coordinator.SagaEvent;
+import io.escrowmq.saga.coordinator.SagaMessages;
 import io.escrowmq.saga.coordinator.SagaRow;
-import io.escrowmq.saga.coordinator.Steering;
-import io.escrowmq.saga.coordinator.Turn;
+import io.escrowmq.saga.coordinator.SagaStateMachine;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
 import io.escrowmq.spi.protocol.sagas.SagaWish;
 import java.nio.ByteBuffer;
@@ -34,11 +34,12 @@ final class PlayedSaga {
   private SagaEnd end;
 
   List<String> start(String body) {
-    return write(Turn.start((Event.Start) read(body), "0".repeat(32), "secret", nowMs));
+    return write(
+        SagaStateMachine.start((SagaEvent.Start) read(body), "0".repeat(32), "secret", nowMs));
   }
 
   List<String> answer(String body) {
-    Event.Answer answer = (Event.Answer) read(body);
+    SagaEvent.Answer answer = (SagaEvent.Answer) read(body);
     assertThat(answer.token().isOf(saga())).isTrue();
     return write(turn().answer(answer));
   }
@@ -65,8 +66,10 @@ final class PlayedSaga {
   }
 
   private List<String> steer(SagaWish.Kind kind) {
-    Optional<Turn.Effects> effects =
-        new Steering(turn(), Optional.empty()).steer(SagaWish.of(kind), "ann", "test").effects();
+    Optional<SagaStateMachine.Effects> effects =
+        new OperatorActions(turn(), Optional.empty())
+            .execute(SagaWish.of(kind), "ann", "test")
+            .effects();
     return effects.isEmpty() ? List.of() : write(effects.get());
   }
 
@@ -79,35 +82,35 @@ final class PlayedSaga {
     return conflicts;
   }
 
-  private static Event read(String body) {
+  private static SagaEvent read(String body) {
     return EventReader.read(ByteBuffer.wrap(body.getBytes(UTF_8)), 0);
   }
 
-  private io.escrowmq.saga.coordinator.Saga saga() {
+  private io.escrowmq.saga.coordinator.SagaInstance saga() {
     return SagaRow.read(row);
   }
 
-  private Turn turn() {
-    return new Turn(saga(), key -> Optional.ofNullable(payloads.get(key)), nowMs);
+  private SagaStateMachine turn() {
+    return new SagaStateMachine(saga(), key -> Optional.ofNullable(payloads.get(key)), nowMs);
   }
 
-  private List<String> write(Turn.Effects effects) {
+  private List<String> write(SagaStateMachine.Effects effects) {
     if (effects.changed()) {
       row = SagaRow.write(effects.saga());
-      assertThat(row.length).isLessThan(effects.saga().mostRowBytes());
+      assertThat(row.length).isLessThan(effects.saga().maxRowBytes());
     }
     payloads.putAll(effects.payloads());
     conflicts.addAll(effects.conflicts());
-    if (effects.timerAtMs() != io.escrowmq.saga.coordinator.Saga.NEVER) {
+    if (effects.timerAtMs() != io.escrowmq.saga.coordinator.SagaInstance.NEVER) {
       timers.add(effects.timerAtMs());
     }
     List<String> commands = new ArrayList<>();
-    for (Letters.Letter letter : effects.letters()) {
+    for (SagaMessages.OutgoingMessage outgoingMessage : effects.messages()) {
       assertThat(end).as("nothing is sent after the end").isNull();
-      if (letter.topic().endsWith("-ended")) {
-        end = SagaEnd.parse(letter.body());
+      if (outgoingMessage.topic().endsWith("-ended")) {
+        end = SagaEnd.parse(outgoingMessage.body());
       } else {
-        commands.add(letter.body());
+        commands.add(outgoingMessage.body());
       }
     }
     return commands;

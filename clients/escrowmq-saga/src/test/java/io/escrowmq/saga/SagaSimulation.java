@@ -142,7 +142,7 @@ final class SagaSimulation {
   }
 
   private void deliver(String message) throws Exception {
-    Members command = Members.of(message);
+    JsonMembers command = JsonMembers.of(message);
     if (!command.has("action")) {
       server.answer(message).forEach(this::send);
     } else if (command.text("action").equals("compose")) {
@@ -204,37 +204,37 @@ final class SagaSimulation {
       }
     }
 
-    Answer answer(Members command) throws Exception {
+    StepReply answer(JsonMembers command) throws Exception {
       String action = command.text("action");
       if (sabotage == Sabotage.ONLY_ANSWERED_STEPS_ARE_UNDONE
           && action.equals("undo")
           && !command.has("answer")) {
-        return Answer.DONE;
+        return StepReply.DONE;
       }
       if (sabotage == Sabotage.SILENCE_OF_THE_PIVOT_IS_A_NO && action.equals("settle")) {
-        return Answer.refused("\"silent\"", false);
+        return StepReply.refused("\"silent\"", false);
       }
       refusing = false;
-      Answer answer;
+      StepReply stepReply;
       try {
-        answer =
-            new Participant(step, Optional.of(new Transactions(command)), Jackson.PAYLOADS)
+        stepReply =
+            new StepParticipant(step, Optional.of(new Transactions(command)), Jackson.PAYLOADS)
                 .answer(command);
       } catch (Died | StepRefused | IllegalStateException e) {
-        answer = Answer.failed(e.toString());
+        stepReply = StepReply.failed(e.toString());
       }
-      return falsified(answer);
+      return falsified(stepReply);
     }
 
-    private Answer falsified(Answer answer) {
+    private StepReply falsified(StepReply stepReply) {
       if (sabotage == Sabotage.REFUSAL_IGNORES_THE_ROW
           && refusing
-          && answer.members().startsWith("\"done\"")) {
-        return Answer.refused("\"no\"", false);
+          && stepReply.members().startsWith("\"done\"")) {
+        return StepReply.refused("\"no\"", false);
       }
       return sabotage == Sabotage.REFUSED_OUTSIDE_STEP_IS_NOT_UNDONE
-          ? new Answer(answer.members().replace(",\"undo\":true", ""))
-          : answer;
+          ? new StepReply(stepReply.members().replace(",\"undo\":true", ""))
+          : stepReply;
     }
 
     Optional<String> judge(boolean complete) throws SQLException {
@@ -254,9 +254,9 @@ final class SagaSimulation {
 
     /** Between two of them, anything else may happen. */
     private final class Transactions implements LocalTransactions {
-      private final Members command;
+      private final JsonMembers command;
 
-      Transactions(Members command) {
+      Transactions(JsonMembers command) {
         this.command = command;
       }
 

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 final class SagaTest {
   private static final Saga<String> EMPTY = Saga.of("s", String.class);
 
-  private static Members request(String step, String answers) {
-    return Members.of(
+  private static JsonMembers request(String step, String answers) {
+    return JsonMembers.of(
         "{\"step\":\""
             + step
             + "\",\"input\":\"in\",\"answers\":"
@@ -72,14 +72,14 @@ final class SagaTest {
   @Test
   void aSagaThatBeganWithOtherStepsIsServedByWhoKeepsTheirFunctions() {
     Saga<String> updated = EMPTY.step("new", it -> it);
-    Members old = request("old", "{\"a\": {\"n\":\"},\"}, \"price\":19.900}");
+    JsonMembers old = request("old", "{\"a\": {\"n\":\"},\"}, \"price\":19.900}");
 
     assertThat(updated.compose(old, Jackson.PAYLOADS).members()).contains("failed", "retired");
     assertThat(
             updated
                 .retired("old", (_, done) -> done.get("price", BigDecimal.class))
                 .compose(old, Jackson.PAYLOADS))
-        .isEqualTo(Answer.composed("old", "19.900"));
+        .isEqualTo(StepReply.composed("old", "19.900"));
   }
 
   @Test
@@ -111,15 +111,15 @@ final class SagaTest {
         Statement statement = kept.createStatement()) {
       statement.execute(Fence.ddl("H2"));
       Step<String, String> step = Step.of("a", String.class, String.class, (command, _) -> command);
-      Participant service =
-          new Participant(
+      StepParticipant service =
+          new StepParticipant(
               step.cannotBeUndone(), Optional.of(LocalTransactions.of(source)), Jackson.PAYLOADS);
       String command =
           "{\"id\":\"%s\",\"action\":\"%s\",\"place\":\"before-pivot\",\"command\":\"x\",\"answer\":1}";
 
-      assertThat(service.answer(Members.of(command.formatted("1", "do"))).members())
+      assertThat(service.answer(JsonMembers.of(command.formatted("1", "do"))).members())
           .contains("refused", "make it the pivot");
-      assertThatThrownBy(() -> service.answer(Members.of(command.formatted("2", "undo"))))
+      assertThatThrownBy(() -> service.answer(JsonMembers.of(command.formatted("2", "undo"))))
           .hasMessageContaining("another database");
     }
   }

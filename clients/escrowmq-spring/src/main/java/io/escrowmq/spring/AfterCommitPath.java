@@ -5,24 +5,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends messages as plain sends after the commit. Messages that are unsent when the application crashes are lost.
+ * Sends messages as plain sends after the commit. Messages that are unsent when the application
+ * crashes are lost.
  */
 record AfterCommitPath(PlainSender plain) implements CommitPath {
 
   private static final Logger log = LoggerFactory.getLogger(AfterCommitPath.class);
 
   @Override
-  public Held hold(List<MessageDraft> messages) {
-    return new Held() {
+  public PendingMessages hold(List<MessageDraft> messages) {
+    return new PendingMessages() {
       @Override
       public void committed() {
-        plain.sendLate(
+        plain.sendAfterCommit(
             messages,
-            (message, why) ->
+            (message, cause) ->
                 log.error(
                     "{} is lost: its transaction committed, and it could not be sent",
                     message,
-                    why));
+                    cause));
       }
 
       @Override

@@ -20,9 +20,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/**
- * The application's own database, in whose transactions messages take part. Thread-safe.
- */
+/** The application's own database, in whose transactions messages take part. Thread-safe. */
 public final class BusinessDatabase {
 
   private static final Logger log = LoggerFactory.getLogger(BusinessDatabase.class);
@@ -37,9 +35,7 @@ public final class BusinessDatabase {
     return source;
   }
 
-  /**
-   * An action on a connection.
-   */
+  /** An action on a connection. */
   @FunctionalInterface
   interface OnConnection<T> {
     T apply(Connection connection) throws SQLException;
@@ -47,6 +43,7 @@ public final class BusinessDatabase {
 
   /**
    * Runs an action within the current transaction.
+   *
    * @throws IllegalStateException if the transaction is not one of this database
    */
   <T> T inTransaction(OnConnection<T> action) throws SQLException {
@@ -55,12 +52,12 @@ public final class BusinessDatabase {
     boolean own =
         CurrentTransaction.find().map(it -> it.commits(bound)).orElseGet(() -> bound != null);
     if (!own) {
-      throw foreign();
+      throw wrongDatabase();
     }
     Connection connection = DataSourceUtils.getConnection(source);
     try {
       if (connection.getAutoCommit()) {
-        throw foreign();
+        throw wrongDatabase();
       }
       return action.apply(connection);
     } finally {
@@ -68,7 +65,7 @@ public final class BusinessDatabase {
     }
   }
 
-  private static IllegalStateException foreign() {
+  private static IllegalStateException wrongDatabase() {
     return new IllegalStateException(
         "the transaction is not one of the database that messages belong to: its transaction"
             + " manager has another DataSource; mark the right one as @Primary, or send outside of"
@@ -76,7 +73,8 @@ public final class BusinessDatabase {
   }
 
   /**
-   * Returns the data source that transaction managers bind, which is the target behind any transaction-aware proxy.
+   * Returns the data source that transaction managers bind, which is the target behind any
+   * transaction-aware proxy.
    */
   static DataSource target(DataSource source) {
     DataSource target = source;
@@ -87,10 +85,8 @@ public final class BusinessDatabase {
     return target;
   }
 
-  /**
-   * Runs an action in a new transaction that is always rolled back.
-   */
-  void inVain(Runnable action) {
+  /** Runs an action in a new transaction that is always rolled back. */
+  void runAndRollBack(Runnable action) {
     TransactionTemplate transaction =
         new TransactionTemplate(new DataSourceTransactionManager(source));
     transaction.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
@@ -101,7 +97,8 @@ public final class BusinessDatabase {
   }
 
   /**
-   * Returns whether the database is embedded in this process, as is common in development: H2, HSQLDB or Derby.
+   * Returns whether the database is embedded in this process, as is common in development: H2,
+   * HSQLDB or Derby.
    */
   public boolean isEmbedded() throws SQLException {
     try (Connection connection = source.getConnection()) {
@@ -111,9 +108,7 @@ public final class BusinessDatabase {
     }
   }
 
-  /**
-   * Returns whether the function {@code escrowmq_send} exists.
-   */
+  /** Returns whether the function {@code escrowmq_send} exists. */
   boolean canEnqueue() throws SQLException {
     try (Connection connection = source.getConnection()) {
       if (!product(connection).startsWith("PostgreSQL")) {
@@ -140,15 +135,14 @@ public final class BusinessDatabase {
     }
   }
 
-  /**
-   * Returns whether the table exists and this application can read it.
-   */
+  /** Returns whether the table exists and this application can read it. */
   boolean hasTable(String name) throws SQLException {
-    return answers("select 1 from " + name + " where 1 = 0");
+    return canQuery("select 1 from " + name + " where 1 = 0");
   }
 
   /**
    * Creates the journal and inbox tables if they are missing.
+   *
    * @throws SQLException if the database rejects the statements
    */
   public void createTables() throws SQLException {
@@ -190,7 +184,7 @@ public final class BusinessDatabase {
     }
   }
 
-  private boolean answers(String sql) throws SQLException {
+  private boolean canQuery(String sql) throws SQLException {
     try (Connection connection = source.getConnection();
         Statement statement = connection.createStatement()) {
       return statement.execute(sql);
@@ -207,7 +201,8 @@ public final class BusinessDatabase {
   }
 
   /**
-   * Returns whether the table does not exist. PostgreSQL reports 42P01, the others 42S02, and H2 also 42S03 and 42S04.
+   * Returns whether the table does not exist. PostgreSQL reports 42P01, the others 42S02, and H2
+   * also 42S03 and 42S04.
    */
   private static boolean isMissing(SQLException e) {
     String state = String.valueOf(e.getSQLState());

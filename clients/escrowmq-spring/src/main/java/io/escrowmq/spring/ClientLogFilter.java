@@ -14,7 +14,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.MessageFormatter;
 
 /**
- * Forwards the official client's log events to SLF4J; see {@link ClientLog}. The client's logging library instantiates this filter by name and consults it first, so the application's log levels apply.
+ * Forwards the official client's log events to SLF4J; see {@link ClientLog}. The client's logging
+ * library instantiates this filter by name and consults it first, so the application's log levels
+ * apply.
  */
 public final class ClientLogFilter extends TurboFilter {
 
@@ -44,9 +46,9 @@ public final class ClientLogFilter extends TurboFilter {
     }
     Object[] present = values == null ? NONE : values;
     Throwable cause = cause(present, failure);
-    if (saysThatATopicIsAbsent(text, cause)) {
+    if (isTopicMissing(text, cause)) {
       own.atDebug().setCause(failure).log(text, present);
-    } else if (cause != null && saysThatNoServerAnswers(cause) && !own.isDebugEnabled()) {
+    } else if (cause != null && isServerUnreachable(cause) && !own.isDebugEnabled()) {
       // Omits the stack trace, because the error repeats for each queue every few seconds while no
       // server is reachable.
       String line = MessageFormatter.basicArrayFormat(text, present);
@@ -57,27 +59,24 @@ public final class ClientLogFilter extends TurboFilter {
     return FilterReply.DENY;
   }
 
-  /**
-   * The client wraps the failure when it looks up a topic route.
-   */
-  private static boolean saysThatNoServerAnswers(Throwable failure) {
+  /** The client wraps the failure when it looks up a topic route. */
+  private static boolean isServerUnreachable(Throwable failure) {
     return failure instanceof RemotingException
         || (failure instanceof IllegalStateException
             && failure.getCause() instanceof RemotingException);
   }
 
-  /**
-   * The client often passes the exception as the last argument.
-   */
+  /** The client often passes the exception as the last argument. */
   private static @Nullable Throwable cause(Object[] values, @Nullable Throwable failure) {
     boolean isLast = values.length > 0 && values[values.length - 1] instanceof Throwable;
     return failure == null && isLast ? (Throwable) values[values.length - 1] : failure;
   }
 
   /**
-   * A missing topic is normal before the first message, and a send to such a topic throws an exception anyway.
+   * A missing topic is normal before the first message, and a send to such a topic throws an
+   * exception anyway.
    */
-  private static boolean saysThatATopicIsAbsent(String text, @Nullable Throwable failure) {
+  private static boolean isTopicMissing(String text, @Nullable Throwable failure) {
     return ABSENT_TOPIC.contains(text)
         || (failure instanceof MQClientException refusal
             && refusal.getResponseCode() == ResponseCode.TOPIC_NOT_EXIST);

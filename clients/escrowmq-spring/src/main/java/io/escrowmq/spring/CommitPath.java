@@ -2,27 +2,26 @@ package io.escrowmq.spring;
 
 import java.util.List;
 
-/**
- * A strategy for making messages part of a database transaction.
- */
+/** A strategy for making messages part of a database transaction. */
 interface CommitPath {
 
   /**
    * Holds the messages. Called within the transaction, just before the commit.
+   *
    * @return the actions to run after the transaction
    * @throws SendFailedException if the messages cannot join the transaction, which then rolls back
    */
-  Held hold(List<MessageDraft> messages);
+  PendingMessages hold(List<MessageDraft> messages);
 
-  /**
-   * Returns whether the database assigns message ids when the messages are held.
-   */
-  default boolean givesIds() {
+  /** Returns whether the database assigns message ids when the messages are held. */
+  default boolean assignsIds() {
     return false;
   }
 
   /**
-   * Like {@link #hold}, for a path where {@link #givesIds} is true; no action is needed after the transaction.
+   * Like {@link #hold}, for a path where {@link #assignsIds} is true; no action is needed after the
+   * transaction.
+   *
    * @return the id of the message
    */
   default String holdForId(MessageDraft message) {
@@ -30,25 +29,20 @@ interface CommitPath {
   }
 
   /**
-   * Connects if this application may have undecided transactions whose check-backs no other instance answers.
+   * Connects if this application may have undecided transactions whose check-backs no other
+   * instance answers.
    */
   default void resume() {}
 
-  /**
-   * Connects ahead of the first message. If that fails, the first message connects.
-   */
+  /** Connects ahead of the first message. If that fails, the first message connects. */
   default void connect() {}
 
-  /**
-   * Messages that wait for the outcome of the transaction. Neither method throws.
-   */
-  interface Held {
+  /** Messages that wait for the outcome of the transaction. Neither method throws. */
+  interface PendingMessages {
 
-    /**
-     * Needs no action.
-     */
-    Held NOTHING =
-        new Held() {
+    /** Needs no action. */
+    PendingMessages NOTHING =
+        new PendingMessages() {
           @Override
           public void committed() {}
 
@@ -56,31 +50,25 @@ interface CommitPath {
           public void rolledBack() {}
         };
 
-    /**
-     * Combines several parts that share one outcome.
-     */
-    static Held all(List<Held> parts) {
-      return new Held() {
+    /** Combines several parts that share one outcome. */
+    static PendingMessages all(List<PendingMessages> parts) {
+      return new PendingMessages() {
         @Override
         public void committed() {
-          parts.forEach(Held::committed);
+          parts.forEach(PendingMessages::committed);
         }
 
         @Override
         public void rolledBack() {
-          parts.forEach(Held::rolledBack);
+          parts.forEach(PendingMessages::rolledBack);
         }
       };
     }
 
-    /**
-     * Called after the transaction has committed.
-     */
+    /** Called after the transaction has committed. */
     void committed();
 
-    /**
-     * Called after the transaction has rolled back.
-     */
+    /** Called after the transaction has rolled back. */
     void rolledBack();
   }
 }

@@ -10,26 +10,27 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * The state of the current thread's transaction, as reported by its transaction manager; see {@link WatchedTransactions}. It is suspended and resumed with the transaction. Confined to the transaction's thread.
+ * The state of the current thread's transaction, as reported by its transaction manager; see {@link
+ * WatchedTransactions}. It is suspended and resumed with the transaction. Confined to the
+ * transaction's thread.
  */
 final class CurrentTransaction implements TransactionSynchronization {
 
   private final Set<Object> resources;
   private final boolean global;
-  private final List<Runnable> lastCalls = new ArrayList<>();
+  private final List<Runnable> finalCallbacks = new ArrayList<>();
   private Phase phase = Phase.OPEN;
 
   private enum Phase {
     OPEN,
-    /**
-     * All before-commit callbacks have run; JPA may still flush rows and call entity listeners.
-     */
+    /** All before-commit callbacks have run; JPA may still flush rows and call entity listeners. */
     COMMITTING,
     OVER
   }
 
   /**
    * Creates the state of a transaction that has just begun.
+   *
    * @param resources the resources that its manager bound to the thread, compared by identity
    * @param global whether databases enlist in the transaction automatically (JTA)
    */
@@ -38,9 +39,7 @@ final class CurrentTransaction implements TransactionSynchronization {
     this.global = global;
   }
 
-  /**
-   * Returns the current transaction; empty if there is none, or if its manager is not watched.
-   */
+  /** Returns the current transaction; empty if there is none, or if its manager is not watched. */
   static Optional<CurrentTransaction> find() {
     return TransactionSynchronizationManager.isSynchronizationActive()
         ? TransactionSynchronizationManager.getSynchronizations().stream()
@@ -50,44 +49,35 @@ final class CurrentTransaction implements TransactionSynchronization {
         : Optional.empty();
   }
 
-  /**
-   * Returns whether the transaction commits the given thread-bound resource.
-   */
+  /** Returns whether the transaction commits the given thread-bound resource. */
   boolean commits(@Nullable Object resource) {
     return global || (resource != null && resources.contains(resource));
   }
 
-  /**
-   * Returns whether the commit is in progress, so that new messages must be held immediately.
-   */
+  /** Returns whether the commit is in progress, so that new messages must be held immediately. */
   boolean isCommitting() {
     return phase == Phase.COMMITTING;
   }
 
-  /**
-   * Returns whether the transaction has completed, so that nothing can join it any more.
-   */
-  boolean isOver() {
+  /** Returns whether the transaction has completed, so that nothing can join it any more. */
+  boolean isCompleted() {
     return phase == Phase.OVER;
   }
 
-  /**
-   * Registers an action for the last moment at which a failure still causes a rollback.
-   */
-  void beforeEnd(Runnable lastCall) {
-    lastCalls.add(lastCall);
+  /** Registers an action for the last moment at which a failure still causes a rollback. */
+  void beforeEnd(Runnable callback) {
+    finalCallbacks.add(callback);
   }
 
-  /**
-   * Called just before the manager commits. An exception thrown here causes a rollback.
-   */
+  /** Called just before the manager commits. An exception thrown here causes a rollback. */
   void committing() {
     phase = Phase.COMMITTING;
-    lastCalls.forEach(Runnable::run);
+    finalCallbacks.forEach(Runnable::run);
   }
 
   /**
-   * Runs before the other callbacks, whose messages are then known to be too late for the transaction.
+   * Runs before the other callbacks, whose messages are then known to be too late for the
+   * transaction.
    */
   @Override
   public int getOrder() {

@@ -12,22 +12,22 @@ import java.util.Optional;
 
 /**
  * Inserts one row per message in the transaction itself; see {@code docs/enqueue.md}.
+ *
  * @param table present if rows may be inserted without the function
  */
 record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table) implements CommitPath {
 
   /**
-   * The parameters are the topic, body, keys, tag, header names, header values, ordering key and delivery time.
+   * The parameters are the topic, body, keys, tag, header names, header values, ordering key and
+   * delivery time.
    */
   private static final String SEND =
       "select escrowmq_send(?, ?, message_keys => ?, tags => ?, properties => jsonb_object(?, ?),"
           + " ordering_key => ?, deliver_at => ?)";
 
-  /**
-   * The rows commit or roll back with the transaction, so no action is needed afterwards.
-   */
+  /** The rows commit or roll back with the transaction, so no action is needed afterwards. */
   @Override
-  public Held hold(List<MessageDraft> messages) {
+  public PendingMessages hold(List<MessageDraft> messages) {
     return write(
         messages.size(),
         connection -> {
@@ -38,12 +38,12 @@ record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table) imple
               send(connection, message);
             }
           }
-          return Held.NOTHING;
+          return PendingMessages.NOTHING;
         });
   }
 
   @Override
-  public boolean givesIds() {
+  public boolean assignsIds() {
     return true;
   }
 
@@ -58,7 +58,7 @@ record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table) imple
   }
 
   private boolean isDirect(MessageDraft message) {
-    return table.isPresent() && IntakeTable.takes(message);
+    return table.isPresent() && IntakeTable.accepts(message);
   }
 
   private <T> T write(int messages, BusinessDatabase.OnConnection<T> writing) {
@@ -70,9 +70,7 @@ record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table) imple
     }
   }
 
-  /**
-   * Inserts a message through the function, which validates it.
-   */
+  /** Inserts a message through the function, which validates it. */
   private static String send(Connection connection, MessageDraft message) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(SEND)) {
       statement.setString(1, message.topic());
@@ -94,7 +92,8 @@ record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table) imple
   }
 
   /**
-   * Binds the header names and values. Without headers both are null, because the function would spend time inspecting an empty object.
+   * Binds the header names and values. Without headers both are null, because the function would
+   * spend time inspecting an empty object.
    */
   static void setHeaders(PreparedStatement statement, int at, Map<String, String> headers)
       throws SQLException {

@@ -35,13 +35,14 @@ import org.springframework.messaging.handler.annotation.support.MessageHandlerMe
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Finds the {@link EscrowListener} methods of all beans, and delivers messages to them while the application runs. It starts last and stops first.
+ * Finds the {@link EscrowListener} methods of all beans, and delivers messages to them while the
+ * application runs. It starts last and stops first.
  */
 public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAware, SmartLifecycle {
 
   private static final Logger log = LoggerFactory.getLogger(EscrowListeners.class);
 
-  private static final Duration START_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
 
   private static final List<Class<? extends Annotation>> ANNOTATIONS =
       List.of(EscrowListener.class, EscrowDeadLetters.class);
@@ -51,24 +52,19 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
   private final ObjectProvider<OnceInDatabase> database;
   private final Supplier<ObservationRegistry> registry;
   private final Supplier<EscrowTemplate> template;
-  private final List<ListenerFactory.Found> found = new CopyOnWriteArrayList<>();
+  private final List<ListenerFactory.AnnotatedMethod> annotatedMethod =
+      new CopyOnWriteArrayList<>();
 
-  /**
-   * The containers by group.
-   */
+  /** The containers by group. */
   private final Map<String, ListenerContainer> running = new LinkedHashMap<>();
 
   private ListenerDefaults defaults = ListenerDefaults.NONE;
   private @Nullable ConfigurableBeanFactory beans;
 
-  /**
-   * Set only if the application's outbox has no client for these servers.
-   */
+  /** Set only if the application's outbox has no client for these servers. */
   private @Nullable SharedClient ownClient;
 
-  /**
-   * Creates the registry. No dependency is resolved before the first listener starts.
-   */
+  /** Creates the registry. No dependency is resolved before the first listener starts. */
   public EscrowListeners(
       ObjectProvider<ServerAddress> address,
       Supplier<MessageHandlerMethodFactory> methods,
@@ -78,6 +74,7 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
 
   /**
    * Creates the registry for listeners that appear in metrics and traces, and that can reply.
+   *
    * @param registry records each delivery
    * @param template sends the return values of methods to their requesters
    */
@@ -94,9 +91,7 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     this.template = template;
   }
 
-  /**
-   * Sets the defaults for all listeners. Call before the listeners start.
-   */
+  /** Sets the defaults for all listeners. Call before the listeners start. */
   public synchronized void setDefaults(ListenerDefaults defaults) {
     this.defaults = defaults;
   }
@@ -115,8 +110,8 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
   public Object postProcessAfterInitialization(Object bean, String name) {
     listenerMethods(AopUtils.getTargetClass(bean))
         .forEach(method ->
-            found.add(
-                new ListenerFactory.Found(
+            annotatedMethod.add(
+                new ListenerFactory.AnnotatedMethod(
                     bean,
                     AopUtils.selectInvocableMethod(method, bean.getClass()),
                     Optional.ofNullable(
@@ -138,10 +133,8 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
         : Set.of();
   }
 
-  /**
-   * No other bean depends on a bean that only receives, so a lazy one would never be created.
-   */
-  private void makeLazyListeners(ConfigurableListableBeanFactory factory) {
+  /** No other bean depends on a bean that only receives, so a lazy one would never be created. */
+  private void instantiateLazyListeners(ConfigurableListableBeanFactory factory) {
     for (String name : factory.getBeanDefinitionNames()) {
       BeanDefinition definition = factory.getMergedBeanDefinition(name);
       if (definition.isLazyInit() && definition.isSingleton() && !definition.isAbstract()) {
@@ -156,7 +149,7 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
   @Override
   public synchronized void start() {
     if (beans instanceof ConfigurableListableBeanFactory factory) {
-      makeLazyListeners(factory);
+      instantiateLazyListeners(factory);
     }
     // Validates all listeners before any of them waits for a server.
     running.putAll(containers());
@@ -166,7 +159,7 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
       // One listener is enough to detect that no server is reachable; the application starts
       // anyway.
       for (ListenerContainer container : running.values()) {
-        if (!container.awaitStart(START_PATIENCE)) {
+        if (!container.awaitStart(START_TIMEOUT)) {
           break;
         }
       }
@@ -176,9 +169,7 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     }
   }
 
-  /**
-   * Sends and listeners share one client, with its connections and threads.
-   */
+  /** Sends and listeners share one client, with its connections and threads. */
   private SharedClient client(BeanFactory factory) {
     ServerAddress servers = address.getObject();
     Outbox outbox = factory.getBeanProvider(Outbox.class).getIfUnique();
@@ -192,7 +183,7 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
 
   private Map<String, ListenerContainer> containers() {
     Map<String, ListenerContainer> all = new LinkedHashMap<>();
-    if (found.isEmpty()) {
+    if (annotatedMethod.isEmpty()) {
       return all;
     }
     ConfigurableBeanFactory application =
@@ -205,9 +196,9 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
             database,
             new MessageObservations(registry.get()),
             template);
-    for (ListenerFactory.Found one : found) {
+    for (ListenerFactory.AnnotatedMethod one : annotatedMethod) {
       ListenerContainer container = factory.container(one, defaults);
-      String group = container.subscription().group();
+      String group = container.listenerConfig().group();
       ListenerContainer other = all.putIfAbsent(group, container);
       if (other != null) {
         throw new SetupException(
@@ -224,7 +215,8 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
   }
 
   /**
-   * Waits without holding the lock, because a listener that is finishing its last message may pause another listener.
+   * Waits without holding the lock, because a listener that is finishing its last message may pause
+   * another listener.
    */
   @Override
   public void stop() {
@@ -242,15 +234,16 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     }
   }
 
-  /**
-   * Returns the current state of all listeners.
-   */
+  /** Returns the current state of all listeners. */
   public synchronized List<ListenerState> states() {
     return running.values().stream().map(ListenerContainer::state).toList();
   }
 
   /**
-   * Stops a listener from receiving further messages in this process. Messages in progress are finished, and other instances of the application continue. Returns immediately, so a listener can call this method.
+   * Stops a listener from receiving further messages in this process. Messages in progress are
+   * finished, and other instances of the application continue. Returns immediately, so a listener
+   * can call this method.
+   *
    * @throws IllegalArgumentException if no listener has the group
    */
   public void pause(String group) {
@@ -259,6 +252,7 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
 
   /**
    * Resumes a paused listener, or starts one that does not start automatically.
+   *
    * @throws IllegalArgumentException if no listener has the group
    */
   public void resume(String group) {
@@ -275,14 +269,15 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
   }
 
   /**
-   * Returns the reasons why listeners receive nothing or fail, one line each; empty if all are healthy.
+   * Returns the reasons why listeners receive nothing or fail, one line each; empty if all are
+   * healthy.
    */
   public List<String> troubles() {
     return Stream.concat(databaseTrouble().stream(), receiving()).toList();
   }
 
   private Optional<String> databaseTrouble() {
-    return found.stream().anyMatch(ListenerFactory.Found::once)
+    return annotatedMethod.stream().anyMatch(ListenerFactory.AnnotatedMethod::once)
         ? Optional.ofNullable(database.getIfAvailable()).flatMap(OnceInDatabase::trouble)
         : Optional.empty();
   }

@@ -28,9 +28,7 @@ public final class EscrowStreams implements SmartLifecycle {
   private final boolean autoStartup;
   private final Consumer<Streams.Builder> defaults;
 
-  /**
-   * The running instances by topology name.
-   */
+  /** The running instances by topology name. */
   private final Map<String, Streams> running = new ConcurrentSkipListMap<>();
 
   /**
@@ -40,6 +38,7 @@ public final class EscrowStreams implements SmartLifecycle {
 
   /**
    * Creates the runner. No bean is resolved before it starts.
+   *
    * @param beans must contain an {@link Outbox}, and may contain {@link StreamsCustomizer}s
    * @param autoStartup false if topologies run only after a call of {@link #start}
    * @param defaults the settings for all topologies
@@ -52,16 +51,17 @@ public final class EscrowStreams implements SmartLifecycle {
   }
 
   /**
-   * Returns the instance of a topology, for reading its tables. It may be obtained and kept before the topology runs; until then its methods throw {@link IllegalStateException}. Closing it has no effect, because it stops with the application.
+   * Returns the instance of a topology, for reading its tables. It may be obtained and kept before
+   * the topology runs; until then its methods throw {@link IllegalStateException}. Closing it has
+   * no effect, because it stops with the application.
+   *
    * @param application the name that was passed to {@link Topology#of}
    */
   public Streams of(String application) {
-    return new Named(application);
+    return new StreamsProxy(application);
   }
 
-  /**
-   * Returns the tasks of this process, by the name of their running topology.
-   */
+  /** Returns the tasks of this process, by the name of their running topology. */
   public Map<String, List<Task>> tasks() {
     Map<String, List<Task>> all = new TreeMap<>();
     running.forEach((name, streams) -> all.put(name, streams.tasks()));
@@ -69,12 +69,13 @@ public final class EscrowStreams implements SmartLifecycle {
   }
 
   /**
-   * Returns the problems that stall topologies, and the parked tasks, one line each; empty if all are healthy.
+   * Returns the problems that stall topologies, and the parked tasks, one line each; empty if all
+   * are healthy.
    */
   public List<String> troubles() {
     return running.entrySet().stream()
-        .flatMap(
-            one -> troubles(one.getKey(), one.getValue()).map(why -> one.getKey() + ": " + why))
+        .flatMap(one ->
+            troubles(one.getKey(), one.getValue()).map(reason -> one.getKey() + ": " + reason))
         .toList();
   }
 
@@ -86,13 +87,14 @@ public final class EscrowStreams implements SmartLifecycle {
 
   private static Optional<String> parking(String application, Task task) {
     return task.stop()
-        .map(why ->
+        .map(reason ->
             "task %s on %s is parked until './mq streams resume %s': %s"
-                .formatted(task.name(), task.broker(), application, why));
+                .formatted(task.name(), task.broker(), application, reason));
   }
 
   /**
    * Starts all topologies. Returns even if no server is reachable.
+   *
    * @throws SetupException if a topology cannot run, in which case none runs
    */
   @Override
@@ -131,9 +133,9 @@ public final class EscrowStreams implements SmartLifecycle {
     }
   }
 
-  private static SetupException failure(String what, RuntimeException cause, String remedy) {
-    String why = String.valueOf(cause.getMessage()).replaceFirst("\\.$", "");
-    SetupException failure = new SetupException(what + ": " + why, remedy);
+  private static SetupException failure(String problem, RuntimeException cause, String remedy) {
+    String reason = String.valueOf(cause.getMessage()).replaceFirst("\\.$", "");
+    SetupException failure = new SetupException(problem + ": " + reason, remedy);
     failure.initCause(cause);
     return failure;
   }
@@ -153,9 +155,7 @@ public final class EscrowStreams implements SmartLifecycle {
     return byName;
   }
 
-  /**
-   * Waits for the last commits, and hands the tasks over to the other instances.
-   */
+  /** Waits for the last commits, and hands the tasks over to the other instances. */
   @Override
   public synchronized void stop() {
     running.values().forEach(Streams::close);
@@ -167,9 +167,7 @@ public final class EscrowStreams implements SmartLifecycle {
     return !running.isEmpty();
   }
 
-  /**
-   * Starts just before listeners and saga steps, which may read tables.
-   */
+  /** Starts just before listeners and saga steps, which may read tables. */
   @Override
   public int getPhase() {
     return DEFAULT_PHASE - 1;
@@ -180,25 +178,24 @@ public final class EscrowStreams implements SmartLifecycle {
     return autoStartup;
   }
 
-  /**
-   * Delegates to the current instance with the name.
-   */
-  private final class Named implements Streams {
+  /** Delegates to the current instance with the name. */
+  private final class StreamsProxy implements Streams {
     private final String application;
 
-    private Named(String application) {
+    private StreamsProxy(String application) {
       this.application = application;
     }
 
     private Streams now() {
       Streams streams = started.get(application);
       if (streams == null) {
-        throw new IllegalStateException("topology " + application + " does not run: " + whyNot());
+        throw new IllegalStateException(
+            "topology " + application + " does not run: " + notRunningReason());
       }
       return streams;
     }
 
-    private String whyNot() {
+    private String notRunningReason() {
       if (!started.isEmpty()) {
         return "those that do are " + started.keySet();
       }

@@ -14,8 +14,8 @@ import org.springframework.messaging.support.GenericMessage;
 
 /**
  * Sends messages. Within a transaction, a message is part of the transaction: it becomes visible if
- * and only if the transaction commits, even if a process crashes in between. Outside a transaction, a
- * send returns once the message is stored. Thread-safe.
+ * and only if the transaction commits, even if a process crashes in between. Outside a transaction,
+ * a send returns once the message is stored. Thread-safe.
  *
  * <pre>{@code
  * @Transactional
@@ -34,6 +34,7 @@ public class EscrowTemplate {
 
   /**
    * Creates a template.
+   *
    * @param outbox sends the messages; shared by all templates of an application
    * @param converter converts payloads to bytes
    */
@@ -43,6 +44,7 @@ public class EscrowTemplate {
 
   /**
    * Creates a template whose sends appear in metrics and traces.
+   *
    * @param registry records each send
    */
   public EscrowTemplate(Outbox outbox, MessageConverter converter, ObservationRegistry registry) {
@@ -51,6 +53,7 @@ public class EscrowTemplate {
 
   /**
    * Creates a template with interceptors, which see each message before it is sent.
+   *
    * @param interceptors called in list order
    */
   public EscrowTemplate(
@@ -65,8 +68,12 @@ public class EscrowTemplate {
   }
 
   /**
-   * Sends a payload. Bytes and strings are sent unchanged, and any other type through the converter. For a {@link org.springframework.messaging.Message}, its payload and headers are sent.
-   * @throws SendFailedException if the message is not known to be stored; within a transaction this is thrown at the commit, and causes a rollback
+   * Sends a payload. Bytes and strings are sent unchanged, and any other type through the
+   * converter. For a {@link org.springframework.messaging.Message}, its payload and headers are
+   * sent.
+   *
+   * @throws SendFailedException if the message is not known to be stored; within a transaction this
+   *     is thrown at the commit, and causes a rollback
    * @throws IllegalStateException in a transaction that is read-only, or that messages cannot join
    */
   public void send(String topic, Object payload) {
@@ -74,15 +81,15 @@ public class EscrowTemplate {
   }
 
   /**
-   * Sends like {@link #send(String, Object)}, and returns the message's id and location. If messages are enqueued in the commit, the database assigns the id, so all messages of the transaction so far are written immediately.
+   * Sends like {@link #send(String, Object)}, and returns the message's id and location. If
+   * messages are enqueued in the commit, the database assigns the id, so all messages of the
+   * transaction so far are written immediately.
    */
   public SendReceipt sendForReceipt(String topic, Object payload) {
     return to(topic).sendForReceipt(payload);
   }
 
-  /**
-   * Starts building a message with further attributes, such as keys or a tag.
-   */
+  /** Starts building a message with further attributes, such as keys or a tag. */
   public OutgoingMessage to(String topic) {
     return new OutgoingMessage(this, topic);
   }
@@ -105,20 +112,19 @@ public class EscrowTemplate {
     return observations.sending(message, outbox.group(), outbox::sendAsync);
   }
 
-  <T> T request(MessageDraft message, Class<T> answer, Duration patience) {
-    return answer.cast(
-        required(converter.fromMessage(answerTo(message, patience), answer), answer));
+  <T> T request(MessageDraft message, Class<T> answer, Duration timeout) {
+    return answer.cast(required(converter.fromMessage(replyTo(message, timeout), answer), answer));
   }
 
-  Object request(MessageDraft message, AnswerType answer, Duration patience) {
-    return payload(answerTo(message, patience), answer);
+  Object request(MessageDraft message, ReplyType answer, Duration timeout) {
+    return payload(replyTo(message, timeout), answer);
   }
 
-  private GenericMessage<byte[]> answerTo(MessageDraft question, Duration patience) {
+  private GenericMessage<byte[]> replyTo(MessageDraft request, Duration timeout) {
     IncomingMessage answer =
         new IncomingMessage(
             observations.sending(
-                question, outbox.group(), observed -> outbox.request(observed, patience)));
+                request, outbox.group(), observed -> outbox.request(observed, timeout)));
     return new GenericMessage<>(answer.body(), answer.properties());
   }
 
@@ -131,6 +137,7 @@ public class EscrowTemplate {
 
   /**
    * Converts the payload of a received message.
+   *
    * @param wanted describes the target type
    */
   Object payload(org.springframework.messaging.Message<byte[]> message, MethodParameter wanted) {

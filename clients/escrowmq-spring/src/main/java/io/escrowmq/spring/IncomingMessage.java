@@ -2,7 +2,7 @@ package io.escrowmq.spring;
 
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
-import io.escrowmq.light.internal.Properties;
+import io.escrowmq.light.internal.PropertyCodec;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -13,15 +13,14 @@ import org.springframework.messaging.Message;
 import org.springframework.messaging.support.GenericMessage;
 
 /**
- * A message that a listener receives. The listener method may take it in addition to the payload. Not thread-safe.
+ * A message that a listener receives. The listener method may take it in addition to the payload.
+ * Not thread-safe.
  */
 public final class IncomingMessage {
 
   private final Received message;
 
-  /**
-   * Takes precedence once it exists, because an interceptor may have modified it.
-   */
+  /** Takes precedence once it exists, because an interceptor may have modified it. */
   private @Nullable OfficialMessage official;
 
   IncomingMessage(Received message) {
@@ -29,29 +28,26 @@ public final class IncomingMessage {
   }
 
   /**
-   * Returns the message id, which is the same in every delivery and equals the sender's {@link SendReceipt#messageId}.
+   * Returns the message id, which is the same in every delivery and equals the sender's {@link
+   * SendReceipt#messageId}.
    */
   public String id() {
     return message.id();
   }
 
-  /**
-   * Returns the topic.
-   */
+  /** Returns the topic. */
   public String topic() {
     return official == null ? message.topic() : official.topic();
   }
 
-  /**
-   * Returns the payload bytes.
-   */
+  /** Returns the payload bytes. */
   public byte[] body() {
-    return official == null ? Wire.stored(message).unpackedByAnyMeans() : official.body();
+    return official == null ? Wire.stored(message).decompressWithAnyCodec() : official.body();
   }
 
   /** See {@link OutgoingMessage#tag}. */
   public Optional<String> tag() {
-    return header(Properties.TAG);
+    return header(PropertyCodec.TAG);
   }
 
   /** See {@link OutgoingMessage#keys}. */
@@ -59,25 +55,19 @@ public final class IncomingMessage {
     return message.keys();
   }
 
-  /**
-   * Returns a header that the sender or a server has set.
-   */
+  /** Returns a header that the sender or a server has set. */
   public Optional<String> header(String name) {
     return official == null
         ? message.property(name)
         : Optional.ofNullable(official.properties().get(name));
   }
 
-  /**
-   * Returns the number of this delivery to the group, starting at 1.
-   */
+  /** Returns the number of this delivery to the group, starting at 1. */
   public int attempt() {
     return message.attempt();
   }
 
-  /**
-   * Returns the send time, by the sender's clock.
-   */
+  /** Returns the send time, by the sender's clock. */
   public Instant sentAt() {
     return message.sentAt();
   }
@@ -86,9 +76,7 @@ public final class IncomingMessage {
     return message;
   }
 
-  /**
-   * Call only if {@link OfficialClient#IS_THERE}.
-   */
+  /** Call only if {@link OfficialClient#IS_PRESENT}. */
   OfficialMessage official() {
     if (official == null) {
       official = new OfficialMessage(message);
@@ -96,18 +84,17 @@ public final class IncomingMessage {
     return official;
   }
 
-  /**
-   * Returns the message properties as headers.
-   */
+  /** Returns the message properties as headers. */
   Map<String, Object> properties() {
     return new HashMap<>(
         official == null
-            ? Properties.all(Wire.stored(message).properties())
+            ? PropertyCodec.all(Wire.stored(message).properties())
             : official.properties());
   }
 
   /**
-   * Returns a Spring message whose headers are the properties plus the topic, the message id and the attempt.
+   * Returns a Spring message whose headers are the properties plus the topic, the message id and
+   * the attempt.
    */
   Message<byte[]> withHeaders() {
     Map<String, Object> headers = properties();
@@ -117,19 +104,15 @@ public final class IncomingMessage {
     return new GenericMessage<>(body(), headers);
   }
 
-  /**
-   * Returns whether the type represents a whole message rather than a payload.
-   */
+  /** Returns whether the type represents a whole message rather than a payload. */
   static boolean isWhole(Class<?> type) {
     return type == IncomingMessage.class
         || type.getName().equals("org.apache.rocketmq.common.message.MessageExt");
   }
 
-  /**
-   * Returns this message as an argument of the given type; empty if the type is a payload type.
-   */
+  /** Returns this message as an argument of the given type; empty if the type is a payload type. */
   Optional<Object> as(Class<?> type) {
-    if (OfficialClient.IS_THERE && OfficialMessage.fits(type)) {
+    if (OfficialClient.IS_PRESENT && OfficialMessage.fits(type)) {
       return Optional.of(official().message());
     }
     return type.isInstance(this) ? Optional.of(this) : Optional.empty();

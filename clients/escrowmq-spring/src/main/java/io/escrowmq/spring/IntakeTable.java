@@ -14,18 +14,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table that {@code escrowmq_send} fills. The function's checks take as long as the insert itself, so messages that obviously pass them are inserted directly.
- * @param bare inserts topic and body only, which needs no privileges on other columns
- * @param whole inserts everything except a delivery time
+ * The table that {@code escrowmq_send} fills. The function's checks take as long as the insert
+ * itself, so messages that obviously pass them are inserted directly.
+ *
+ * @param insertMinimal inserts topic and body only, which needs no privileges on other columns
+ * @param insertFull inserts everything except a delivery time
  * @param returning the clause that makes either statement return the id
- * @param call wakes a sleeping server
- * @param calledNanos the time of the last check that found no sleeping server
+ * @param wakeMover wakes a sleeping server
+ * @param checkedNanos the time of the last check that found no sleeping server
  */
 record IntakeTable(
-    String bare, String whole, String returning, String call, AtomicLong calledNanos) {
+    String insertMinimal,
+    String insertFull,
+    String returning,
+    String wakeMover,
+    AtomicLong checkedNanos) {
 
   /**
-   * Matches only the known version of the function, because another version or a modified function may do more than insert a row.
+   * Matches only the known version of the function, because another version or a modified function
+   * may do more than insert a row.
    */
   private static final String FIND =
       "select quote_ident(n.nspname) from pg_proc p join pg_namespace n on n.oid = p.pronamespace"
@@ -33,30 +40,22 @@ record IntakeTable(
           + " timestamptz)') and not p.prosecdef and obj_description(p.oid, 'pg_proc') = 'EscrowMQ"
           + " intake, functions 2'";
 
-  /**
-   * A server that was awake stays awake for longer than this after a message.
-   */
+  /** A server that was awake stays awake for longer than this after a message. */
   private static final long AWAKE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final Pattern TOPIC = Pattern.compile("[A-Za-z0-9_|-][A-Za-z0-9_|%-]{0,126}");
 
-  /**
-   * Headers with a special meaning, whose values the function interprets.
-   */
+  /** Headers with a special meaning, whose values the function interprets. */
   private static final Pattern SPECIAL = Pattern.compile("|TRAN_MSG|DELAY|TIMER_.*");
 
-  private static final int MOST_BODY = 4 << 20;
+  private static final int MAX_BODY_BYTES = 4 << 20;
 
-  /**
-   * These two limits are low enough that all of the function's limits hold for any characters.
-   */
-  private static final int MOST_HEADERS = 10;
+  /** These two limits are low enough that all of the function's limits hold for any characters. */
+  private static final int MAX_HEADERS = 10;
 
-  private static final int MOST_TEXT = 340;
+  private static final int MAX_TEXT_CHARS = 340;
 
-  /**
-   * Finds the table behind the function that this connection would call.
-   */
+  /** Finds the table behind the function that this connection would call. */
   static Optional<IntakeTable> find(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(FIND)) {
@@ -82,12 +81,10 @@ record IntakeTable(
         new AtomicLong(System.nanoTime() - AWAKE_NS));
   }
 
-  /**
-   * Returns whether the function would only insert this message's row, and do nothing else.
-   */
-  static boolean takes(MessageDraft message) {
+  /** Returns whether the function would only insert this message's row, and do nothing else. */
+  static boolean accepts(MessageDraft message) {
     return message.deliverAt() == null
-        && message.body().remaining() <= MOST_BODY
+        && message.body().remaining() <= MAX_BODY_BYTES
         && TOPIC.matcher(message.topic()).matches()
         && (isBare(message) || hasPlainTexts(message));
   }
@@ -101,7 +98,7 @@ record IntakeTable(
 
   private static boolean hasPlainTexts(MessageDraft message) {
     return !"".equals(message.orderingKey())
-        && message.headers().size() <= MOST_HEADERS
+        && message.headers().size() <= MAX_HEADERS
         && message.headers().keySet().stream().noneMatch(name -> SPECIAL.matcher(name).matches())
         && Stream.of(
                 Stream.of(keys(message), message.tag(), message.orderingKey()),
@@ -109,37 +106,34 @@ record IntakeTable(
                 message.headers().values().stream())
             .flatMap(texts -> texts)
             .filter(Objects::nonNull)
-            .allMatch(text -> text.length() <= MOST_TEXT && text.chars().allMatch(c -> c >= ' '));
+            .allMatch(
+                text -> text.length() <= MAX_TEXT_CHARS && text.chars().allMatch(c -> c >= ' '));
   }
 
-  /**
-   * Inserts a row.
-   */
+  /** Inserts a row. */
   void add(Connection connection, MessageDraft message) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(insert(message))) {
       bind(statement, message);
       statement.executeUpdate();
     }
-    callIfNeeded(connection);
+    wakeMoverIfNeeded(connection);
   }
 
-  /**
-   * Inserts a row and returns the message id, which costs the database extra time.
-   */
+  /** Inserts a row and returns the message id, which costs the database extra time. */
   String addForId(Connection connection, MessageDraft message) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(insert(message) + returning)) {
       bind(statement, message);
       try (ResultSet row = statement.executeQuery()) {
         row.next();
         String id = row.getString(1);
-        callIfNeeded(connection);
+        wakeMoverIfNeeded(connection);
         return id;
       }
     }
   }
 
   private String insert(MessageDraft message) {
-    return isBare(message) ? bare : whole;
+    return isBare(message) ? insertMinimal : insertFull;
   }
 
   private static void bind(PreparedStatement statement, MessageDraft message) throws SQLException {
@@ -153,22 +147,20 @@ record IntakeTable(
     }
   }
 
-  private void callIfNeeded(Connection connection) throws SQLException {
+  private void wakeMoverIfNeeded(Connection connection) throws SQLException {
     long nowNanos = System.nanoTime();
-    if (nowNanos - calledNanos.get() < AWAKE_NS) {
+    if (nowNanos - checkedNanos.get() < AWAKE_NS) {
       return;
     }
     try (Statement statement = connection.createStatement();
-        ResultSet called = statement.executeQuery(call)) {
+        ResultSet called = statement.executeQuery(wakeMover)) {
       if (!called.next()) {
-        calledNanos.set(nowNanos);
+        checkedNanos.set(nowNanos);
       }
     }
   }
 
-  /**
-   * Returns the keys as one string; null if there are none.
-   */
+  /** Returns the keys as one string; null if there are none. */
   static @Nullable String keys(MessageDraft message) {
     return message.keys().isEmpty() ? null : String.join(" ", message.keys());
   }

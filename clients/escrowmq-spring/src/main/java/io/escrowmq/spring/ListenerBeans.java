@@ -10,13 +10,12 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 
 /**
- * Finds the application's interceptors and error handlers. Those that are written for the official client's messages work without that client, as long as they do not access a message.
+ * Finds the application's interceptors and error handlers. Those that are written for the official
+ * client's messages work without that client, as long as they do not access a message.
  */
 record ListenerBeans(BeanFactory beans) {
 
-  /**
-   * Returns the interceptors, outermost first.
-   */
+  /** Returns the interceptors, outermost first. */
   List<ReceiveInterceptor> interceptors() {
     return Stream.concat(
             beans
@@ -29,6 +28,7 @@ record ListenerBeans(BeanFactory beans) {
 
   /**
    * Returns the error handler of a listener.
+   *
    * @param name the bean name; empty for the only such bean, if any
    */
   ReceiveErrorHandler errorHandler(String name, Method listener) {
@@ -56,7 +56,7 @@ record ListenerBeans(BeanFactory beans) {
 
   static ReceiveInterceptor adapted(ListenerInterceptor official) {
     return (group, messages, listener) ->
-        official.around(group, new WhenLookedAt(messages), listener::call);
+        official.around(group, new LazyMessageList(messages), listener::call);
   }
 
   @SuppressWarnings("NullAway") // without the message class, no code can access the message
@@ -65,16 +65,16 @@ record ListenerBeans(BeanFactory beans) {
         official.failed(
             new FailedDelivery(
                 error.group(),
-                OfficialClient.IS_THERE ? error.message().official().message() : null,
+                OfficialClient.IS_PRESENT ? error.message().official().message() : null,
                 error.attempt(),
                 error.failure(),
                 error.usual()));
   }
 
-  private static final class WhenLookedAt extends AbstractList<MessageExt> {
+  private static final class LazyMessageList extends AbstractList<MessageExt> {
     private final List<IncomingMessage> messages;
 
-    WhenLookedAt(List<IncomingMessage> messages) {
+    LazyMessageList(List<IncomingMessage> messages) {
       this.messages = messages;
     }
 

@@ -3,7 +3,7 @@ package io.escrowmq.spring;
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Wire;
-import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.ProtocolCodes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,57 +18,64 @@ final class ListenerContainer {
   private static final Logger log = LoggerFactory.getLogger(ListenerContainer.class);
 
   private final SharedClient client;
-  private final Deliveries deliveries;
+  private final ListenerInvoker listenerInvoker;
   private volatile io.escrowmq.light.@Nullable Subscription receiving;
-  private volatile boolean wanted;
+  private volatile boolean enabled;
   private boolean stopped;
 
-  /**
-   * Completes when all earlier subscriptions are closed; each may take 20 s.
-   */
+  /** Completes when all earlier subscriptions are closed; each may take 20 s. */
   private CompletableFuture<?> ends = CompletableFuture.completedFuture(true);
 
-  ListenerContainer(SharedClient client, Deliveries deliveries) {
+  ListenerContainer(SharedClient client, ListenerInvoker listenerInvoker) {
     this.client = client;
-    this.deliveries = deliveries;
-    this.wanted = deliveries.subscription().receives();
+    this.listenerInvoker = listenerInvoker;
+    this.enabled = listenerInvoker.listenerConfig().autoStartup();
   }
 
-  Subscription subscription() {
-    return deliveries.subscription();
+  ListenerConfig listenerConfig() {
+    return listenerInvoker.listenerConfig();
   }
 
   ListenerState state() {
     return new ListenerState(
-        subscription().group(), subscription().topics(), toString(), !wanted, trouble().orElse(""));
+        listenerConfig().group(),
+        listenerConfig().topics(),
+        toString(),
+        !enabled,
+        trouble().orElse(""));
   }
 
   /**
-   * Starts receiving as soon as a server is reachable, unless the listener is paused. Returns immediately.
+   * Starts receiving as soon as a server is reachable, unless the listener is paused. Returns
+   * immediately.
    */
   synchronized void start() {
-    if (!stopped && wanted && receiving == null) {
-      Listening listening = subscription().listening().onFailure(deliveries::failed);
-      receiving = client.get().listen(listening, subscription().manner().batch(), deliveries::call);
+    if (!stopped && enabled && receiving == null) {
+      Listening listening = listenerConfig().listening().onFailure(listenerInvoker::onFailure);
+      receiving =
+          client
+              .get()
+              .listen(listening, listenerConfig().deliveryMode().batch(), listenerInvoker::call);
     }
   }
 
   /**
    * Waits until the listener is receiving or has failed.
+   *
    * @return false if no server is reachable
    * @throws SetupException if the server rejects the listener's filter as invalid
    */
-  boolean awaitStart(Duration patience) {
+  boolean awaitStart(Duration timeout) {
     io.escrowmq.light.Subscription current = receiving;
     if (current == null) {
       return true;
     }
-    boolean known = current.awaitStart(patience);
-    ClientException why = current.trouble().orElse(null);
-    if (why == null) {
+    boolean known = current.awaitStart(timeout);
+    ClientException failure = current.trouble().orElse(null);
+    if (failure == null) {
       return known;
     }
-    if (Wire.code(why) == Codes.WRONG_SELECTION) {
+    if (Wire.code(failure) == ProtocolCodes.WRONG_SELECTION) {
       SetupException wrong =
           new SetupException(
               "The listener "
@@ -76,37 +83,34 @@ final class ListenerContainer {
                   + " cannot start ("
                   + client.address()
                   + "): "
-                  + why.getMessage(),
+                  + failure.getMessage(),
               "Correct its annotation, or what it needs on the server.");
-      wrong.initCause(why);
+      wrong.initCause(failure);
       throw wrong;
     }
-    log.warn("{} receives nothing, and tries again: {}", this, explained(why));
-    return why.kind() == ClientException.Kind.REFUSED;
+    log.warn("{} receives nothing, and tries again: {}", this, describe(failure));
+    return failure.kind() == ClientException.Kind.REFUSED;
   }
 
   /**
-   * Stops receiving and returns immediately, so a listener may pause itself. Messages in progress are finished; other instances of the application receive the rest.
+   * Stops receiving and returns immediately, so a listener may pause itself. Messages in progress
+   * are finished; other instances of the application receive the rest.
    */
   synchronized void pause() {
-    if (wanted) {
-      wanted = false;
+    if (enabled) {
+      enabled = false;
       log.info("{} is paused", this);
       end();
     }
   }
 
-  /**
-   * Resumes receiving asynchronously.
-   */
+  /** Resumes receiving asynchronously. */
   synchronized void resume() {
-    wanted = true;
+    enabled = true;
     start();
   }
 
-  /**
-   * Stops receiving. The result completes when the messages in progress are finished.
-   */
+  /** Stops receiving. The result completes when the messages in progress are finished. */
   synchronized CompletableFuture<?> stop() {
     stopped = true;
     end();
@@ -121,33 +125,35 @@ final class ListenerContainer {
       ends =
           CompletableFuture.allOf(
               ends,
-              CompletableFuture.runAsync(current::close, task -> Threads.start("pause", task)));
+              CompletableFuture.runAsync(
+                  current::close, task -> DaemonThreads.start("pause", task)));
     }
   }
 
   /**
-   * Returns the reason why no messages arrive; empty if the listener is healthy or the topic has no messages yet.
+   * Returns the reason why no messages arrive; empty if the listener is healthy or the topic has no
+   * messages yet.
    */
   Optional<String> trouble() {
     io.escrowmq.light.Subscription current = receiving;
-    return current == null ? Optional.empty() : current.trouble().map(this::explained);
+    return current == null ? Optional.empty() : current.trouble().map(this::describe);
   }
 
-  private String explained(ClientException why) {
-    String rest = " (" + client.address() + "): " + why.getMessage();
-    if (Causes.of(why).anyMatch(SSLException.class::isInstance)) {
+  private String describe(ClientException failure) {
+    String rest = " (" + client.address() + "): " + failure.getMessage();
+    if (CauseChain.of(failure).anyMatch(SSLException.class::isInstance)) {
       return ServerCertificates.refusal(client.address())
           .orElse("there is no encrypted connection" + rest);
     }
-    return switch (why.kind()) {
+    return switch (failure.kind()) {
       case REFUSED, CONFLICT -> "the server refuses it" + rest;
       case UNAVAILABLE, OUTCOME_UNKNOWN, NO_REPLY -> "no server answers" + rest;
-      case BUSY -> "" + why.getMessage();
+      case BUSY -> "" + failure.getMessage();
     };
   }
 
   @Override
   public String toString() {
-    return deliveries.method().toString();
+    return listenerInvoker.method().toString();
   }
 }

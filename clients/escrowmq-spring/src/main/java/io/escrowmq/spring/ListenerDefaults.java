@@ -5,8 +5,10 @@ import java.util.List;
 
 /**
  * The defaults for listeners whose annotation sets no value.
+ *
  * @param concurrency the number of concurrent calls
- * @param attempts the number of deliveries before a message becomes a dead letter, or {@link EscrowListener#DEFAULT_ATTEMPTS}; does not apply to ordered listeners
+ * @param attempts the number of deliveries before a message becomes a dead letter, or {@link
+ *     EscrowListener#DEFAULT_ATTEMPTS}; does not apply to ordered listeners
  * @param backOff the delays between deliveries; empty for the server's delays
  * @param notRetried the exception types that make a message a dead letter immediately
  * @param autoStartup whether listeners start automatically
@@ -18,22 +20,20 @@ public record ListenerDefaults(
     List<Class<? extends Throwable>> notRetried,
     boolean autoStartup) {
 
-  /**
-   * The defaults of an application that sets nothing.
-   */
+  /** The defaults of an application that sets nothing. */
   public static final ListenerDefaults NONE =
       new ListenerDefaults(8, EscrowListener.DEFAULT_ATTEMPTS, List.of(), List.of(), true);
 
   public ListenerDefaults {
     backOff = List.copyOf(backOff);
     notRetried = List.copyOf(notRetried);
-    boolean usual = attempts == EscrowListener.DEFAULT_ATTEMPTS;
-    if (concurrency < 1 || (attempts < 1 && !usual)) {
+    boolean isDefault = attempts == EscrowListener.DEFAULT_ATTEMPTS;
+    if (concurrency < 1 || (attempts < 1 && !isDefault)) {
       throw new SetupException(
           "escrowmq.client.listener has concurrency " + concurrency + ", attempts " + attempts,
           "Both have to be 1 or more.");
     }
-    if (backOff.stream().anyMatch(pause -> pause.compareTo(Attempts.SHORTEST_PAUSE) < 0)) {
+    if (backOff.stream().anyMatch(pause -> pause.compareTo(ListenerRetryPolicy.MIN_BACK_OFF) < 0)) {
       throw new SetupException(
           "escrowmq.client.listener.back-off has a pause below a second",
           "The minimum delay before a redelivery is one second.");

@@ -11,6 +11,7 @@ import org.springframework.messaging.handler.annotation.support.MessageHandlerMe
 
 /**
  * Creates a container for each listener method.
+ *
  * @param beans the application's beans
  * @param template converts payloads and sends replies
  */
@@ -22,48 +23,44 @@ record ListenerFactory(
     MessageObservations observations,
     Supplier<EscrowTemplate> template) {
 
-  /**
-   * A bean method with {@link EscrowListener} or {@link EscrowDeadLetters}.
-   */
-  record Found(
+  /** A bean method with {@link EscrowListener} or {@link EscrowDeadLetters}. */
+  record AnnotatedMethod(
       Object bean,
       Method method,
       Optional<EscrowListener> listener,
-      Optional<EscrowDeadLetters> letters) {
+      Optional<EscrowDeadLetters> deadLetters) {
 
-    /**
-     * Returns whether the method's effects in the database must happen exactly once.
-     */
+    /** Returns whether the method's effects in the database must happen exactly once. */
     boolean once() {
       return listener
           .map(it -> it.once() && !it.broadcast())
-          .or(() -> letters.map(EscrowDeadLetters::once))
+          .or(() -> deadLetters.map(EscrowDeadLetters::once))
           .orElse(true);
     }
   }
 
-  ListenerContainer container(Found one, ListenerDefaults defaults) {
-    refuseLaterWork(one.method());
-    SubscriptionReader reader = new SubscriptionReader(this::resolved, defaults);
-    Subscription subscription =
+  ListenerContainer container(AnnotatedMethod one, ListenerDefaults defaults) {
+    rejectAsyncResult(one.method());
+    ListenerConfigReader reader = new ListenerConfigReader(this::resolved, defaults);
+    ListenerConfig listenerConfig =
         one.listener()
             .map(listener -> reader.of(listener, one.method()))
-            .or(() -> one.letters().map(reader::of))
+            .or(() -> one.deadLetters().map(reader::of))
             .orElseThrow();
     ListenerMethod method =
         new ListenerMethod(
             methods.createInvocableHandlerMethod(one.bean(), one.method()),
-            subscription.manner().batch() > 1
+            listenerConfig.deliveryMode().batch() > 1
                 ? Optional.of(PayloadList.of(one.method(), template))
                 : Optional.empty());
     ListenerBeans around = new ListenerBeans(beans);
     return new ListenerContainer(
         client,
-        new Deliveries(
-            subscription,
+        new ListenerInvoker(
+            listenerConfig,
             method,
             one.once() ? Optional.ofNullable(database.getIfAvailable()) : Optional.empty(),
-            new Deliveries.Surroundings(
+            new ListenerInvoker.Collaborators(
                 observations,
                 template,
                 around.interceptors(),
@@ -73,9 +70,10 @@ record ListenerFactory(
   }
 
   /**
-   * Rejects an asynchronous result: the message would be acknowledged, and the transaction ended, before the work is done.
+   * Rejects an asynchronous result: the message would be acknowledged, and the transaction ended,
+   * before the work is done.
    */
-  static void refuseLaterWork(Method method) {
+  static void rejectAsyncResult(Method method) {
     Class<?> type = method.getReturnType();
     if (Future.class.isAssignableFrom(type)
         || ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null) {

@@ -2,7 +2,7 @@ package io.escrowmq.spring;
 
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Wire;
-import io.escrowmq.light.internal.Properties;
+import io.escrowmq.light.internal.PropertyCodec;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All attributes that an application sets on a message.
+ *
  * @param id null unless the caller needs the id; the sender then assigns one
  */
 record MessageDraft(
@@ -39,9 +40,7 @@ record MessageDraft(
     return new MessageDraft(topic, body, tag, keys, orderingKey, deliverAt, headers, newId);
   }
 
-  /**
-   * Returns an id of 32 hexadecimal digits, in the format that clients use.
-   */
+  /** Returns an id of 32 hexadecimal digits, in the format that clients use. */
   static String newId() {
     return UUID.randomUUID().toString().replace("-", "").toUpperCase(Locale.ROOT);
   }
@@ -54,13 +53,14 @@ record MessageDraft(
 
   /**
    * Converts the draft to the client's message type.
+   *
    * @throws IllegalArgumentException if the protocol cannot carry the message
    */
   Outgoing outgoing() {
-    Outgoing message = with(Outgoing.to(topic, bytes()), Properties.TAG, tag);
-    message = with(message, Properties.KEYS, IntakeTable.keys(this));
-    message = with(message, Properties.ORDERING_KEY, orderingKey);
-    message = with(message, Properties.ID, id);
+    Outgoing message = with(Outgoing.to(topic, bytes()), PropertyCodec.TAG, tag);
+    message = with(message, PropertyCodec.KEYS, IntakeTable.keys(this));
+    message = with(message, PropertyCodec.ORDERING_KEY, orderingKey);
+    message = with(message, PropertyCodec.ID, id);
     return withHeaders(deliverAt == null ? message : message.deliverAt(deliverAt), headers);
   }
 
@@ -68,14 +68,12 @@ record MessageDraft(
     return value == null ? message : Wire.with(message, name, value);
   }
 
-  /**
-   * Headers allow more names and characters than the client's own properties.
-   */
+  /** Headers allow more names and characters than the client's own properties. */
   static Outgoing withHeaders(Outgoing bare, Map<String, String> headers) {
     Outgoing message = bare;
     for (Map.Entry<String, String> header : headers.entrySet()) {
       String name = header.getKey();
-      if (Properties.isOfTheProtocol(name) || name.isBlank() || header.getValue().isBlank()) {
+      if (PropertyCodec.isProtocolName(name) || name.isBlank() || header.getValue().isBlank()) {
         throw new IllegalArgumentException(
             "the header '" + name + "' is blank, or has a name that servers use themselves");
       }
@@ -85,9 +83,10 @@ record MessageDraft(
   }
 
   /**
-   * Returns the subject and verb of a sentence about the messages, without listing them: a transaction may have thousands.
+   * Returns the subject and verb of a sentence about the messages, without listing them: a
+   * transaction may have thousands.
    */
-  static String several(List<MessageDraft> messages) {
+  static String describeAll(List<MessageDraft> messages) {
     return messages.size() == 1
         ? messages.get(0) + " is"
         : messages.size()

@@ -11,15 +11,14 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records sends and deliveries for metrics and traces. The trace context travels in the message properties, so the trace continues at the receiver. Thread-safe.
+ * Records sends and deliveries for metrics and traces. The trace context travels in the message
+ * properties, so the trace continues at the receiver. Thread-safe.
  */
 record MessageObservations(ObservationRegistry registry) {
 
   private static final String SYSTEM = "escrowmq";
 
-  /**
-   * Sends a message that carries the trace context.
-   */
+  /** Sends a message that carries the trace context. */
   @FunctionalInterface
   interface Sending<T> {
     T send(MessageDraft message);
@@ -27,6 +26,7 @@ record MessageObservations(ObservationRegistry registry) {
 
   /**
    * Observes a send.
+   *
    * @param group identifies the application
    */
   <T> T sending(MessageDraft message, String group, Sending<T> sending) {
@@ -57,6 +57,7 @@ record MessageObservations(ObservationRegistry registry) {
 
   /**
    * Observes the processing of a message.
+   *
    * @param group the listener's group
    */
   @Nullable Object receiving(
@@ -80,9 +81,9 @@ record MessageObservations(ObservationRegistry registry) {
   }
 
   private Observation observation(
-      String what, String topic, String group, Observation.Context context) {
-    return Observation.createNotStarted(SYSTEM + "." + what, () -> context, registry)
-        .contextualName(topic + " " + what)
+      String operation, String topic, String group, Observation.Context context) {
+    return Observation.createNotStarted(SYSTEM + "." + operation, () -> context, registry)
+        .contextualName(topic + " " + operation)
         .lowCardinalityKeyValue("topic", topic)
         .lowCardinalityKeyValue("group", group);
   }

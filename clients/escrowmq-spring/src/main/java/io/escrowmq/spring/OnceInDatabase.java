@@ -19,7 +19,8 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Makes a listener's effects in the database happen exactly once, by committing them in one transaction with a row of the inbox. Thread-safe.
+ * Makes a listener's effects in the database happen exactly once, by committing them in one
+ * transaction with a row of the inbox. Thread-safe.
  */
 public final class OnceInDatabase {
 
@@ -32,6 +33,7 @@ public final class OnceInDatabase {
 
   /**
    * Creates the instance that all listeners of an application share.
+   *
    * @param manager the transaction manager of that database
    */
   public OnceInDatabase(BusinessDatabase database, PlatformTransactionManager manager) {
@@ -40,7 +42,9 @@ public final class OnceInDatabase {
   }
 
   /**
-   * Creates the instance with the application's transaction manager for that database, or with a new manager if there is none.
+   * Creates the instance with the application's transaction manager for that database, or with a
+   * new manager if there is none.
+   *
    * @param managers all transaction managers by bean name
    * @param preferred the only or the primary manager, if there is one
    * @throws SetupException if several managers match
@@ -50,11 +54,13 @@ public final class OnceInDatabase {
       Map<String, PlatformTransactionManager> managers,
       @Nullable PlatformTransactionManager preferred) {
     DataSource target = BusinessDatabase.target(database.source());
-    return new OnceInDatabase(database, new ManagerChoice(target, managers).among(preferred));
+    return new OnceInDatabase(
+        database, new TransactionManagerSelector(target, managers).select(preferred));
   }
 
   /**
-   * Returns the reason why listeners cannot run yet; their messages are retried until they can. Queries the database until the table has been found once.
+   * Returns the reason why listeners cannot run yet; their messages are retried until they can.
+   * Queries the database until the table has been found once.
    */
   Optional<String> trouble() {
     if (ready) {
@@ -73,25 +79,27 @@ public final class OnceInDatabase {
   }
 
   /**
-   * Calls the method with the messages that the group has not processed yet, and rolls back if the method fails.
+   * Calls the method with the messages that the group has not processed yet, and rolls back if the
+   * method fails.
+   *
    * @return the result of the method; null if it was not called
    */
   @Nullable Object call(ListenerMethod method, String group, List<IncomingMessage> messages)
       throws Exception {
     return inTransaction(
             connection -> {
-              Set<IncomingMessage> news = note(connection, group, messages);
-              if (news.size() < messages.size()) {
+              Set<IncomingMessage> unprocessed = recordInInbox(connection, group, messages);
+              if (unprocessed.size() < messages.size()) {
                 log.debug(
                     "{} has already processed {} of these messages: {}",
                     method,
-                    messages.size() - news.size(),
+                    messages.size() - unprocessed.size(),
                     messages);
               }
-              return news.isEmpty()
+              return unprocessed.isEmpty()
                   ? Optional.empty()
                   : Optional.ofNullable(
-                      method.call(messages.stream().filter(news::contains).toList()));
+                      method.call(messages.stream().filter(unprocessed::contains).toList()));
             })
         .orElse(null);
   }
@@ -100,23 +108,22 @@ public final class OnceInDatabase {
     return database;
   }
 
-  /**
-   * The application's work, which may throw any exception.
-   */
+  /** The application's work, which may throw any exception. */
   @FunctionalInterface
   interface Work<T> {
     T on(Connection connection) throws Exception;
   }
 
   /**
-   * Runs the work in a database transaction. If the work throws, rolls back and rethrows the exception.
+   * Runs the work in a database transaction. If the work throws, rolls back and rethrows the
+   * exception.
    */
   <T> T inTransaction(Work<T> work) throws Exception {
     try {
       return Objects.requireNonNull(
           transactions.execute(status -> {
             try {
-              return database.inTransaction(connection -> carried(work, connection));
+              return database.inTransaction(connection -> runWrapped(work, connection));
             } catch (SQLException e) {
               throw new Failure(e);
             }
@@ -126,7 +133,7 @@ public final class OnceInDatabase {
     }
   }
 
-  private static <T> T carried(Work<T> work, Connection connection) {
+  private static <T> T runWrapped(Work<T> work, Connection connection) {
     try {
       return work.on(connection);
     } catch (Exception e) { // any exception of the application
@@ -135,19 +142,20 @@ public final class OnceInDatabase {
   }
 
   /**
-   * Inserts the inbox rows, and returns the messages that had none. Inserts in id order, because concurrent batches may contain some of the same messages.
+   * Inserts the inbox rows, and returns the messages that had none. Inserts in id order, because
+   * concurrent batches may contain some of the same messages.
    */
-  private Set<IncomingMessage> note(
+  private Set<IncomingMessage> recordInInbox(
       Connection connection, String group, List<IncomingMessage> messages) throws SQLException {
-    Set<IncomingMessage> news = Collections.newSetFromMap(new IdentityHashMap<>());
+    Set<IncomingMessage> unprocessed = Collections.newSetFromMap(new IdentityHashMap<>());
     for (IncomingMessage message :
         messages.stream().sorted(Comparator.comparing(IncomingMessage::id)).toList()) {
       boolean first = inbox.once(connection, group, message.id(), message.body(), same -> {});
       if (first) {
-        news.add(message);
+        unprocessed.add(message);
       }
     }
-    return news;
+    return unprocessed;
   }
 
   /** Carries the application's exception through the transaction, which it rolls back. */

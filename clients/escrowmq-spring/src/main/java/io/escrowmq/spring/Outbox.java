@@ -9,7 +9,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Sends an application's messages, either immediately or with the current transaction. Connects at the first message. Thread-safe.
+ * Sends an application's messages, either immediately or with the current transaction. Connects at
+ * the first message. Thread-safe.
  */
 public final class Outbox implements AutoCloseable {
 
@@ -23,9 +24,7 @@ public final class Outbox implements AutoCloseable {
     this.path = path;
   }
 
-  /**
-   * Returns the name that identifies the application.
-   */
+  /** Returns the name that identifies the application. */
   String group() {
     return client().group();
   }
@@ -50,9 +49,7 @@ public final class Outbox implements AutoCloseable {
         : plain.send(message);
   }
 
-  /**
-   * Returns the messages of the current transaction, which the given message is to join.
-   */
+  /** Returns the messages of the current transaction, which the given message is to join. */
   private TransactionMessages current(MessageDraft message) {
     if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
       throw new IllegalStateException(
@@ -79,26 +76,28 @@ public final class Outbox implements AutoCloseable {
     return plain.sendAsync(message);
   }
 
-  Received request(MessageDraft question, Duration patience) {
-    requireNoReactiveTransaction(question);
+  Received request(MessageDraft request, Duration timeout) {
+    requireNoReactiveTransaction(request);
     if (inTransaction()) {
       throw new IllegalStateException(
-          question
+          request
               + " asks for an answer within a transaction, and nobody receives it before that ends:"
               + " ask outside of it");
     }
-    return plain.request(question, patience);
+    return plain.request(request, timeout);
   }
 
   /**
-   * Starts answering check-backs for transactions that an earlier process of this application left undecided.
+   * Starts answering check-backs for transactions that an earlier process of this application left
+   * undecided.
    */
   public void resume() {
     path.resume();
   }
 
   /**
-   * Connects in advance, so that the first message need not wait. If that fails, the first message tries again.
+   * Connects in advance, so that the first message need not wait. If that fails, the first message
+   * tries again.
    */
   public void connect() {
     try {
@@ -109,9 +108,7 @@ public final class Outbox implements AutoCloseable {
     path.connect();
   }
 
-  /**
-   * Waits for the messages in flight and closes the connections.
-   */
+  /** Waits for the messages in flight and closes the connections. */
   @Override
   public void close() {
     client().close();
@@ -127,9 +124,7 @@ public final class Outbox implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns false in after-completion callbacks, where nothing can join the transaction.
-   */
+  /** Returns false in after-completion callbacks, where nothing can join the transaction. */
   private static boolean inTransaction() {
     return TransactionSynchronizationManager.isActualTransactionActive()
         && TransactionSynchronizationManager.isSynchronizationActive();

@@ -5,17 +5,24 @@ import java.util.Optional;
 
 /**
  * The settings for sending an application's messages.
- * @param group identifies this application to the server; all its instances, and no other application, use the same name. If empty, the name is derived from the database, so that two unnamed applications never answer each other's check-backs
+ *
+ * @param group identifies this application to the server; all its instances, and no other
+ *     application, use the same name. If empty, the name is derived from the database, so that two
+ *     unnamed applications never answer each other's check-backs
  * @param transactions how a message joins a transaction
- * @param commitPatience how long a committing transaction waits, while holding its locks, for an unresponsive server before it rolls back
+ * @param commitPatience how long a committing transaction waits, while holding its locks, for an
+ *     unresponsive server before it rolls back
  */
 public record OutboxSettings(
     Optional<String> group, TransactionMode transactions, Duration commitPatience) {
 
+  /** The default commit timeout, which is longer than a server restart or a failover takes. */
+  public static final Duration DEFAULT_COMMIT_TIMEOUT = Duration.ofSeconds(8);
+
   /**
-   * The default commit timeout, which is longer than a server restart or a failover takes.
+   * @deprecated Use {@link #DEFAULT_COMMIT_TIMEOUT}.
    */
-  public static final Duration COMMIT_PATIENCE = Duration.ofSeconds(8);
+  @Deprecated public static final Duration COMMIT_PATIENCE = DEFAULT_COMMIT_TIMEOUT;
 
   public OutboxSettings {
     if (commitPatience.isNegative() || commitPatience.isZero()) {

@@ -5,24 +5,23 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Creates an application's {@link Outbox}.
- */
+/** Creates an application's {@link Outbox}. */
 public final class Outboxes {
 
   private static final Logger log = LoggerFactory.getLogger(Outboxes.class);
 
-  /**
-   * The name of an application that has none.
-   */
+  /** The name of an application that has none. */
   static final String UNNAMED = "application";
 
   private Outboxes() {}
 
   /**
    * Creates an outbox, which connects at the first message.
-   * @param group identifies this application to the server; all its instances, and no other application, use the same name
-   * @param database the database whose transactions messages join. If it is empty, every send within a transaction fails, unless the mode is {@link TransactionMode#AFTER_COMMIT}
+   *
+   * @param group identifies this application to the server; all its instances, and no other
+   *     application, use the same name
+   * @param database the database whose transactions messages join. If it is empty, every send
+   *     within a transaction fails, unless the mode is {@link TransactionMode#AFTER_COMMIT}
    */
   public static Outbox create(
       ServerAddress address,
@@ -31,13 +30,11 @@ public final class Outboxes {
       Optional<BusinessDatabase> database) {
     return create(
         address,
-        new OutboxSettings(Optional.of(group), mode, OutboxSettings.COMMIT_PATIENCE),
+        new OutboxSettings(Optional.of(group), mode, OutboxSettings.DEFAULT_COMMIT_TIMEOUT),
         database);
   }
 
-  /**
-   * Creates an outbox with the given settings.
-   */
+  /** Creates an outbox with the given settings. */
   public static Outbox create(
       ServerAddress address, OutboxSettings settings, Optional<BusinessDatabase> database) {
     SharedClient client = new SharedClient(address, settings.group().orElse(UNNAMED));
@@ -48,8 +45,8 @@ public final class Outboxes {
     return new Outbox(
         plain,
         database
-            .<CommitPath>map(source -> new ChosenPath(() -> choose(client, settings, source)))
-            .orElseGet(NoDatabase::new));
+            .<CommitPath>map(source -> new LazyCommitPath(() -> choose(client, settings, source)))
+            .orElseGet(NoDatabasePath::new));
   }
 
   private static CommitPath choose(
@@ -68,6 +65,6 @@ public final class Outboxes {
               + " or set escrowmq.client.create-tables=always");
     }
     log.info("Messages within transactions: half (held by the server until the commit)");
-    return new HalfPath(client, settings, database);
+    return new HalfMessagePath(client, settings, database);
   }
 }

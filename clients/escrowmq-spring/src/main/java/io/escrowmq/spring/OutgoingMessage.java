@@ -43,23 +43,20 @@ public final class OutgoingMessage {
     deliverAt = original.deliverAt;
   }
 
-  /**
-   * Returns the destination topic.
-   */
+  /** Returns the destination topic. */
   public String topic() {
     return topic;
   }
 
-  /**
-   * Sets the tag, by which listeners can filter.
-   */
+  /** Sets the tag, by which listeners can filter. */
   public OutgoingMessage tag(String name) {
     tag = name;
     return this;
   }
 
   /**
-   * Sets the keys by which operators can find the message, for example an order number. A key must not contain spaces.
+   * Sets the keys by which operators can find the message, for example an order number. A key must
+   * not contain spaces.
    */
   public OutgoingMessage keys(String... names) {
     for (String name : names) {
@@ -71,67 +68,55 @@ public final class OutgoingMessage {
     return this;
   }
 
-  /**
-   * Adds a key.
-   */
+  /** Adds a key. */
   public OutgoingMessage addKey(String name) {
     return keys(Stream.concat(keys.stream(), Stream.of(name)).distinct().toArray(String[]::new));
   }
 
-  /**
-   * Sets the ordering key. Messages with the same ordering key are received in send order.
-   */
+  /** Sets the ordering key. Messages with the same ordering key are received in send order. */
   public OutgoingMessage orderingKey(String key) {
     orderingKey = key;
     return this;
   }
 
-  /**
-   * Delays the delivery by the given time, counted from this call.
-   */
+  /** Delays the delivery by the given time, counted from this call. */
   public OutgoingMessage deliverAfter(Duration delay) {
     return deliverAt(Instant.now().plus(delay));
   }
 
-  /**
-   * Sets the earliest delivery time.
-   */
+  /** Sets the earliest delivery time. */
   public OutgoingMessage deliverAt(Instant time) {
     deliverAt = time;
     return this;
   }
 
-  /**
-   * Sets a header, which listeners can read and filter by.
-   */
+  /** Sets a header, which listeners can read and filter by. */
   public OutgoingMessage header(String name, String value) {
     headers.put(name, value);
     return this;
   }
 
   /**
-   * Returns a header that was set by {@link #header(String, String)} or comes from the payload being sent.
+   * Returns a header that was set by {@link #header(String, String)} or comes from the payload
+   * being sent.
    */
   public Optional<String> header(String name) {
     return Optional.ofNullable(headers.get(name));
   }
 
-  /**
-   * See {@link EscrowTemplate#send}.
-   */
+  /** See {@link EscrowTemplate#send}. */
   public void send(Object payload) {
-    template.send(with(payload));
+    template.send(draftOf(payload));
   }
 
-  /**
-   * See {@link EscrowTemplate#sendForReceipt}.
-   */
+  /** See {@link EscrowTemplate#sendForReceipt}. */
   public SendReceipt sendForReceipt(Object payload) {
-    return template.sendForReceipt(with(payload));
+    return template.sendForReceipt(draftOf(payload));
   }
 
   /**
    * Sends without waiting. Not allowed within a transaction, which could not wait for the result.
+   *
    * @return completes when the message is stored, or fails with a {@link SendFailedException}
    * @throws IllegalStateException within a transaction
    */
@@ -151,49 +136,54 @@ public final class OutgoingMessage {
 
   /**
    * Sends without waiting, and reports the message's location.
-   * @return completes with the receipt when the message is stored, or fails with a {@link SendFailedException}
+   *
+   * @return completes with the receipt when the message is stored, or fails with a {@link
+   *     SendFailedException}
    * @throws IllegalStateException within a transaction
    */
   public CompletableFuture<SendReceipt> sendAsyncForReceipt(Object payload) {
-    return template.sendAsync(with(payload));
+    return template.sendAsync(draftOf(payload));
   }
 
   /**
-   * Sends a request and waits for the reply, which is the return value of a listener method. Not allowed within a transaction, because the request would not be delivered before the transaction ends.
-   * @param answer the type of the reply
-   * @param patience the timeout for the reply, at least a millisecond
+   * Sends a request and waits for the reply, which is the return value of a listener method. Not
+   * allowed within a transaction, because the request would not be delivered before the transaction
+   * ends.
+   *
+   * @param replyType the type of the reply
+   * @param timeout the timeout for the reply, at least a millisecond
    * @throws ListenerFailedException if the listener failed
-   * @throws SendFailedException if the request is not known to be stored, or no reply arrives in time
+   * @throws SendFailedException if the request is not known to be stored, or no reply arrives in
+   *     time
    * @throws IllegalStateException within a transaction
    */
-  public <T> T request(Object payload, Class<T> answer, Duration patience) {
-    return template.request(with(payload), answer, patience);
+  public <T> T request(Object payload, Class<T> replyType, Duration timeout) {
+    return template.request(draftOf(payload), replyType, timeout);
   }
 
   /**
    * Sends a request and waits for a reply of a generic type.
-   * @param answer for example {@code new ParameterizedTypeReference<List<Price>>() {}}
+   *
+   * @param replyType for example {@code new ParameterizedTypeReference<List<Price>>() {}}
    */
   @SuppressWarnings("unchecked") // the converter knows the full generic type
-  public <T> T request(Object payload, ParameterizedTypeReference<T> answer, Duration patience) {
-    return (T) template.request(with(payload), new AnswerType(answer.getType()), patience);
+  public <T> T request(Object payload, ParameterizedTypeReference<T> replyType, Duration timeout) {
+    return (T) template.request(draftOf(payload), new ReplyType(replyType.getType()), timeout);
   }
 
-  /**
-   * Builds the complete message on a copy, because this builder may be sent again.
-   */
-  private MessageDraft with(@Nullable Object payload) {
+  /** Builds the complete message on a copy, because this builder may be sent again. */
+  private MessageDraft draftOf(@Nullable Object payload) {
     if (payload == null) {
       throw new IllegalArgumentException("a message needs a payload, not null");
     }
     OutgoingMessage whole = new OutgoingMessage(this);
     Object content = payload;
     if (payload instanceof Message<?> message) {
-      whole.addUnsaid(SentHeaders.of(message));
+      whole.addMissing(SentHeaders.of(message));
       content = message.getPayload();
     }
     SentPayload sent = template.converted(content);
-    whole.addUnsaid(sent.headers());
+    whole.addMissing(sent.headers());
     template.intercept(whole, content);
     return new MessageDraft(
         topic,
@@ -206,10 +196,8 @@ public final class OutgoingMessage {
         null);
   }
 
-  /**
-   * Adds the attributes that are not set yet; those set on this builder take precedence.
-   */
-  private void addUnsaid(SentHeaders others) {
+  /** Adds the attributes that are not set yet; those set on this builder take precedence. */
+  private void addMissing(SentHeaders others) {
     others.properties().forEach(headers::putIfAbsent);
     tag = tag == null ? others.tag() : tag;
     keys = keys.isEmpty() ? others.keys() : keys;

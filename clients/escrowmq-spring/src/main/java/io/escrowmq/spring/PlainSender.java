@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
-/**
- * Sends messages outside transactions. Thread-safe.
- */
+/** Sends messages outside transactions. Thread-safe. */
 record PlainSender(SharedClient client) {
 
   SendReceipt send(MessageDraft draft) {
@@ -20,9 +18,7 @@ record PlainSender(SharedClient client) {
     }
   }
 
-  /**
-   * Blocks only while too many messages are unacknowledged.
-   */
+  /** Blocks only while too many messages are unacknowledged. */
   CompletableFuture<SendReceipt> sendAsync(MessageDraft draft) {
     CompletableFuture<SendReceipt> stored = new CompletableFuture<>();
     try {
@@ -41,10 +37,13 @@ record PlainSender(SharedClient client) {
   }
 
   /**
-   * Sends the messages of a completed transaction, which can no longer be failed. While no server accepts connections, only the first message waits for one.
+   * Sends the messages of a completed transaction, which can no longer be failed. While no server
+   * accepts connections, only the first message waits for one.
+   *
    * @param lost notified of each message that is not known to be stored
    */
-  void sendLate(List<MessageDraft> drafts, BiConsumer<MessageDraft, SendFailedException> lost) {
+  void sendAfterCommit(
+      List<MessageDraft> drafts, BiConsumer<MessageDraft, SendFailedException> lost) {
     ClientException outage = null;
     for (MessageDraft draft : drafts) {
       if (outage != null) {
@@ -55,25 +54,25 @@ record PlainSender(SharedClient client) {
         send(draft);
       } catch (SendFailedException e) {
         lost.accept(draft, e);
-        if (e.getCause() instanceof ClientException why && client.wire().isCutOff()) {
-          outage = why;
+        if (e.getCause() instanceof ClientException cause && client.wire().isCutOff()) {
+          outage = cause;
         }
       }
     }
   }
 
-  Received request(MessageDraft question, Duration patience) {
+  Received request(MessageDraft request, Duration timeout) {
     try {
-      Received answer =
-          client.wire().request(FailureNotices.welcome(question.outgoing()), patience);
-      FailureNotices.check(answer);
-      return answer;
+      Received reply =
+          client.wire().request(FailureNotices.acceptNotices(request.outgoing()), timeout);
+      FailureNotices.check(reply);
+      return reply;
     } catch (ClientException e) {
       throw e.kind() == ClientException.Kind.NO_REPLY
-          ? new SendFailedException(question + " had no answer within " + patience, e)
-          : failed(question, e);
+          ? new SendFailedException(request + " had no answer within " + timeout, e)
+          : failed(request, e);
     } catch (IllegalArgumentException | IllegalStateException e) {
-      throw failed(question, e);
+      throw failed(request, e);
     }
   }
 

@@ -18,7 +18,8 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Serves the application's {@link SagaStep} methods and {@link Saga} beans while the application runs. It starts last and stops first.
+ * Serves the application's {@link SagaStep} methods and {@link Saga} beans while the application
+ * runs. It starts last and stops first.
  */
 public final class SagaServices implements SmartLifecycle {
   private static final Logger log = LoggerFactory.getLogger(SagaServices.class);
@@ -26,25 +27,21 @@ public final class SagaServices implements SmartLifecycle {
   private final ConfigurableListableBeanFactory beans;
   private final TablePolicy createsTables;
 
-  /**
-   * The subscriptions, keyed by a description of the step or saga.
-   */
+  /** The subscriptions, keyed by a description of the step or saga. */
   private final Map<String, io.escrowmq.light.Subscription> running = new ConcurrentSkipListMap<>();
 
-  /**
-   * Decides whether the application may create tables in a database.
-   */
+  /** Decides whether the application may create tables in a database. */
   @FunctionalInterface
   public interface TablePolicy {
-    /**
-     * Called once, at startup.
-     */
+    /** Called once, at startup. */
     boolean allows(BusinessDatabase database) throws SQLException;
   }
 
   /**
    * Creates the service. No bean is resolved before it starts.
-   * @param beans must contain an {@link Outbox} and a {@link SagaJson}, and an {@link OnceInDatabase} if there is a database
+   *
+   * @param beans must contain an {@link Outbox} and a {@link SagaJson}, and an {@link
+   *     OnceInDatabase} if there is a database
    * @param createsTables whether {@code escrow_step} is created if it is missing
    */
   public SagaServices(ConfigurableListableBeanFactory beans, TablePolicy createsTables) {
@@ -101,9 +98,7 @@ public final class SagaServices implements SmartLifecycle {
     };
   }
 
-  /**
-   * Without the table, steps fail and the server retries them.
-   */
+  /** Without the table, steps fail and the server retries them. */
   private void prepare(BusinessDatabase database) {
     try {
       if (createsTables.allows(database)) {
@@ -119,26 +114,27 @@ public final class SagaServices implements SmartLifecycle {
     }
   }
 
-  /**
-   * Returns whether a {@link SagaStep} method of this application handles the step's commands.
-   */
+  /** Returns whether a {@link SagaStep} method of this application handles the step's commands. */
   public boolean serves(String step) {
     return running.containsKey("step " + step);
   }
 
   /**
-   * Returns the reasons why steps or sagas receive no commands, one line each; empty if all are healthy.
+   * Returns the reasons why steps or sagas receive no commands, one line each; empty if all are
+   * healthy.
    */
   public List<String> troubles() {
     return running.entrySet().stream()
         .flatMap(one ->
-            one.getValue().trouble().map(why -> one.getKey() + ": " + why.getMessage()).stream())
+            one
+                .getValue()
+                .trouble()
+                .map(failure -> one.getKey() + ": " + failure.getMessage())
+                .stream())
         .toList();
   }
 
-  /**
-   * Waits for the commands in progress.
-   */
+  /** Waits for the commands in progress. */
   @Override
   public synchronized void stop() {
     running.values().forEach(Wire::beginToClose);

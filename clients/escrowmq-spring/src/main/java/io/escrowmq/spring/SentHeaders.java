@@ -1,6 +1,6 @@
 package io.escrowmq.spring;
 
-import io.escrowmq.light.internal.Properties;
+import io.escrowmq.light.internal.PropertyCodec;
 import java.time.temporal.Temporal;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,7 +13,10 @@ import org.springframework.util.MimeType;
 import org.springframework.util.MimeTypeUtils;
 
 /**
- * The headers of a Spring message as properties of an outgoing message: strings, and values with a short string form. Process-local headers, such as a reply channel, are not sent, nor are the properties that a server set on a received message.
+ * The headers of a Spring message as properties of an outgoing message: strings, and values with a
+ * short string form. Process-local headers, such as a reply channel, are not sent, nor are the
+ * properties that a server set on a received message.
+ *
  * @param tag the header {@code TAGS}, as a listener reads it
  * @param keys the header {@code KEYS}, likewise
  * @param properties all other headers
@@ -21,7 +24,8 @@ import org.springframework.util.MimeTypeUtils;
 record SentHeaders(@Nullable String tag, List<String> keys, Map<String, String> properties) {
 
   /**
-   * The content types that listeners assume and that are not sent, because a listener for strings would reject JSON that is labelled as such.
+   * The content types that listeners assume and that are not sent, because a listener for strings
+   * would reject JSON that is labelled as such.
    */
   private static final List<MimeType> PLAIN_TYPES =
       List.of(
@@ -50,21 +54,21 @@ record SentHeaders(@Nullable String tag, List<String> keys, Map<String, String> 
           boolean own =
               name.equals(MessageHeaders.ID)
                   || name.equals(MessageHeaders.TIMESTAMP)
-                  || Properties.isOfTheProtocol(name);
-          if (!own && isShort(value) && !value.toString().isBlank()) {
+                  || PropertyCodec.isProtocolName(name);
+          if (!own && isSimpleValue(value) && !value.toString().isBlank()) {
             texts.put(name, value.toString());
           }
         });
     MessageHeaders headers = message.getHeaders();
-    Object tag = headers.get(Properties.TAG);
-    Object keys = headers.get(Properties.KEYS);
+    Object tag = headers.get(PropertyCodec.TAG);
+    Object keys = headers.get(PropertyCodec.KEYS);
     return new SentHeaders(
         tag == null ? null : tag.toString(),
         keys == null ? List.of() : List.of(keys.toString().strip().split(" +", -1)),
         texts);
   }
 
-  private static boolean isShort(Object value) {
+  private static boolean isSimpleValue(Object value) {
     return value instanceof CharSequence
         || value instanceof Number
         || value instanceof Boolean

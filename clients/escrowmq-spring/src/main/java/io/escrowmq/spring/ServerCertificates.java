@@ -25,22 +25,25 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Diagnoses why TLS connections fail, and suggests a remedy. Uses the same trust store as the client.
+ * Diagnoses why TLS connections fail, and suggests a remedy. Uses the same trust store as the
+ * client.
  */
 public final class ServerCertificates {
 
   private static final int TIMEOUT_MS = 3_000;
-  private static final int NAMED_AT_MOST = 3;
+  private static final int MAX_LISTED_ISSUERS = 3;
   private static final String TRUSTSTORE = "the truststore of escrowmq.client.ssl.bundle";
 
   private ServerCertificates() {}
 
   /**
    * Fetches the servers' certificates, which takes a few seconds if the servers do not respond.
-   * @return the reason and the remedy for the first certificate that this application rejects; empty if none is rejected, TLS is off, or no server responds
+   *
+   * @return the reason and the remedy for the first certificate that this application rejects;
+   *     empty if none is rejected, TLS is off, or no server responds
    */
   public static Optional<String> refusal(ServerAddress address) {
-    if (!address.tls() || SystemTls.trustsEverybody()) {
+    if (!address.tls() || SystemTls.trustsAllCertificates()) {
       return Optional.empty();
     }
     try {
@@ -54,7 +57,8 @@ public final class ServerCertificates {
   }
 
   /**
-   * Returns one sentence for each trusted certificate that has expired. Connections may still succeed until a server presents a certificate from the renewed authority.
+   * Returns one sentence for each trusted certificate that has expired. Connections may still
+   * succeed until a server presents a certificate from the renewed authority.
    */
   public static List<String> outdated() {
     if (!SystemTls.hasTruststore()) {
@@ -64,7 +68,10 @@ public final class ServerCertificates {
       return Arrays.stream(SystemTls.trust().getAcceptedIssuers())
           .filter(ServerCertificates::isExpired)
           .map(one ->
-              TRUSTSTORE + " has " + named(one) + ": put the authority's renewed certificate there")
+              TRUSTSTORE
+                  + " has "
+                  + describe(one)
+                  + ": put the authority's renewed certificate there")
           .toList();
     } catch (IOException | GeneralSecurityException e) {
       return List.of(TRUSTSTORE + " cannot be read: " + e.getMessage());
@@ -72,7 +79,7 @@ public final class ServerCertificates {
   }
 
   private static Optional<String> refusal(String server, X509TrustManager trust) {
-    Witness witness = new Witness(server, trust);
+    RecordingTrustManager recordingTrustManager = new RecordingTrustManager(server, trust);
     int colon = server.lastIndexOf(':');
     String host = server.substring(0, colon);
     try (Socket socket = new Socket()) {
@@ -80,14 +87,14 @@ public final class ServerCertificates {
       socket.connect(new InetSocketAddress(host, port), TIMEOUT_MS);
       socket.setSoTimeout(TIMEOUT_MS);
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, new TrustManager[] {witness}, null);
+      context.init(null, new TrustManager[] {recordingTrustManager}, null);
       try (SSLSocket encrypted =
           (SSLSocket) context.getSocketFactory().createSocket(socket, host, port, true)) {
         encrypted.startHandshake();
       }
     } catch (IOException | IllegalArgumentException | GeneralSecurityException e) {
       // The client detects and reports any other problem itself.
-      return witness.refusal();
+      return recordingTrustManager.refusal();
     }
     return Optional.empty();
   }
@@ -103,24 +110,22 @@ public final class ServerCertificates {
     }
   }
 
-  private static String named(X509Certificate certificate) {
+  private static String describe(X509Certificate certificate) {
     return certificate.getSubjectX500Principal()
         + (isExpired(certificate) ? ", which expired on " : ", valid until ")
         + certificate.getNotAfter().toInstant();
   }
 
-  /**
-   * Verifies certificates like the client, and records why a certificate was rejected.
-   */
-  private static final class Witness implements X509TrustManager {
+  /** Verifies certificates like the client, and records why a certificate was rejected. */
+  private static final class RecordingTrustManager implements X509TrustManager {
 
     private final String server;
-    private final X509TrustManager judge;
+    private final X509TrustManager delegate;
     private @Nullable String refusal;
 
-    Witness(String server, X509TrustManager judge) {
+    RecordingTrustManager(String server, X509TrustManager delegate) {
       this.server = server;
-      this.judge = judge;
+      this.delegate = delegate;
     }
 
     Optional<String> refusal() {
@@ -131,7 +136,7 @@ public final class ServerCertificates {
     public void checkServerTrusted(X509Certificate[] chain, String kind)
         throws CertificateException {
       try {
-        judge.checkServerTrusted(chain, kind);
+        delegate.checkServerTrusted(chain, kind);
       } catch (CertificateException e) {
         refusal = reason(chain, e);
         throw e;
@@ -141,15 +146,15 @@ public final class ServerCertificates {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String kind)
         throws CertificateException {
-      judge.checkClientTrusted(chain, kind);
+      delegate.checkClientTrusted(chain, kind);
     }
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-      return judge.getAcceptedIssuers();
+      return delegate.getAcceptedIssuers();
     }
 
-    private String reason(X509Certificate[] chain, CertificateException why) {
+    private String reason(X509Certificate[] chain, CertificateException cause) {
       for (X509Certificate one : chain) {
         String subject =
             "the certificate " + one.getSubjectX500Principal() + " of the server " + server;
@@ -169,7 +174,7 @@ public final class ServerCertificates {
       }
       String shown =
           "the certificate " + chain[0].getSubjectX500Principal() + " of the server " + server;
-      return isUnknownSigner(why.getCause())
+      return isUnknownSigner(cause.getCause())
           ? shown
               + " is signed by an authority that this application does not know ("
               + chain[chain.length - 1].getIssuerX500Principal()
@@ -177,23 +182,25 @@ public final class ServerCertificates {
               + TRUSTSTORE
               + ", which has "
               + known()
-          : shown + " is refused: " + why.getMessage();
+          : shown + " is refused: " + cause.getMessage();
     }
 
     /**
-     * An unknown issuer is reported in three ways; the last two occur if a trusted authority has the same name.
+     * An unknown issuer is reported in three ways; the last two occur if a trusted authority has
+     * the same name.
      */
-    private static boolean isUnknownSigner(@Nullable Throwable why) {
-      return why instanceof CertPathBuilderException
-          || (why instanceof CertPathValidatorException refused
+    private static boolean isUnknownSigner(@Nullable Throwable cause) {
+      return cause instanceof CertPathBuilderException
+          || (cause instanceof CertPathValidatorException refused
               && (refused.getReason() == PKIXReason.NO_TRUST_ANCHOR
                   || refused.getReason() == BasicReason.INVALID_SIGNATURE));
     }
 
     private String known() {
       X509Certificate[] all = getAcceptedIssuers();
-      Stream<String> first = Arrays.stream(all).limit(NAMED_AT_MOST).map(ServerCertificates::named);
-      int more = all.length - NAMED_AT_MOST;
+      Stream<String> first =
+          Arrays.stream(all).limit(MAX_LISTED_ISSUERS).map(ServerCertificates::describe);
+      int more = all.length - MAX_LISTED_ISSUERS;
       return Stream.concat(first, more > 0 ? Stream.of(more + " more") : Stream.empty())
           .collect(Collectors.joining("; "));
     }

@@ -1,8 +1,6 @@
 package io.escrowmq.spring;
 
-/**
- * Thrown when the application is misconfigured. It describes the problem and the remedy.
- */
+/** Thrown when the application is misconfigured. It describes the problem and the remedy. */
 public final class SetupException extends IllegalStateException {
 
   private static final long serialVersionUID = 1L;
@@ -11,16 +9,15 @@ public final class SetupException extends IllegalStateException {
 
   /**
    * Creates the exception for an error in the application's code or settings.
+   *
    * @param remedy the remedy, as a sentence
    */
-  public SetupException(String what, String remedy) {
-    super(what);
+  public SetupException(String problem, String remedy) {
+    super(problem);
     this.remedy = remedy;
   }
 
-  /**
-   * Returns the remedy.
-   */
+  /** Returns the remedy. */
   public String remedy() {
     return remedy;
   }
@@ -30,9 +27,7 @@ public final class SetupException extends IllegalStateException {
     return super.getMessage() + ". " + remedy;
   }
 
-  /**
-   * Returns the problem, without the remedy.
-   */
+  /** Returns the problem, without the remedy. */
   public String what() {
     return String.valueOf(super.getMessage());
   }

@@ -13,10 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedClient implements AutoCloseable {
 
-  /**
-   * Longer than a server restart or a failover takes.
-   */
-  private static final Duration PATIENCE = Duration.ofSeconds(8);
+  /** Longer than a server restart or a failover takes. */
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(8);
 
   private final ServerAddress address;
   private final String group;
@@ -26,6 +24,7 @@ final class SharedClient implements AutoCloseable {
 
   /**
    * Creates the holder without connecting.
+   *
    * @param group identifies the application
    */
   SharedClient(ServerAddress address, String group) {
@@ -70,16 +69,14 @@ final class SharedClient implements AutoCloseable {
 
   private EscrowClient.Builder settings() {
     EscrowClient.Builder settings =
-        EscrowClient.at(address.servers()).name(group + "-plain").timeout(PATIENCE);
+        EscrowClient.at(address.servers()).name(group + "-plain").timeout(REQUEST_TIMEOUT);
     if (!address.user().isEmpty()) {
       settings.user(address.user(), address.secret());
     }
     return address.tls() || SystemTls.isEnabled() ? settings.tls(SystemTls.context()) : settings;
   }
 
-  /**
-   * Waits for the requests in flight, and closes the client.
-   */
+  /** Waits for the requests in flight, and closes the client. */
   @Override
   public void close() {
     EscrowClient running;

@@ -29,20 +29,19 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Builds saga steps from the methods with {@link SagaStep}, {@link Undo} and {@link Confirm}. Not thread-safe.
+ * Builds saga steps from the methods with {@link SagaStep}, {@link Undo} and {@link Confirm}. Not
+ * thread-safe.
  */
 final class StepMethods {
   private static final List<Class<? extends Annotation>> ANNOTATIONS =
       List.of(SagaStep.class, Undo.class, Confirm.class);
 
-  private final Map<String, Found> steps = new TreeMap<>();
-  private final Map<String, Found> undos = new TreeMap<>();
-  private final Map<String, Found> confirmations = new TreeMap<>();
+  private final Map<String, AnnotatedMethod> steps = new TreeMap<>();
+  private final Map<String, AnnotatedMethod> undos = new TreeMap<>();
+  private final Map<String, AnnotatedMethod> confirmations = new TreeMap<>();
 
-  private record Found(Object bean, Method declared, Method callable) {
-    /**
-     * Returns the types of the parameters that are read from JSON.
-     */
+  private record AnnotatedMethod(Object bean, Method declared, Method callable) {
+    /** Returns the types of the parameters that are read from JSON. */
     List<Type> payloads() {
       return IntStream.range(0, declared.getParameterCount())
           .filter(i -> declared.getParameterTypes()[i] != StepCall.class)
@@ -70,9 +69,7 @@ final class StepMethods {
     }
   }
 
-  /**
-   * Scans all singletons; lazy ones with such methods are created.
-   */
+  /** Scans all singletons; lazy ones with such methods are created. */
   StepMethods(ConfigurableListableBeanFactory beans) {
     for (String name : beans.getBeanNamesForType(Object.class, false, false)) {
       Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
@@ -92,18 +89,24 @@ final class StepMethods {
   private void add(Object bean, Method method) {
     Method callable = AopUtils.selectInvocableMethod(method, bean.getClass());
     ReflectionUtils.makeAccessible(callable);
-    Found found = new Found(bean, method, callable);
-    marking(method, SagaStep.class).ifPresent(it -> put(steps, it.value(), found, 1));
-    marking(method, Undo.class).ifPresent(it -> put(undos, it.value(), found, 2));
-    marking(method, Confirm.class).ifPresent(it -> put(confirmations, it.value(), found, 2));
+    AnnotatedMethod annotatedMethod = new AnnotatedMethod(bean, method, callable);
+    annotationOf(method, SagaStep.class)
+        .ifPresent(it -> put(steps, it.value(), annotatedMethod, 1));
+    annotationOf(method, Undo.class).ifPresent(it -> put(undos, it.value(), annotatedMethod, 2));
+    annotationOf(method, Confirm.class)
+        .ifPresent(it -> put(confirmations, it.value(), annotatedMethod, 2));
   }
 
-  private static <A extends Annotation> Optional<A> marking(Method method, Class<A> kind) {
+  private static <A extends Annotation> Optional<A> annotationOf(Method method, Class<A> kind) {
     return Optional.ofNullable(AnnotatedElementUtils.findMergedAnnotation(method, kind));
   }
 
-  private static void put(Map<String, Found> all, String step, Found found, int mostPayloads) {
-    Found other = all.put(step, found);
+  private static void put(
+      Map<String, AnnotatedMethod> all,
+      String step,
+      AnnotatedMethod annotatedMethod,
+      int maxPayloads) {
+    AnnotatedMethod other = all.put(step, annotatedMethod);
     if (other != null) {
       throw new SetupException(
           "Two methods do the same for step "
@@ -111,23 +114,23 @@ final class StepMethods {
               + ": "
               + other.declared()
               + " and "
-              + found.declared(),
+              + annotatedMethod.declared(),
           "Keep one of them.");
     }
-    if (found.payloads().size() > mostPayloads) {
+    if (annotatedMethod.payloads().size() > maxPayloads) {
       throw new SetupException(
-          found.declared() + " has parameters that nothing fills",
+          annotatedMethod.declared() + " has parameters that nothing fills",
           "A step gets its command; an undo or a confirmation also the step's answer. Each may have a StepCall besides.");
     }
-    if (isUnfinished(found.declared())) {
+    if (isAsynchronous(annotatedMethod.declared())) {
       throw new SetupException(
-          found.declared()
+          annotatedMethod.declared()
               + " may return before it has its effect, outside of the step's transaction",
           "Let it wait for its result, and leave @Async out.");
     }
   }
 
-  private static boolean isUnfinished(Method method) {
+  private static boolean isAsynchronous(Method method) {
     Class<?> returned = method.getReturnType();
     return Future.class.isAssignableFrom(returned)
         || CompletionStage.class.isAssignableFrom(returned)
@@ -136,15 +139,13 @@ final class StepMethods {
         || AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class);
   }
 
-  /**
-   * Returns the steps. Throws {@link SetupException} if the methods of a step are inconsistent.
-   */
+  /** Returns the steps. Throws {@link SetupException} if the methods of a step are inconsistent. */
   List<Step<Object, Object>> steps() {
-    for (Map<String, Found> sequels : List.of(undos, confirmations)) {
-      sequels.forEach((name, found) -> {
+    for (Map<String, AnnotatedMethod> followUps : List.of(undos, confirmations)) {
+      followUps.forEach((name, annotatedMethod) -> {
         if (!steps.containsKey(name)) {
           throw new SetupException(
-              found.declared()
+              annotatedMethod.declared()
                   + " belongs to step "
                   + name
                   + ", and no method has @SagaStep with that name",
@@ -155,54 +156,55 @@ final class StepMethods {
     return steps.entrySet().stream().map(it -> step(it.getKey(), it.getValue())).toList();
   }
 
-  private Step<Object, Object> step(String name, Found doing) {
-    SagaStep said = marking(doing.declared(), SagaStep.class).orElseThrow();
-    Found undo = undos.get(name);
-    if ((undo != null) != (said.undo() == SagaStep.Undoing.BY_METHOD)) {
+  private Step<Object, Object> step(String name, AnnotatedMethod stepMethod) {
+    SagaStep annotation = annotationOf(stepMethod.declared(), SagaStep.class).orElseThrow();
+    AnnotatedMethod undo = undos.get(name);
+    if ((undo != null) != (annotation.undo() == SagaStep.Undoing.BY_METHOD)) {
       throw new SetupException(
           "Step "
               + name
               + (undo == null
                   ? " has no method with @Undo"
-                  : " has a method with @Undo, and says undo = " + said.undo()),
+                  : " has a method with @Undo, and says undo = " + annotation.undo()),
           "Either write that method, or say undo = NOTHING (its effect may stay) or undo = IMPOSSIBLE (it is the pivot, or comes after it).");
     }
-    Found confirmation = confirmations.get(name);
+    AnnotatedMethod confirmation = confirmations.get(name);
     Type command =
-        Stream.of(doing, undo, confirmation)
+        Stream.of(stepMethod, undo, confirmation)
             .filter(Objects::nonNull)
             .flatMap(it -> it.payloads().stream().limit(1))
             .findFirst()
             .orElse(Object.class);
     Type answer =
-        doing.declared().getReturnType() == void.class
+        stepMethod.declared().getReturnType() == void.class
             ? Object.class
-            : doing.resolved(doing.declared().getGenericReturnType());
+            : stepMethod.resolved(stepMethod.declared().getGenericReturnType());
     Stream.of(undo, confirmation)
         .filter(Objects::nonNull)
-        .forEach(it -> requireFitting(it, List.of(command, answer)));
+        .forEach(it -> requireCompatible(it, List.of(command, answer)));
     Step<Object, Object> step =
-        Step.ofTypes(name, command, answer, (order, call) -> doing.call(order, null, call));
+        Step.ofTypes(name, command, answer, (order, call) -> stepMethod.call(order, null, call));
     step =
         undo != null
             ? step.undo(undo::call)
-            : said.undo() == SagaStep.Undoing.NOTHING
+            : annotation.undo() == SagaStep.Undoing.NOTHING
                 ? step.nothingToUndo()
                 : step.cannotBeUndone();
     step = confirmation == null ? step : step.confirm(confirmation::call);
-    return (said.outside() ? step.outside() : step).concurrency(said.concurrency());
+    return (annotation.outside() ? step.outside() : step).concurrency(annotation.concurrency());
   }
 
   /**
-   * Checks the parameter types at startup; otherwise the method would first fail when a step must be undone.
+   * Checks the parameter types at startup; otherwise the method would first fail when a step must
+   * be undone.
    */
-  private static void requireFitting(Found sequel, List<Type> given) {
-    List<Type> wanted = sequel.payloads();
+  private static void requireCompatible(AnnotatedMethod followUp, List<Type> given) {
+    List<Type> wanted = followUp.payloads();
     for (int i = 0; i < wanted.size(); i++) {
       if (!ResolvableType.forType(wanted.get(i))
           .isAssignableFrom(ResolvableType.forType(given.get(i)))) {
         throw new SetupException(
-            sequel.declared()
+            followUp.declared()
                 + " wants a "
                 + wanted.get(i).getTypeName()
                 + " where it gets a "

@@ -9,9 +9,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/**
- * The messages of one transaction. Confined to the transaction's thread.
- */
+/** The messages of one transaction. Confined to the transaction's thread. */
 final class TransactionMessages implements TransactionSynchronization {
 
   private static final Logger log = LoggerFactory.getLogger(TransactionMessages.class);
@@ -21,7 +19,7 @@ final class TransactionMessages implements TransactionSynchronization {
   private final CommitPath path;
   private final List<MessageDraft> messages = new ArrayList<>();
   private final IdentityHashMap<Object, Savepoint> savepoints = new IdentityHashMap<>();
-  private final List<CommitPath.Held> held = new ArrayList<>();
+  private final List<CommitPath.PendingMessages> pendingMessages = new ArrayList<>();
   private final Optional<CurrentTransaction> transaction = CurrentTransaction.find();
   private int heldMessages;
   private boolean committing;
@@ -29,6 +27,7 @@ final class TransactionMessages implements TransactionSynchronization {
 
   /**
    * The state at the time of a savepoint.
+   *
    * @param messages the number of messages sent
    * @param held the number of those that were held
    */
@@ -42,6 +41,7 @@ final class TransactionMessages implements TransactionSynchronization {
 
   /**
    * Registers an empty instance with the current transaction.
+   *
    * @param key the key under which the instance is bound to the thread
    */
   static TransactionMessages begin(Object key, PlainSender plain, CommitPath path) {
@@ -64,11 +64,12 @@ final class TransactionMessages implements TransactionSynchronization {
   }
 
   /**
-   * Adds a message and returns its id. If the database assigns ids, all earlier messages are held first, to preserve the order.
+   * Adds a message and returns its id. If the database assigns ids, all earlier messages are held
+   * first, to preserve the order.
    */
   String addWithId(MessageDraft message) {
-    boolean open = transaction.map(it -> !it.isOver()).orElse(!completing);
-    if (open && path.givesIds()) {
+    boolean open = transaction.map(it -> !it.isCompleted()).orElse(!completing);
+    if (open && path.assignsIds()) {
       hold();
       messages.add(message);
       heldMessages = messages.size();
@@ -110,9 +111,7 @@ final class TransactionMessages implements TransactionSynchronization {
     hold();
   }
 
-  /**
-   * From here on, messages can join only a watched transaction.
-   */
+  /** From here on, messages can join only a watched transaction. */
   @Override
   public void beforeCompletion() {
     committing = false;
@@ -123,14 +122,14 @@ final class TransactionMessages implements TransactionSynchronization {
   public void afterCompletion(int status) {
     TransactionSynchronizationManager.unbindResourceIfPossible(key);
     if (status == STATUS_COMMITTED) {
-      held.forEach(CommitPath.Held::committed);
+      pendingMessages.forEach(CommitPath.PendingMessages::committed);
       // Sends the messages that an after-commit callback added.
-      plain.sendLate(
+      plain.sendAfterCommit(
           unheld(),
-          (message, why) ->
-              log.error("{}, sent after the commit of a transaction, is lost", message, why));
+          (message, cause) ->
+              log.error("{}, sent after the commit of a transaction, is lost", message, cause));
     } else if (status == STATUS_ROLLED_BACK) {
-      held.forEach(CommitPath.Held::rolledBack);
+      pendingMessages.forEach(CommitPath.PendingMessages::rolledBack);
     }
     // Otherwise the outcome is unknown, and the server checks back.
   }
@@ -139,7 +138,7 @@ final class TransactionMessages implements TransactionSynchronization {
     List<MessageDraft> now = List.copyOf(unheld());
     if (!now.isEmpty()) {
       heldMessages = messages.size();
-      held.add(path.hold(now));
+      pendingMessages.add(path.hold(now));
     }
   }
 

@@ -15,15 +15,16 @@ import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Registers listeners with the application's transaction managers, which report when a transaction begins and commits. This verifies that a message joins a transaction of the right database, and lets a message that is sent during the commit still join the transaction. The starter declares this bean; an application without Spring Boot declares it in a static {@code @Bean} method.
+ * Registers listeners with the application's transaction managers, which report when a transaction
+ * begins and commits. This verifies that a message joins a transaction of the right database, and
+ * lets a message that is sent during the commit still join the transaction. The starter declares
+ * this bean; an application without Spring Boot declares it in a static {@code @Bean} method.
  */
 public final class WatchedTransactions implements BeanPostProcessor {
 
   private static final String JTA = "org.springframework.transaction.jta.JtaTransactionManager";
 
-  /**
-   * Creates the post-processor for all transaction managers of an application.
-   */
+  /** Creates the post-processor for all transaction managers of an application. */
   public WatchedTransactions() {}
 
   @Override
@@ -33,15 +34,13 @@ public final class WatchedTransactions implements BeanPostProcessor {
       // The existing list may be unmodifiable.
       List<TransactionExecutionListener> listeners =
           new ArrayList<>(manager.getTransactionExecutionListeners());
-      listeners.add(new Watch(isGlobal(bean.getClass())));
+      listeners.add(new ManagerListener(isGlobal(bean.getClass())));
       manager.setTransactionExecutionListeners(listeners);
     }
     return bean;
   }
 
-  /**
-   * Compares by name, because loading the class needs an interface that most applications lack.
-   */
+  /** Compares by name, because loading the class needs an interface that most applications lack. */
   static boolean isGlobal(Class<?> manager) {
     for (Class<?> type = manager; type != null; type = type.getSuperclass()) {
       if (type.getName().equals(JTA)) {
@@ -51,14 +50,10 @@ public final class WatchedTransactions implements BeanPostProcessor {
     return false;
   }
 
-  /**
-   * The listener of one manager, shared by all threads.
-   */
-  private record Watch(boolean global) implements TransactionExecutionListener {
+  /** The listener of one manager, shared by all threads. */
+  private record ManagerListener(boolean global) implements TransactionExecutionListener {
 
-    /**
-     * Records the resources that belong to an outer transaction of another manager.
-     */
+    /** Records the resources that belong to an outer transaction of another manager. */
     @Override
     public void beforeBegin(TransactionExecution transaction) {
       if (begins(transaction)) {
@@ -86,9 +81,7 @@ public final class WatchedTransactions implements BeanPostProcessor {
       }
     }
 
-    /**
-     * Runs after all synchronization callbacks, some of whose failures Spring only logs.
-     */
+    /** Runs after all synchronization callbacks, some of whose failures Spring only logs. */
     @Override
     public void beforeCommit(TransactionExecution transaction) {
       if (transaction.isNewTransaction()) {
@@ -102,9 +95,7 @@ public final class WatchedTransactions implements BeanPostProcessor {
       return bound;
     }
 
-    /**
-     * Returns false for savepoints.
-     */
+    /** Returns false for savepoints. */
     private static boolean begins(TransactionExecution transaction) {
       return transaction.isNewTransaction();
     }

@@ -20,7 +20,7 @@ final class Drafts {
   /** Of an application with that name. */
   static OutboxSettings settings(String group) {
     return new OutboxSettings(
-        Optional.of(group), TransactionMode.HALF, OutboxSettings.COMMIT_PATIENCE);
+        Optional.of(group), TransactionMode.HALF, OutboxSettings.DEFAULT_COMMIT_TIMEOUT);
   }
 
   /** To the topic "events". */

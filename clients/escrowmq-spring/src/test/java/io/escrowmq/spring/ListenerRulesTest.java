@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
-import io.escrowmq.light.internal.Properties;
+import io.escrowmq.light.internal.PropertyCodec;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Arrays;
@@ -70,12 +70,13 @@ class ListenerRulesTest {
 
   @Test
   void theAttemptsAtADeadLetterEndAlsoIfTheServerKeepsNoHistory() {
-    Attempts attempts = Attempts.forDeadLetters(16);
+    ListenerRetryPolicy listenerRetryPolicy = ListenerRetryPolicy.forDeadLetters(16);
     Outgoing letter = Outgoing.to("%DLQ%g", "");
 
-    assertThat(attempts.number(Received.of(Wire.with(letter, "RETRY_TOPIC", "t"), 17)))
+    assertThat(listenerRetryPolicy.number(Received.of(Wire.with(letter, "RETRY_TOPIC", "t"), 17)))
         .isEqualTo(1);
-    assertThat(attempts.number(Received.of(Wire.with(letter, "RETRY_TOPIC", "%DLQ%g"), 18)))
+    assertThat(
+            listenerRetryPolicy.number(Received.of(Wire.with(letter, "RETRY_TOPIC", "%DLQ%g"), 18)))
         .isEqualTo(18);
   }
 
@@ -88,7 +89,7 @@ class ListenerRulesTest {
         ListenerRulesTest.class
             .getDeclaredMethod("returned", String.class)
             .getAnnotation(EscrowDeadLetters.class);
-    SubscriptionReader reader = new SubscriptionReader(text -> text, ListenerDefaults.NONE);
+    ListenerConfigReader reader = new ListenerConfigReader(text -> text, ListenerDefaults.NONE);
     assertThatThrownBy(() -> reader.of(letters))
         .isInstanceOf(SetupException.class)
         .hasMessageContaining("Name the listener's group");
@@ -107,21 +108,22 @@ class ListenerRulesTest {
 
   @Test
   void pausesAreAsADeveloperSaid() {
-    Attempts own = attempts("finallyGivenUp", ListenerDefaults.NONE);
-    Attempts slow = new Attempts(9, List.of(Duration.ofMinutes(1)), List.of());
+    ListenerRetryPolicy own = attempts("finallyGivenUp", ListenerDefaults.NONE);
+    ListenerRetryPolicy slow =
+        new ListenerRetryPolicy(9, List.of(Duration.ofMinutes(1)), List.of());
 
-    assertThat(attempts("ordered", ListenerDefaults.NONE).pauseAfter(1, true)).isEmpty();
+    assertThat(attempts("ordered", ListenerDefaults.NONE).backOffAfter(1, true)).isEmpty();
     assertThat(
             IntStream.rangeClosed(1, 3)
-                .mapToObj(it -> own.pauseAfter(it, true).orElseThrow().toSeconds()))
+                .mapToObj(it -> own.backOffAfter(it, true).orElseThrow().toSeconds()))
         .containsExactly(2L, 9L, 9L);
-    assertThat(slow.pauseAfter(1, true)).contains(Duration.ofSeconds(30));
-    assertThat(slow.pauseAfter(1, false)).contains(Duration.ofMinutes(1));
+    assertThat(slow.backOffAfter(1, true)).contains(Duration.ofSeconds(30));
+    assertThat(slow.backOffAfter(1, false)).contains(Duration.ofMinutes(1));
   }
 
   @Test
   void headersHaveTheNamesThatTheOfficialClientAllows() {
-    assertThat(MessageConst.STRING_HASH_SET).allMatch(Properties::isOfTheProtocol);
+    assertThat(MessageConst.STRING_HASH_SET).allMatch(PropertyCodec::isProtocolName);
     Outgoing message =
         MessageDraft.withHeaders(Outgoing.to("t", ""), Map.of("__own", "two\nlines"));
 
@@ -183,10 +185,10 @@ class ListenerRulesTest {
   @ParameterizedTest
   @ValueSource(strings = {"later", "reactive"})
   void workThatNobodyWaitsForIsRefused(String method) {
-    assertThatThrownBy(() -> ListenerFactory.refuseLaterWork(method(method)))
+    assertThatThrownBy(() -> ListenerFactory.rejectAsyncResult(method(method)))
         .isInstanceOf(SetupException.class)
         .hasMessageContaining("nobody waits");
-    ListenerFactory.refuseLaterWork(method("plain"));
+    ListenerFactory.rejectAsyncResult(method("plain"));
   }
 
   @Test
@@ -229,11 +231,11 @@ class ListenerRulesTest {
             new SentHeaders("new", List.of("k1", "k2"), Map.of("source", "web", "cents", "100")));
   }
 
-  private static Attempts attempts(String name, ListenerDefaults defaults) {
+  private static ListenerRetryPolicy attempts(String name, ListenerDefaults defaults) {
     Method method = method(name);
-    return new SubscriptionReader(text -> text, defaults)
+    return new ListenerConfigReader(text -> text, defaults)
         .of(method.getAnnotation(EscrowListener.class), method)
-        .attempts();
+        .listenerRetryPolicy();
   }
 
   private static Method method(String name) {

@@ -58,7 +58,7 @@ class ReactiveSendsTest {
   @Test
   void aSendWithinIsRefusedOnWhateverThread() {
     PlainSender nobody = new PlainSender(Drafts.unconnected());
-    Outbox outbox = new Outbox(nobody, new NoDatabase());
+    Outbox outbox = new Outbox(nobody, new NoDatabasePath());
     TransactionalOperator transaction = TransactionalOperator.create(new Nothing());
     Mono<Void> sending = Mono.fromRunnable(() -> outbox.send(MESSAGE));
 

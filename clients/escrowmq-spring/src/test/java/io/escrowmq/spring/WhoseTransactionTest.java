@@ -40,13 +40,13 @@ class WhoseTransactionTest {
   private record Recording(BusinessDatabase database, List<String> events) implements CommitPath {
 
     @Override
-    public Held hold(List<MessageDraft> messages) {
+    public PendingMessages hold(List<MessageDraft> messages) {
       try {
         database.inTransaction(connection -> events.add("held " + messages.size()));
       } catch (SQLException e) {
         throw new SendFailedException("not held", e);
       }
-      return new Held() {
+      return new PendingMessages() {
         @Override
         public void committed() {
           events.add("committed");
@@ -177,8 +177,8 @@ class WhoseTransactionTest {
   /** Another application took the same name, or both have none. */
   @Test
   void whoHasAnotherDatabaseDoesNotKnowWhatBecameOfATransaction() throws Exception {
-    HalfPath here = answering(first);
-    HalfPath there = answering(second);
+    HalfMessagePath here = answering(first);
+    HalfMessagePath there = answering(second);
     String key = here.newKey();
 
     assertThat(there.outcome(key)).isEqualTo(Outcome.UNKNOWN);
@@ -187,10 +187,10 @@ class WhoseTransactionTest {
     assertThat(here.outcome(UUID.randomUUID().toString())).isEqualTo(Outcome.UNKNOWN);
   }
 
-  private static HalfPath answering(DataSource source) throws SQLException {
+  private static HalfMessagePath answering(DataSource source) throws SQLException {
     BusinessDatabase database = new BusinessDatabase(source);
     database.createTables();
-    return new HalfPath(Drafts.unconnected(), Drafts.settings("twins"), database);
+    return new HalfMessagePath(Drafts.unconnected(), Drafts.settings("twins"), database);
   }
 
   private static void assertForeign(BusinessDatabase database) {

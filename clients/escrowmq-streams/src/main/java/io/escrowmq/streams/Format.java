@@ -3,16 +3,17 @@ package io.escrowmq.streams;
 import java.util.function.Function;
 
 /**
- * Serializes and deserializes values. Implementations must be thread-safe. Stored data is read with the current format, so a changed format must be able to read the data that its predecessor wrote. Equal keys must have equal bytes.
+ * Serializes and deserializes values. Implementations must be thread-safe. Stored data is read with
+ * the current format, so a changed format must be able to read the data that its predecessor wrote.
+ * Equal keys must have equal bytes.
  */
 public interface Format<V> {
-  /**
-   * Serializes a value. May throw any unchecked exception if the value cannot be written.
-   */
+  /** Serializes a value. May throw any unchecked exception if the value cannot be written. */
   byte[] encode(V value);
 
   /**
-   * Deserializes a value. Never returns null; may throw any unchecked exception if the bytes are not a valid value.
+   * Deserializes a value. Never returns null; may throw any unchecked exception if the bytes are
+   * not a valid value.
    */
   V decode(byte[] bytes);
 
@@ -20,41 +21,35 @@ public interface Format<V> {
    * Returns the format for UTF-8 text. Decoding drops a byte-order mark and rejects invalid UTF-8.
    */
   static Format<String> text() {
-    return Formats.TEXT;
+    return StandardFormats.TEXT;
   }
 
-  /**
-   * Returns the format for integers as decimal text. Counts and sums use it.
-   */
+  /** Returns the format for integers as decimal text. Counts and sums use it. */
   static Format<Long> longs() {
-    return Formats.LONGS;
+    return StandardFormats.LONGS;
   }
 
-  /**
-   * Returns the format for floating-point numbers as decimal text. Averages use it.
-   */
+  /** Returns the format for floating-point numbers as decimal text. Averages use it. */
   static Format<Double> doubles() {
-    return Formats.DOUBLES;
+    return StandardFormats.DOUBLES;
   }
 
-  /**
-   * Returns the format that passes bytes through unchanged.
-   */
+  /** Returns the format that passes bytes through unchanged. */
   static Format<byte[]> bytes() {
-    return Formats.BYTES;
+    return StandardFormats.BYTES;
   }
 
   /**
-   * Returns a JSON format that uses Jackson. Unknown properties are ignored. A primitive that is null, or missing in a record, is rejected, as is a fraction for an integer. For a class, only public fields and properties with getters are written. Times use ISO 8601.
+   * Returns a JSON format that uses Jackson. Unknown properties are ignored. A primitive that is
+   * null, or missing in a record, is rejected, as is a fraction for an integer. For a class, only
+   * public fields and properties with getters are written. Times use ISO 8601.
    */
   static <V> Format<V> json(Class<V> type) {
     return new JsonFormat<>(type);
   }
 
-  /**
-   * Returns a format made of two functions, for example those of another serialization library.
-   */
+  /** Returns a format made of two functions, for example those of another serialization library. */
   static <V> Format<V> of(Function<V, byte[]> encode, Function<byte[], V> decode) {
-    return new Formats.OfFunctions<>(encode, decode);
+    return new StandardFormats.OfFunctions<>(encode, decode);
   }
 }

@@ -2,35 +2,39 @@ package io.escrowmq.streams;
 
 import static java.util.Objects.requireNonNull;
 
+import io.escrowmq.streams.runtime.CompiledTopology;
 import io.escrowmq.streams.runtime.KeyState;
-import io.escrowmq.streams.runtime.Program;
-import io.escrowmq.streams.runtime.Slot;
-import io.escrowmq.streams.runtime.Store;
+import io.escrowmq.streams.runtime.StateSlot;
+import io.escrowmq.streams.runtime.StateStore;
 import java.time.Duration;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Events that have been repartitioned by key.
- */
-final class KeyedNode<K, V> extends Aggregating<K, V> implements Keyed<K, V> {
-  final Graph graph;
-  final Node node;
-  final Partitioning<V> step;
+/** Events that have been repartitioned by key. */
+final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K, V> {
+  final TopologyGraph topologyGraph;
+  final TopologyNode topologyNode;
+  final RepartitionStep<V> step;
   final Format<K> keys;
   final Lateness lateness;
 
   /**
    * The handling of out-of-order events.
+   *
    * @param topic the topic for late events, or empty for none
    */
   record Lateness(long graceMs, String topic) {
-    static final Lateness USUAL = new Lateness(WindowRules.USUAL_GRACE_MS, "");
+    static final Lateness DEFAULT = new Lateness(WindowRules.DEFAULT_GRACE_MS, "");
   }
 
-  KeyedNode(Graph graph, Node node, Partitioning<V> step, Format<K> keys, Lateness lateness) {
-    this.graph = graph;
-    this.node = node;
+  KeyedNode(
+      TopologyGraph topologyGraph,
+      TopologyNode topologyNode,
+      RepartitionStep<V> step,
+      Format<K> keys,
+      Lateness lateness) {
+    this.topologyGraph = topologyGraph;
+    this.topologyNode = topologyNode;
     this.step = step;
     this.keys = requireNonNull(keys, "the format of keys");
     this.lateness = lateness;
@@ -41,51 +45,51 @@ final class KeyedNode<K, V> extends Aggregating<K, V> implements Keyed<K, V> {
     return step.values();
   }
 
-  /**
-   * Returns a sink that counts a late event and sends it to the topic, if there is one.
-   */
-  Program.Sink<V> whenLate(String topic, Node judge) {
+  /** Returns a sink that counts a late event and sends it to the topic, if there is one. */
+  CompiledTopology.Sink<V> whenLate(String topic, TopologyNode parent) {
     if (!topic.isEmpty()) {
-      graph.node("late to " + graph.output(topic), judge);
+      topologyGraph.node("late to " + topologyGraph.output(topic), parent);
     }
-    return (value, work) -> {
-      work.late();
+    return (value, processingContext) -> {
+      processingContext.late();
       if (!topic.isEmpty()) {
-        work.send(topic, values().encode(value));
+        processingContext.send(topic, values().encode(value));
       }
     };
   }
 
   /**
-   * Rejects lateness settings on other steps, where they would be silently ignored: only a stream-stream join applies them.
+   * Rejects lateness settings on other steps, where they would be silently ignored: only a
+   * stream-stream join applies them.
    */
-  private void requireUsual(String instead) {
-    if (!lateness.equals(Lateness.USUAL)) {
+  private void requireDefaultLateness(String instead) {
+    if (!lateness.equals(Lateness.DEFAULT)) {
       throw new IllegalArgumentException(
           "grace and late of keyed events are for a join of two streams; " + instead);
     }
   }
 
   @Override
-  <R> Table<K, R> fold(String name, Fold<V, R> fold) {
-    requireUsual("without a window no event is late");
-    graph.name(name, fold.kind() + " by " + step.name(), false);
-    Store store = Store.ofValues(name);
+  <R> Table<K, R> fold(String name, Aggregator<V, R> aggregator) {
+    requireDefaultLateness("without a window no event is late");
+    topologyGraph.name(name, aggregator.kind() + " by " + step.name(), false);
+    StateStore stateStore = StateStore.ofValues(name);
     TableNode<K, R> table =
         TableNode.ofValues(
-            graph,
-            graph.node(fold.kind() + " " + name, node),
+            topologyGraph,
+            topologyGraph.node(aggregator.kind() + " " + name, topologyNode),
             keys,
-            fold.format(),
-            new TableNode.Plain<>(step, store, keys, fold.result()));
+            aggregator.format(),
+            new TableNode.Plain<>(step, stateStore, keys, aggregator.result()));
     step.follow(
-        store,
-        (value, work) -> {
-          KeyState state = work.state(store);
-          byte[] next = fold.adder().add(state.get(Slot.ONLY), value, work.timeMs());
-          work.put(store, state, Slot.ONLY, next);
+        stateStore,
+        (value, processingContext) -> {
+          KeyState state = processingContext.state(stateStore);
+          byte[] next =
+              aggregator.adder().add(state.get(StateSlot.ONLY), value, processingContext.timeMs());
+          processingContext.put(stateStore, state, StateSlot.ONLY, next);
           if (table.isFollowed()) {
-            table.changed(null, fold.result().apply(next), work);
+            table.changed(null, aggregator.result().apply(next), processingContext);
           }
         });
     return table;
@@ -93,15 +97,15 @@ final class KeyedNode<K, V> extends Aggregating<K, V> implements Keyed<K, V> {
 
   @Override
   public Windowed<K, V> window(Windows windows) {
-    requireUsual("windows have their own settings");
+    requireDefaultLateness("windows have their own settings");
     return new WindowedNode<>(this, (WindowRules) windows, false, "");
   }
 
   @Override
   public Keyed<K, V> grace(Duration time) {
     return new KeyedNode<>(
-        graph,
-        node,
+        topologyGraph,
+        topologyNode,
         step,
         keys,
         new Lateness(WindowRules.millis("the grace period", time, 0), lateness.topic()));
@@ -109,7 +113,8 @@ final class KeyedNode<K, V> extends Aggregating<K, V> implements Keyed<K, V> {
 
   @Override
   public Keyed<K, V> late(String topic) {
-    return new KeyedNode<>(graph, node, step, keys, new Lateness(lateness.graceMs(), topic));
+    return new KeyedNode<>(
+        topologyGraph, topologyNode, step, keys, new Lateness(lateness.graceMs(), topic));
   }
 
   @Override
@@ -126,23 +131,25 @@ final class KeyedNode<K, V> extends Aggregating<K, V> implements Keyed<K, V> {
 
   private <T, R> Stream<R> joinTable(
       Table<K, T> other, boolean left, BiFunction<V, @Nullable T, R> joiner, Format<R> values) {
-    requireUsual("a table is joined in its current state");
+    requireDefaultLateness("a table is joined in its current state");
     TableNode<K, T> table = (TableNode<K, T>) other;
-    graph.requireOwn(table.graph());
+    topologyGraph.requireOwn(table.topologyGraph());
     TableNode.Plain<T> rows = table.joinedBy(keys);
     step.waitFor(rows.step());
     StreamNode<R> joined =
         new StreamNode<>(
-            graph,
-            graph.node(left ? "left join" : "join", node, table.node()),
+            topologyGraph,
+            topologyGraph.node(left ? "left join" : "join", topologyNode, table.topologyNode()),
             values,
-            Timing.behind(step.name(), 0));
+            EventTimeSource.behind(step.name(), 0));
     step.follow(
-        rows.store(),
-        (value, work) -> {
-          byte[] row = work.state(rows.store()).get(Slot.ONLY);
+        rows.stateStore(),
+        (value, processingContext) -> {
+          byte[] row = processingContext.state(rows.stateStore()).get(StateSlot.ONLY);
           if (row != null || left) {
-            joined.accept(joiner.apply(value, row == null ? null : rows.read().apply(row)), work);
+            joined.accept(
+                joiner.apply(value, row == null ? null : rows.read().apply(row)),
+                processingContext);
           }
         });
     return joined;
@@ -171,14 +178,15 @@ final class KeyedNode<K, V> extends Aggregating<K, V> implements Keyed<K, V> {
   @Override
   public <S, R> Stream<R> process(
       String store, Format<S> states, Processor<K, V, S, R> processor, Format<R> values) {
-    requireUsual("a processor gets every event");
-    return new Processing<>(this, store, states, processor, values).results();
+    requireDefaultLateness("a processor gets every event");
+    return new ProcessorStep<>(this, store, states, processor, values).results();
   }
 
   static void requireSameKeys(Format<?> one, Format<?> other) {
     if (!one.equals(other)) {
       throw new IllegalArgumentException(
-          "the two sides of the join have different formats for their keys, so equal keys" + " might never match; give both the same format");
+          "the two sides of the join have different formats for their keys, so equal keys"
+              + " might never match; give both the same format");
     }
   }
 }

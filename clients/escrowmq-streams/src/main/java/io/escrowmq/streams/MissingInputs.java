@@ -13,22 +13,21 @@ import java.util.function.Predicate;
 final class MissingInputs {
 
   private final Set<String> unseen;
-  private final Set<String> told = new HashSet<>();
+  private final Set<String> reported = new HashSet<>();
   private final Predicate<String> exists;
 
-  /**
-   * Not thread-safe.
-   */
+  /** Not thread-safe. */
   MissingInputs(Collection<String> topics, Predicate<String> exists) {
     this.unseen = new LinkedHashSet<>(topics);
     this.exists = exists;
   }
 
   /**
-   * Checks the topics that have not been seen yet, and returns each missing topic only once. May block.
+   * Checks the topics that have not been seen yet, and returns each missing topic only once. May
+   * block.
    */
-  List<String> look() {
+  List<String> findNewlyMissing() {
     unseen.removeIf(exists);
-    return unseen.stream().filter(told::add).toList();
+    return unseen.stream().filter(reported::add).toList();
   }
 }

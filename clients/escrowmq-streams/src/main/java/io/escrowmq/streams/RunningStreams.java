@@ -5,10 +5,10 @@ import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Wire;
 import io.escrowmq.stream.coordinator.Layout;
 import io.escrowmq.stream.coordinator.StreamRequests;
-import io.escrowmq.streams.runtime.Instance;
-import io.escrowmq.streams.runtime.Program;
+import io.escrowmq.streams.runtime.CompiledTopology;
+import io.escrowmq.streams.runtime.InstanceSettings;
 import io.escrowmq.streams.runtime.RemoteBroker;
-import io.escrowmq.streams.runtime.Settings;
+import io.escrowmq.streams.runtime.StreamsInstance;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -23,44 +23,46 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running instance with its threads: one for each broker, one that discovers brokers, and one that renews leases.
+ * A running instance with its threads: one for each broker, one that discovers brokers, and one
+ * that renews leases.
  */
 final class RunningStreams implements Streams {
   private static final Logger log = LoggerFactory.getLogger(Streams.class);
-  private static final long SEARCH_MS = 500;
-  private static final long NEW_BROKERS_MS = 5_000;
-  private static final long CLOSING_MS = 20_000;
+  private static final long DISCOVERY_RETRY_MS = 500;
+  private static final long DISCOVERY_INTERVAL_MS = 5_000;
+  private static final long CLOSE_TIMEOUT_MS = 20_000;
 
-  private final Graph graph;
+  private final TopologyGraph topologyGraph;
   private final EscrowClient client;
   private final boolean ownsClient;
-  private final Instance instance;
+  private final StreamsInstance streamsInstance;
   private final CountDownLatch closing = new CountDownLatch(1);
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
   private volatile String trouble = "";
 
   RunningStreams(
-      Graph graph,
+      TopologyGraph topologyGraph,
       Builder builder,
       Supplier<EscrowClient> clients,
       boolean ownsClient,
       UnaryOperator<StreamRequests> network) {
-    Program program = graph.compile(builder.poison());
-    this.graph = graph;
+    CompiledTopology compiledTopology = topologyGraph.compile(builder.poison());
+    this.topologyGraph = topologyGraph;
     this.client = clients.get();
     this.ownsClient = ownsClient;
     Wire wire = new Wire(client);
     String member =
-        graph.application()
+        topologyGraph.application()
             + "-"
             + ProcessHandle.current().pid()
             + "-"
             + wire.newId().substring(24);
-    Settings settings = builder.settings(member, Layout.PARTITIONS, InstantSource.system());
-    this.instance =
-        new Instance(
-            program,
-            settings,
+    InstanceSettings instanceSettings =
+        builder.settings(member, Layout.PARTITIONS, InstantSource.system());
+    this.streamsInstance =
+        new StreamsInstance(
+            compiledTopology,
+            instanceSettings,
             () -> RemoteBroker.all(wire).stream().map(network).toList(),
             () -> System.nanoTime() / 1_000_000);
     wire.prepare();
@@ -69,18 +71,19 @@ final class RunningStreams implements Streams {
       if (outage.isPresent()) {
         throw outage.get();
       }
-      meet();
+      connectNewBrokers();
     } catch (RuntimeException e) {
-      if (Instance.isRefusal(e)) {
+      if (StreamsInstance.isRefusal(e)) {
         close();
         throw StreamsException.of(e);
       }
-      complain(e);
+      reportFailure(e);
     }
     MissingInputs inputs =
-        new MissingInputs(program.sources().keySet(), topic -> !wire.brokers(topic).isEmpty());
-    run("brokers", () -> search(inputs));
-    run("leases", () -> renew(settings.lease().toMillis() / 3));
+        new MissingInputs(
+            compiledTopology.sources().keySet(), topic -> !wire.brokers(topic).isEmpty());
+    run("brokers", () -> discoveryLoop(inputs));
+    run("leases", () -> renew(instanceSettings.lease().toMillis() / 3));
   }
 
   /** The body of a thread. */
@@ -100,11 +103,14 @@ final class RunningStreams implements Streams {
                 // An instance that has lost a thread must not keep its tasks. Other instances take
                 // them over.
                 trouble = "this instance has stopped: " + e;
-                log.error("{} stops in this instance after an unexpected failure", graph.application(), e);
+                log.error(
+                    "{} stops in this instance after an unexpected failure",
+                    topologyGraph.application(),
+                    e);
                 closing.countDown();
               }
             },
-            "streams-" + graph.application() + "-" + name);
+            "streams-" + topologyGraph.application() + "-" + name);
     thread.setDaemon(false);
     threads.add(thread);
     thread.start();
@@ -114,52 +120,56 @@ final class RunningStreams implements Streams {
     return closing.getCount() > 0;
   }
 
-  private void meet() {
-    instance.meet().forEach(worker -> run(worker.broker(), () -> work(worker)));
+  private void connectNewBrokers() {
+    streamsInstance.connectNewBrokers().forEach(worker -> run(worker.broker(), () -> work(worker)));
     trouble = "";
   }
 
-  private void complain(RuntimeException failure) {
+  private void reportFailure(RuntimeException failure) {
     if (trouble.isEmpty() && isOpen()) {
       log.warn(
           "{} has not reached all brokers and will retry: {}",
-          graph.application(),
-          Instance.describe(failure));
+          topologyGraph.application(),
+          StreamsInstance.describe(failure));
     }
-    trouble = Instance.describe(failure);
+    trouble = StreamsInstance.describe(failure);
   }
 
-  private void search(MissingInputs inputs) throws InterruptedException {
-    while (!closing.await(trouble.isEmpty() ? NEW_BROKERS_MS : SEARCH_MS, TimeUnit.MILLISECONDS)) {
+  private void discoveryLoop(MissingInputs inputs) throws InterruptedException {
+    while (!closing.await(
+        trouble.isEmpty() ? DISCOVERY_INTERVAL_MS : DISCOVERY_RETRY_MS, TimeUnit.MILLISECONDS)) {
       try {
-        meet();
+        connectNewBrokers();
       } catch (RuntimeException e) {
-        complain(e);
+        reportFailure(e);
       }
       try {
-        inputs.look().forEach(this::lacks);
+        inputs.findNewlyMissing().forEach(this::warnMissingTopic);
       } catch (ClientException e) {
-        log.debug("{} could not check whether its input topics exist and will retry", graph.application(), e);
+        log.debug(
+            "{} could not check whether its input topics exist and will retry",
+            topologyGraph.application(),
+            e);
       }
     }
   }
 
-  private void lacks(String topic) {
+  private void warnMissingTopic(String topic) {
     log.warn(
         "{} reads topic {}, which does not exist, and waits for it. Check its name, or create it:"
             + " ./mq topic create {}",
-        graph.application(),
+        topologyGraph.application(),
         topic,
         topic);
   }
 
   private void renew(long everyMs) throws InterruptedException {
     while (!closing.await(everyMs, TimeUnit.MILLISECONDS)) {
-      instance.workers().forEach(Instance.Worker::stay);
+      streamsInstance.workers().forEach(StreamsInstance.Worker::renewLease);
     }
   }
 
-  private void work(Instance.Worker worker) throws InterruptedException {
+  private void work(StreamsInstance.Worker worker) throws InterruptedException {
     while (isOpen()) {
       if (!worker.step()) {
         worker.await();
@@ -169,26 +179,27 @@ final class RunningStreams implements Streams {
       worker.leave();
     } catch (RuntimeException e) {
       log.info(
-          "{} could not notify {} that it is leaving, so its tasks move when its lease" + " expires: {}",
-          graph.application(),
+          "{} could not notify {} that it is leaving, so its tasks move when its lease"
+              + " expires: {}",
+          topologyGraph.application(),
           worker.broker(),
-          Instance.describe(e));
+          StreamsInstance.describe(e));
     }
   }
 
   @Override
   public <K, V> Optional<V> get(Table<K, V> table, K key) {
-    return read(table, it -> it.get(instance, key));
+    return read(table, it -> it.get(streamsInstance, key));
   }
 
   @Override
   public <K, V> Map<K, V> scan(Table<K, V> table, int limit) {
-    return read(table, it -> it.scan(instance, limit));
+    return read(table, it -> it.scan(streamsInstance, limit));
   }
 
   private <K, V, T> T read(Table<K, V> table, Function<TableNode<K, V>, T> read) {
     TableNode<K, V> own = (TableNode<K, V>) table;
-    graph.requireOwn(own.graph());
+    topologyGraph.requireOwn(own.topologyGraph());
     try {
       return read.apply(own);
     } catch (ClientException e) {
@@ -202,22 +213,23 @@ final class RunningStreams implements Streams {
 
   @Override
   public List<Task> tasks() {
-    return instance.tasks().stream().map(Task::of).toList();
+    return streamsInstance.tasks().stream().map(Task::of).toList();
   }
 
   @Override
   public Optional<String> trouble() {
-    return trouble.isEmpty() ? instance.trouble() : Optional.of(trouble);
+    return trouble.isEmpty() ? streamsInstance.trouble() : Optional.of(trouble);
   }
 
   @Override
   public void close() {
     closing.countDown();
-    instance.workers().forEach(Instance.Worker::wake);
+    streamsInstance.workers().forEach(StreamsInstance.Worker::wake);
     // Do not wait for unreachable brokers; nothing is lost by skipping them.
     long untilNanos =
         System.nanoTime()
-            + TimeUnit.MILLISECONDS.toNanos(new Wire(client).isCutOff() ? SEARCH_MS : CLOSING_MS);
+            + TimeUnit.MILLISECONDS.toNanos(
+                new Wire(client).isCutOff() ? DISCOVERY_RETRY_MS : CLOSE_TIMEOUT_MS);
     try {
       for (Thread thread : threads) {
         if (!thread.equals(Thread.currentThread())) {

@@ -3,26 +3,26 @@ package io.escrowmq.streams;
 import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.streams.runtime.KeyState;
-import io.escrowmq.streams.runtime.Slot;
+import io.escrowmq.streams.runtime.StateSlot;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Session windows. Each slot is identified by the times of a session's last and first event.
- */
-record SessionWindows<V>(WindowRules rules, Fold<V, ?> fold) implements WindowKeeper<V> {
+/** Session windows. Each slot is identified by the times of a session's last and first event. */
+record SessionWindows<V>(WindowRules rules, Aggregator<V, ?> aggregator)
+    implements WindowStrategy<V> {
 
   @Override
-  public boolean add(Slots key, V value, @Nullable Results changes) {
-    long timeMs = key.work().timeMs();
+  public boolean add(KeySlots key, V value, @Nullable Results changes) {
+    long timeMs = key.processingContext().timeMs();
     // Sessions are more than one gap apart, so an event touches at most two.
-    List<Slot> touched =
+    List<StateSlot> touched =
         key
             .state()
-            .between(Slot.before(0, timeMs - rules.sizeMs()), Slot.behind(0, Long.MAX_VALUE))
+            .between(
+                StateSlot.before(0, timeMs - rules.sizeMs()), StateSlot.after(0, Long.MAX_VALUE))
             .keySet()
             .stream()
             .limit(2)
@@ -36,44 +36,44 @@ record SessionWindows<V>(WindowRules rules, Fold<V, ?> fold) implements WindowKe
     long startMs = touched.isEmpty() ? timeMs : Math.min(timeMs, touched.get(0).second());
     long endMs =
         touched.isEmpty() ? timeMs : Math.max(timeMs, touched.get(touched.size() - 1).first());
-    Slot session = new Slot(0, endMs, startMs);
+    StateSlot session = new StateSlot(0, endMs, startMs);
     List<byte[]> parts = new ArrayList<>(touched.stream().map(key::remove).toList());
     parts.add(
         (int) touched.stream().filter(it -> it.second() <= timeMs).count(),
-        fold.adder().add(null, value, timeMs));
-    byte[] sofar = fold.merged(parts);
-    key.put(session, sofar);
+        aggregator.adder().add(null, value, timeMs));
+    byte[] accumulator = aggregator.merged(parts);
+    key.put(session, accumulator);
     if (changes != null) {
       touched.stream()
           .filter(it -> !it.equals(session))
-          .forEach(it -> changes.of(span(it), null, key.work()));
-      changes.of(span(session), sofar, key.work());
+          .forEach(it -> changes.of(span(it), null, key.processingContext()));
+      changes.of(span(session), accumulator, key.processingContext());
     }
     return true;
   }
 
-  private static TableNode.Span span(Slot session) {
+  private static TableNode.Span span(StateSlot session) {
     return new TableNode.Span(session.second(), session.first());
   }
 
   @Override
   public long dueMs(KeyState state) {
-    return Slots.due(state, 0, delayMs() + 1);
+    return KeySlots.due(state, 0, delayMs() + 1);
   }
 
   @Override
-  public void close(Slots key, @Nullable Results closed) {
-    Slot session = requireNonNull(key.state().first(0));
+  public void close(KeySlots key, @Nullable Results closed) {
+    StateSlot session = requireNonNull(key.state().first(0));
     byte[] result = key.remove(session);
     if (closed != null) {
-      closed.at(session.first(), span(session), result, key.work());
+      closed.at(session.first(), span(session), result, key.processingContext());
     }
   }
 
   @Override
   public Map<TableNode.Span, byte[]> open(KeyState state) {
     Map<TableNode.Span, byte[]> open = new LinkedHashMap<>();
-    state.group(0).forEach((session, sofar) -> open.put(span(session), sofar));
+    state.group(0).forEach((session, accumulator) -> open.put(span(session), accumulator));
     return open;
   }
 

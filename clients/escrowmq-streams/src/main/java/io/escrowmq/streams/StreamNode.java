@@ -2,69 +2,74 @@ package io.escrowmq.streams;
 
 import static java.util.Objects.requireNonNull;
 
-import io.escrowmq.streams.runtime.Key;
-import io.escrowmq.streams.runtime.Program;
-import io.escrowmq.streams.runtime.Work;
+import io.escrowmq.streams.runtime.CompiledTopology;
+import io.escrowmq.streams.runtime.ProcessingContext;
+import io.escrowmq.streams.runtime.StateKey;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/**
- * A stream, which forwards each event to its downstream steps.
- */
-final class StreamNode<V> implements Stream<V>, Program.Sink<V> {
-  private final Graph graph;
-  private final Node node;
+/** A stream, which forwards each event to its downstream steps. */
+final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
+  private final TopologyGraph topologyGraph;
+  private final TopologyNode topologyNode;
   private final Format<V> format;
-  private final Timing timing;
-  private final List<Program.Sink<V>> next = new ArrayList<>();
+  private final EventTimeSource eventTimeSource;
+  private final List<CompiledTopology.Sink<V>> next = new ArrayList<>();
 
-  StreamNode(Graph graph, Node node, Format<V> format, Timing timing) {
-    this.graph = graph;
-    this.node = node;
+  StreamNode(
+      TopologyGraph topologyGraph,
+      TopologyNode topologyNode,
+      Format<V> format,
+      EventTimeSource eventTimeSource) {
+    this.topologyGraph = topologyGraph;
+    this.topologyNode = topologyNode;
     this.format = requireNonNull(format, "the format");
-    this.timing = timing;
+    this.eventTimeSource = eventTimeSource;
   }
 
   @Override
-  public void accept(V value, Work work) {
-    V present = Formats.present(value, "the result of a function");
+  public void accept(V value, ProcessingContext processingContext) {
+    V present = StandardFormats.requirePresent(value, "the result of a function");
     for (int i = 0; i < next.size(); i++) {
-      next.get(i).accept(present, work);
+      next.get(i).accept(present, processingContext);
     }
   }
 
   private <R> StreamNode<R> then(String label, Format<R> values) {
-    return new StreamNode<>(graph, graph.node(label, node), values, timing);
+    return new StreamNode<>(
+        topologyGraph, topologyGraph.node(label, topologyNode), values, eventTimeSource);
   }
 
   @Override
   public Stream<V> timestamps(Function<V, Instant> time) {
-    Node step = graph.node("timestamps", node);
-    StreamNode<V> timed = new StreamNode<>(graph, step, format, timing.setBy(step));
-    Program.Sink<V> telling =
-        (value, work) -> {
-          if (graph.isClock(work.topic(), step)) {
-            work.tellTime();
+    TopologyNode step = topologyGraph.node("timestamps", topologyNode);
+    StreamNode<V> timed =
+        new StreamNode<>(topologyGraph, step, format, eventTimeSource.setBy(step));
+    CompiledTopology.Sink<V> recordingTime =
+        (value, processingContext) -> {
+          if (topologyGraph.isTimestampStep(processingContext.topic(), step)) {
+            processingContext.recordSourceTime();
           }
-          timed.accept(value, work);
+          timed.accept(value, processingContext);
         };
-    next.add((value, work) ->
-        work.at(
-            Formats.present(time.apply(value), "the time of an event").toEpochMilli(),
+    next.add((value, processingContext) ->
+        processingContext.at(
+            StandardFormats.requirePresent(time.apply(value), "the time of an event")
+                .toEpochMilli(),
             value,
-            telling));
+            recordingTime));
     return timed;
   }
 
   @Override
   public Stream<V> filter(Predicate<V> test) {
     StreamNode<V> passed = then("filter", format);
-    next.add((value, work) -> {
+    next.add((value, processingContext) -> {
       if (test.test(value)) {
-        passed.accept(value, work);
+        passed.accept(value, processingContext);
       }
     });
     return passed;
@@ -73,16 +78,16 @@ final class StreamNode<V> implements Stream<V>, Program.Sink<V> {
   @Override
   public <R> Stream<R> map(Function<V, R> change, Format<R> values) {
     StreamNode<R> changed = then("map", values);
-    next.add((value, work) -> changed.accept(change.apply(value), work));
+    next.add((value, processingContext) -> changed.accept(change.apply(value), processingContext));
     return changed;
   }
 
   @Override
   public <R> Stream<R> flatMap(Function<V, List<R>> change, Format<R> values) {
     StreamNode<R> changed = then("flat map", values);
-    next.add((value, work) ->
-        Formats.present(change.apply(value), "the result of flatMap")
-            .forEach(it -> changed.accept(it, work)));
+    next.add((value, processingContext) ->
+        StandardFormats.requirePresent(change.apply(value), "the result of flatMap")
+            .forEach(it -> changed.accept(it, processingContext)));
     return changed;
   }
 
@@ -93,12 +98,12 @@ final class StreamNode<V> implements Stream<V>, Program.Sink<V> {
     for (int i = 0; i <= all.size(); i++) {
       branches.add(then(i < all.size() ? "branch " + (i + 1) : "the rest", format));
     }
-    next.add((value, work) -> {
+    next.add((value, processingContext) -> {
       int first = 0;
       while (first < all.size() && !all.get(first).test(value)) {
         first++;
       }
-      branches.get(first).accept(value, work);
+      branches.get(first).accept(value, processingContext);
     });
     return List.copyOf(branches);
   }
@@ -106,10 +111,13 @@ final class StreamNode<V> implements Stream<V>, Program.Sink<V> {
   @Override
   public Stream<V> merge(Stream<V> other) {
     StreamNode<V> second = (StreamNode<V>) other;
-    graph.requireOwn(second.graph);
+    topologyGraph.requireOwn(second.topologyGraph);
     StreamNode<V> both =
         new StreamNode<>(
-            graph, graph.node("merge", node, second.node), format, timing.and(second.timing));
+            topologyGraph,
+            topologyGraph.node("merge", topologyNode, second.topologyNode),
+            format,
+            eventTimeSource.and(second.eventTimeSource));
     next.add(both);
     second.next.add(both);
     return both;
@@ -117,21 +125,29 @@ final class StreamNode<V> implements Stream<V>, Program.Sink<V> {
 
   @Override
   public <K> Keyed<K, V> keyBy(String name, Function<V, K> key, Format<K> keys) {
-    Partitioning<V> step = new Partitioning<>(name, format, timing.upstream(), "");
-    graph.add(step, "keys");
-    graph.keyed(timing);
+    RepartitionStep<V> step = new RepartitionStep<>(name, format, eventTimeSource.upstream(), "");
+    topologyGraph.add(step, "keys");
+    topologyGraph.keyed(eventTimeSource);
     KeyedNode<K, V> keyed =
         new KeyedNode<>(
-            graph, graph.node("key by " + name, node), step, keys, KeyedNode.Lateness.USUAL);
-    String what = "the key of " + name;
-    next.add((value, work) ->
-        work.handOver(name, new Key(keys.encode(Formats.present(key.apply(value), what))), value));
+            topologyGraph,
+            topologyGraph.node("key by " + name, topologyNode),
+            step,
+            keys,
+            KeyedNode.Lateness.DEFAULT);
+    String description = "the key of " + name;
+    next.add((value, processingContext) ->
+        processingContext.repartition(
+            name,
+            new StateKey(
+                keys.encode(StandardFormats.requirePresent(key.apply(value), description))),
+            value));
     return keyed;
   }
 
   @Override
   public void to(String topic) {
-    graph.node("to " + graph.output(topic), node);
-    next.add((value, work) -> work.send(topic, format.encode(value)));
+    topologyGraph.node("to " + topologyGraph.output(topic), topologyNode);
+    next.add((value, processingContext) -> processingContext.send(topic, format.encode(value)));
   }
 }

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.stream.coordinator.StreamRequests;
-import io.escrowmq.streams.runtime.Settings;
+import io.escrowmq.streams.runtime.InstanceSettings;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -30,7 +30,9 @@ import java.util.function.UnaryOperator;
 public interface Streams extends AutoCloseable {
   /**
    * Returns a builder for an instance with its own connections.
-   * @param servers the name server addresses, as {@code host:9876}; separate several with semicolons
+   *
+   * @param servers the name server addresses, as {@code host:9876}; separate several with
+   *     semicolons
    */
   static Builder connect(String servers) {
     EscrowClient.Builder client = EscrowClient.at(servers);
@@ -38,50 +40,54 @@ public interface Streams extends AutoCloseable {
   }
 
   /**
-   * Returns a builder for an instance that uses an existing client, with that client's user and TLS settings. The caller must close the client, after closing the instance.
+   * Returns a builder for an instance that uses an existing client, with that client's user and TLS
+   * settings. The caller must close the client, after closing the instance.
    */
   static Builder over(EscrowClient client) {
     return new Builder(() -> client, false);
   }
 
   /**
-   * Returns the committed value of a key, regardless of which instance owns the key. A window can be read until it closes.
+   * Returns the committed value of a key, regardless of which instance owns the key. A window can
+   * be read until it closes.
+   *
    * @throws StreamsException if the key's broker does not respond
    */
   <K, V> Optional<V> get(Table<K, V> table, K key);
 
   /**
-   * Returns up to {@code limit} rows. The rows are in no particular order and are not a consistent snapshot.
+   * Returns up to {@code limit} rows. The rows are in no particular order and are not a consistent
+   * snapshot.
+   *
    * @throws StreamsException if a broker does not respond
    */
   <K, V> Map<K, V> scan(Table<K, V> table, int limit);
 
-  /**
-   * Returns the tasks that this instance owns.
-   */
+  /** Returns the tasks that this instance owns. */
   List<Task> tasks();
 
   /**
-   * Returns the reason why this instance is not making progress and is retrying, if there is one. Parked tasks are reported by {@link #tasks}.
+   * Returns the reason why this instance is not making progress and is retrying, if there is one.
+   * Parked tasks are reported by {@link #tasks}.
    */
   Optional<String> trouble();
 
   /**
-   * Waits for the last commit and releases the tasks to the other instances. Returns within about 20 s.
+   * Waits for the last commit and releases the tasks to the other instances. Returns within about
+   * 20 s.
    */
   @Override
   void close();
 
-  /**
-   * Collects the settings of an instance. Not thread-safe.
-   */
+  /** Collects the settings of an instance. Not thread-safe. */
   final class Builder {
-    private static final long MOST_USUAL_BYTES = 256L << 20;
+    private static final long MAX_DEFAULT_MEMORY_BYTES = 256L << 20;
 
     private final Supplier<EscrowClient> client;
     private final boolean ownsClient;
     private OnPoison poison = OnPoison.STOP;
-    private long memoryBytes = Math.min(MOST_USUAL_BYTES, Runtime.getRuntime().maxMemory() / 4);
+    private long memoryBytes =
+        Math.min(MAX_DEFAULT_MEMORY_BYTES, Runtime.getRuntime().maxMemory() / 4);
     private Duration idleAfter = Duration.ofSeconds(30);
     private Duration lease = Duration.ofSeconds(10);
 
@@ -90,16 +96,15 @@ public interface Streams extends AutoCloseable {
       this.ownsClient = ownsClient;
     }
 
-    /**
-     * Sets the handling of events that keep failing. The default is {@link OnPoison#STOP}.
-     */
+    /** Sets the handling of events that keep failing. The default is {@link OnPoison#STOP}. */
     public Builder onPoison(OnPoison choice) {
       poison = requireNonNull(choice, "choice");
       return this;
     }
 
     /**
-     * Sets the amount of heap for cached state. The default is a quarter of the heap, but at most 256 MiB.
+     * Sets the amount of heap for cached state. The default is a quarter of the heap, but at most
+     * 256 MiB.
      */
     public Builder memory(long bytes) {
       if (bytes < 0) {
@@ -110,7 +115,8 @@ public interface Streams extends AutoCloseable {
     }
 
     /**
-     * Sets how long a queue must have no messages before windows stop waiting for it. The default is 30 s.
+     * Sets how long a queue must have no messages before windows stop waiting for it. The default
+     * is 30 s.
      */
     public Builder idleAfter(Duration silence) {
       idleAfter =
@@ -119,7 +125,8 @@ public interface Streams extends AutoCloseable {
     }
 
     /**
-     * Sets how long other instances wait for an instance that hangs with its connection open, from 1 s to 10 minutes. The default is 10 s.
+     * Sets how long other instances wait for an instance that hangs with its connection open, from
+     * 1 s to 10 minutes. The default is 10 s.
      */
     public Builder lease(Duration time) {
       if (time.compareTo(Duration.ofSeconds(1)) < 0 || time.compareTo(Duration.ofMinutes(10)) > 0) {
@@ -130,32 +137,37 @@ public interface Streams extends AutoCloseable {
     }
 
     /**
-     * Runs a topology until the instance is closed. The instance's threads keep the JVM alive. If no server responds, this method still returns, and the instance keeps retrying.
-     * @throws StreamsException if a server rejects the topology, because a permission is missing or the topology is incompatible with the state stored under its name
+     * Runs a topology until the instance is closed. The instance's threads keep the JVM alive. If
+     * no server responds, this method still returns, and the instance keeps retrying.
+     *
+     * @throws StreamsException if a server rejects the topology, because a permission is missing or
+     *     the topology is incompatible with the state stored under its name
      */
     public Streams start(Topology topology) {
       return start(topology, UnaryOperator.identity());
     }
 
     /**
-     * Starts the instance with a wrapper around the requests to each broker. The operator must return equal wrappers for equal arguments.
+     * Starts the instance with a wrapper around the requests to each broker. The operator must
+     * return equal wrappers for equal arguments.
      */
     Streams start(Topology topology, UnaryOperator<StreamRequests> network) {
-      return new RunningStreams((Graph) topology, this, client, ownsClient, network);
+      return new RunningStreams((TopologyGraph) topology, this, client, ownsClient, network);
     }
 
     OnPoison poison() {
       return poison;
     }
 
-    Settings settings(String member, int partitions, InstantSource clock) {
-      Settings.Poison handling =
+    InstanceSettings settings(String member, int partitions, InstantSource clock) {
+      InstanceSettings.PoisonPolicy handling =
           switch (poison) {
-            case STOP -> Settings.Poison.PARK;
-            case DEAD_LETTER -> Settings.Poison.LETTER;
-            case SKIP -> Settings.Poison.SKIP;
+            case STOP -> InstanceSettings.PoisonPolicy.PARK;
+            case DEAD_LETTER -> InstanceSettings.PoisonPolicy.LETTER;
+            case SKIP -> InstanceSettings.PoisonPolicy.SKIP;
           };
-      return new Settings(member, handling, memoryBytes, idleAfter, lease, partitions, clock);
+      return new InstanceSettings(
+          member, handling, memoryBytes, idleAfter, lease, partitions, clock);
     }
   }
 }

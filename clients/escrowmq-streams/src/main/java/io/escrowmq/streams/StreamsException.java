@@ -1,6 +1,6 @@
 package io.escrowmq.streams;
 
-import io.escrowmq.streams.runtime.Instance;
+import io.escrowmq.streams.runtime.StreamsInstance;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +14,6 @@ public final class StreamsException extends RuntimeException {
   }
 
   static StreamsException of(RuntimeException failure) {
-    return new StreamsException(Instance.describe(failure), failure);
+    return new StreamsException(StreamsInstance.describe(failure), failure);
   }
 }

@@ -1,11 +1,11 @@
 package io.escrowmq.streams;
 
-import io.escrowmq.streams.runtime.Instance;
-import io.escrowmq.streams.runtime.Key;
 import io.escrowmq.streams.runtime.KeyState;
-import io.escrowmq.streams.runtime.Slot;
-import io.escrowmq.streams.runtime.Store;
-import io.escrowmq.streams.runtime.Work;
+import io.escrowmq.streams.runtime.ProcessingContext;
+import io.escrowmq.streams.runtime.StateKey;
+import io.escrowmq.streams.runtime.StateSlot;
+import io.escrowmq.streams.runtime.StateStore;
+import io.escrowmq.streams.runtime.StreamsInstance;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,31 +18,32 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A table, which forwards its changes to downstream steps and defines how its store is read.
+ *
  * @param keyOf builds the table's key from the current store key and window
  * @param stored maps a table key to its store key
  * @param rows extracts all table rows from the state of one store key
  * @param plain the access for joins; null if the table is windowed
  */
 record TableNode<K, V>(
-    Graph graph,
-    Node node,
-    Timing timing,
-    Store store,
+    TopologyGraph topologyGraph,
+    TopologyNode topologyNode,
+    EventTimeSource eventTimeSource,
+    StateStore stateStore,
     Format<V> values,
-    BiFunction<Key, @Nullable Span, K> keyOf,
-    Function<K, Key> stored,
+    BiFunction<StateKey, @Nullable Span, K> keyOf,
+    Function<K, StateKey> stored,
     Function<KeyState, Map<K, V>> rows,
     @Nullable Plain<V> plain,
     List<Listener<V>> listeners)
     implements Table<K, V> {
 
-  /**
-   * The parts of a non-windowed table that a join needs.
-   */
-  record Plain<V>(Partitioning<?> step, Store store, Format<?> keys, Function<byte[], V> read) {}
+  /** The parts of a non-windowed table that a join needs. */
+  record Plain<V>(
+      RepartitionStep<?> step, StateStore stateStore, Format<?> keys, Function<byte[], V> read) {}
 
   /**
-   * A window without its key. Its string form is the suffix that follows the key in an output topic.
+   * A window without its key. Its string form is the suffix that follows the key in an output
+   * topic.
    */
   record Span(long startMs, long endMs) {
     @Override
@@ -51,27 +52,30 @@ record TableNode<K, V>(
     }
   }
 
-  /**
-   * Receives each new value and each deletion.
-   */
+  /** Receives each new value and each deletion. */
   interface Listener<V> {
-    void changed(@Nullable Span window, @Nullable V value, Work work);
+    void changed(@Nullable Span window, @Nullable V value, ProcessingContext processingContext);
   }
 
   static <K, V> TableNode<K, V> ofValues(
-      Graph graph, Node node, Format<K> keys, Format<V> values, Plain<V> plain) {
+      TopologyGraph topologyGraph,
+      TopologyNode topologyNode,
+      Format<K> keys,
+      Format<V> values,
+      Plain<V> plain) {
     Function<byte[], V> read = plain.read();
     return new TableNode<>(
-        graph,
-        node,
-        Timing.behind(plain.step().name(), 0),
-        plain.store(),
+        topologyGraph,
+        topologyNode,
+        EventTimeSource.behind(plain.step().name(), 0),
+        plain.stateStore(),
         values,
-        (key, window) -> Formats.decoded(keys, key.bytes()),
-        key -> new Key(keys.encode(key)),
+        (stateKey, window) -> StandardFormats.decoded(keys, stateKey.bytes()),
+        key -> new StateKey(keys.encode(key)),
         state ->
-            Optional.ofNullable(state.get(Slot.ONLY))
-                .map(it -> Map.of(Formats.decoded(keys, state.key().bytes()), read.apply(it)))
+            Optional.ofNullable(state.get(StateSlot.ONLY))
+                .map(it ->
+                    Map.of(StandardFormats.decoded(keys, state.stateKey().bytes()), read.apply(it)))
                 .orElse(Map.of()),
         plain,
         new ArrayList<>());
@@ -81,12 +85,10 @@ record TableNode<K, V>(
     return !listeners.isEmpty();
   }
 
-  /**
-   * Forwards a change of the current key. A null value is a deletion.
-   */
-  void changed(@Nullable Span window, @Nullable V value, Work work) {
+  /** Forwards a change of the current key. A null value is a deletion. */
+  void changed(@Nullable Span window, @Nullable V value, ProcessingContext processingContext) {
     for (int i = 0; i < listeners.size(); i++) {
-      listeners.get(i).changed(window, value, work);
+      listeners.get(i).changed(window, value, processingContext);
     }
   }
 
@@ -101,10 +103,12 @@ record TableNode<K, V>(
 
   @Override
   public Stream<V> changes() {
-    StreamNode<V> changes = new StreamNode<>(graph, graph.node("changes", node), values, timing);
-    listeners.add((window, value, work) -> {
+    StreamNode<V> changes =
+        new StreamNode<>(
+            topologyGraph, topologyGraph.node("changes", topologyNode), values, eventTimeSource);
+    listeners.add((window, value, processingContext) -> {
       if (value != null) {
-        changes.accept(value, work);
+        changes.accept(value, processingContext);
       }
     });
     return changes;
@@ -112,10 +116,14 @@ record TableNode<K, V>(
 
   @Override
   public <R> Stream<R> changes(BiFunction<K, V, R> change, Format<R> format) {
-    StreamNode<R> changes = new StreamNode<>(graph, graph.node("changes", node), format, timing);
-    listeners.add((window, value, work) -> {
+    StreamNode<R> changes =
+        new StreamNode<>(
+            topologyGraph, topologyGraph.node("changes", topologyNode), format, eventTimeSource);
+    listeners.add((window, value, processingContext) -> {
       if (value != null) {
-        changes.accept(change.apply(keyOf.apply(work.key(), window), value), work);
+        changes.accept(
+            change.apply(keyOf.apply(processingContext.stateKey(), window), value),
+            processingContext);
       }
     });
     return changes;
@@ -123,30 +131,31 @@ record TableNode<K, V>(
 
   @Override
   public void to(String topic) {
-    graph.node("to " + graph.output(topic), node);
-    listeners.add((window, value, work) -> {
+    topologyGraph.node("to " + topologyGraph.output(topic), topologyNode);
+    listeners.add((window, value, processingContext) -> {
       byte[] body = value == null ? new byte[0] : values.encode(value);
       if (value != null && body.length == 0) {
         throw new IllegalArgumentException(
             "a value of "
-                + store.name()
+                + stateStore.name()
                 + " has no bytes, and an empty message would delete its key");
       }
-      work.sendLatest(topic, store, window == null ? "" : window, body);
+      processingContext.sendLatest(topic, stateStore, window == null ? "" : window, body);
     });
   }
 
-  Optional<V> get(Instance instance, K key) {
-    return Optional.ofNullable(rows.apply(instance.read(store, stored.apply(key))).get(key));
+  Optional<V> get(StreamsInstance streamsInstance, K key) {
+    return Optional.ofNullable(
+        rows.apply(streamsInstance.read(stateStore, stored.apply(key))).get(key));
   }
 
-  Map<K, V> scan(Instance instance, int limit) {
+  Map<K, V> scan(StreamsInstance streamsInstance, int limit) {
     if (limit < 1) {
       throw new IllegalArgumentException("a scan needs a limit of at least one row, not " + limit);
     }
     Map<K, V> found = new LinkedHashMap<>();
-    instance.scan(
-        store,
+    streamsInstance.scan(
+        stateStore,
         (int) Math.min(Integer.MAX_VALUE, limit + 1L),
         state -> {
           rows.apply(state).entrySet().stream()
@@ -157,11 +166,9 @@ record TableNode<K, V>(
     return found;
   }
 
-  /**
-   * Returns only the label. The default would also print every upstream step.
-   */
+  /** Returns only the label. The default would also print every upstream step. */
   @Override
   public String toString() {
-    return node.label();
+    return topologyNode.label();
   }
 }

@@ -1,18 +1,20 @@
 package io.escrowmq.streams;
 
 import io.escrowmq.stream.coordinator.TaskRow;
-import io.escrowmq.streams.runtime.Instance;
+import io.escrowmq.streams.runtime.StreamsInstance;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
 /**
  * The last committed status of a task, which processes one queue or one partition of the keys.
+ *
  * @param name {@code payments@3} for a queue, or {@code @3} for a partition
  * @param broker the broker that stores the task's state and results
  * @param lag the number of events that wait for the task
  * @param watermark the lowest stored watermark, or empty if there is none
- * @param events the number of events processed since the application's first start, including the {@code late} and {@code failed} events
+ * @param events the number of events processed since the application's first start, including the
+ *     {@code late} and {@code failed} events
  * @param commitTime the duration of the last commit on the task's broker
  * @param stop where and why the task is parked, or empty if it is running
  */
@@ -27,7 +29,7 @@ public record Task(
     Duration commitTime,
     Optional<String> stop) {
 
-  static Task of(Instance.TaskStatus status) {
+  static Task of(StreamsInstance.TaskStatus status) {
     TaskRow row = status.row();
     return new Task(
         row.name().toString(),

@@ -2,9 +2,9 @@ package io.escrowmq.streams;
 
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.TaskRow;
-import io.escrowmq.streams.runtime.Instance;
+import io.escrowmq.streams.runtime.CompiledTopology;
 import io.escrowmq.streams.runtime.MemoryBroker;
-import io.escrowmq.streams.runtime.Program;
+import io.escrowmq.streams.runtime.StreamsInstance;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -12,63 +12,68 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Runs a topology in a test. Uses the real tasks, with four queues per topic and four partitions, an in-memory broker and a clock that moves only when it is advanced. Each call returns when all resulting processing is complete. Not thread-safe. <p>As on a server, a watermark waits for every queue that has not been idle for 30 s, so {@link #advance} the clock to close windows. A call that parks a task throws {@link StreamsException}.
+ * Runs a topology in a test. Uses the real tasks, with four queues per topic and four partitions,
+ * an in-memory broker and a clock that moves only when it is advanced. Each call returns when all
+ * resulting processing is complete. Not thread-safe.
+ *
+ * <p>As on a server, a watermark waits for every queue that has not been idle for 30 s, so {@link
+ * #advance} the clock to close windows. A call that parks a task throws {@link StreamsException}.
  */
 public final class TestStreams implements Streams {
-  private static final int FOUR = 4;
+  private static final int QUEUES_AND_PARTITIONS = 4;
 
-  /**
-   * A task runner that has been idle for this many consecutive steps has no work left.
-   */
-  private static final int CALM_STEPS = 12;
+  /** A task runner that has been idle for this many consecutive steps has no work left. */
+  private static final int IDLE_STEPS = 12;
 
-  private final Graph graph;
-  private final Program program;
+  private final TopologyGraph topologyGraph;
+  private final CompiledTopology compiledTopology;
   private final Builder settings;
   private final MemoryBroker broker;
-  private Instance instance;
+  private StreamsInstance streamsInstance;
   private Instant now;
-  private int turn;
-  private int lives;
-  private boolean gathering;
+  private int nextQueue;
+  private int incarnation;
+  private boolean batching;
 
-  private TestStreams(Graph graph, Instant start, OnPoison poison) {
-    this.graph = graph;
-    this.program = graph.compile(poison);
+  private TestStreams(TopologyGraph topologyGraph, Instant start, OnPoison poison) {
+    this.topologyGraph = topologyGraph;
+    this.compiledTopology = topologyGraph.compile(poison);
     this.settings = Streams.connect("test:1").onPoison(poison);
     this.now = start;
     this.broker = new MemoryBroker("test", () -> now);
-    program.sources().keySet().forEach(topic -> broker.createTopic(topic, FOUR));
-    this.instance = newInstance();
-    settle();
+    compiledTopology
+        .sources()
+        .keySet()
+        .forEach(topic -> broker.createTopic(topic, QUEUES_AND_PARTITIONS));
+    this.streamsInstance = newInstance();
+    runUntilIdle();
   }
 
-  /**
-   * Starts the topology with the clock at the beginning of 2026, UTC.
-   */
+  /** Starts the topology with the clock at the beginning of 2026, UTC. */
   public static TestStreams of(Topology topology) {
     return of(topology, Instant.parse("2026-01-01T00:00:00Z"));
   }
 
   /**
-   * Starts the topology with the clock at the given time. Events advance the watermark only as far as the clock.
+   * Starts the topology with the clock at the given time. Events advance the watermark only as far
+   * as the clock.
    */
   public static TestStreams of(Topology topology, Instant start) {
     return of(topology, start, OnPoison.STOP);
   }
 
   public static TestStreams of(Topology topology, Instant start, OnPoison poison) {
-    return new TestStreams((Graph) topology, start, poison);
+    return new TestStreams((TopologyGraph) topology, start, poison);
   }
 
-  private Instance newInstance() {
-    Instance next =
-        new Instance(
-            program,
-            settings.settings("test-" + ++lives, FOUR, () -> now),
+  private StreamsInstance newInstance() {
+    StreamsInstance next =
+        new StreamsInstance(
+            compiledTopology,
+            settings.settings("test-" + ++incarnation, QUEUES_AND_PARTITIONS, () -> now),
             () -> List.of(broker),
             () -> now.toEpochMilli());
-    next.meet();
+    next.connectNewBrokers();
     return next;
   }
 
@@ -76,16 +81,12 @@ public final class TestStreams implements Streams {
     return now;
   }
 
-  /**
-   * Sends a value in the topic's format, choosing the queue round-robin.
-   */
+  /** Sends a value in the topic's format, choosing the queue round-robin. */
   public void send(String topic, Object value) {
-    sendBytes(topic, turn++, "", encode(topic, value));
+    sendBytes(topic, nextQueue++, "", encode(topic, value));
   }
 
-  /**
-   * Sends a value with an ordering key, which selects the queue and is required for a table.
-   */
+  /** Sends a value with an ordering key, which selects the queue and is required for a table. */
   public void send(String topic, String orderingKey, Object value) {
     sendBytes(topic, orderingKey.hashCode(), orderingKey, encode(topic, value));
   }
@@ -97,13 +98,14 @@ public final class TestStreams implements Streams {
 
   /**
    * Sends a raw message body.
+   *
    * @param queue the queue, from 0 to 3
    * @param orderingKey the ordering key, or empty for none
    */
   public void sendBytes(String topic, int queue, String orderingKey, byte[] body) {
     reading(topic);
     broker.append(topic, queue, orderingKey, now.toEpochMilli(), body.clone());
-    settle();
+    runUntilIdle();
   }
 
   @SuppressWarnings("unchecked") // a value of another type fails in the format
@@ -111,69 +113,67 @@ public final class TestStreams implements Streams {
     return ((Format<Object>) reading(topic).values()).encode(value);
   }
 
-  private Graph.Reading reading(String topic) {
-    return graph
+  private TopologyGraph.InputTopic reading(String topic) {
+    return topologyGraph
         .reading(topic)
         .orElseThrow(() ->
             new IllegalArgumentException(
-                "the topology reads " + program.sources().keySet() + ", not " + topic));
+                "the topology reads " + compiledTopology.sources().keySet() + ", not " + topic));
   }
 
   /**
    * Delivers all messages that the given code sends to the tasks at once, as happens under load.
    */
   public void together(Runnable sends) {
-    gathering = true;
+    batching = true;
     try {
       sends.run();
     } finally {
-      gathering = false;
+      batching = false;
     }
-    settle();
+    runUntilIdle();
   }
 
-  /**
-   * Advances the clock.
-   */
+  /** Advances the clock. */
   public void advance(Duration time) {
     if (time.isNegative()) {
       throw new IllegalArgumentException("the clock cannot advance by " + time);
     }
     now = now.plus(time);
-    settle();
+    runUntilIdle();
   }
 
   /**
-   * Simulates a crash: drops the instance without notice and starts a new instance with empty memory. The new instance's first commit is also rejected, so functions are called again for the same events.
+   * Simulates a crash: drops the instance without notice and starts a new instance with empty
+   * memory. The new instance's first commit is also rejected, so functions are called again for the
+   * same events.
    */
   public void crash() {
-    broker.lose("test-" + lives);
+    broker.disconnect("test-" + incarnation);
     broker.refuseNextCommit();
-    instance = newInstance();
-    settle();
+    streamsInstance = newInstance();
+    runUntilIdle();
   }
 
-  /**
-   * Resumes parked tasks, as {@code ./mq streams resume} does.
-   */
+  /** Resumes parked tasks, as {@code ./mq streams resume} does. */
   public void resume(boolean skip) {
     broker.resume(skip);
-    settle();
+    runUntilIdle();
   }
 
-  private void settle() {
-    if (gathering) {
+  private void runUntilIdle() {
+    if (batching) {
       return;
     }
     List<TaskRow> parked = broker.tasks().stream().filter(it -> it.stop().isPresent()).toList();
-    Instance.Worker worker = instance.workers().get(0);
-    for (int calm = 0; calm < CALM_STEPS; calm++) {
-      calm = worker.step() ? -1 : calm;
+    StreamsInstance.Worker worker = streamsInstance.workers().get(0);
+    for (int idleSteps = 0; idleSteps < IDLE_STEPS; idleSteps++) {
+      idleSteps = worker.step() ? -1 : idleSteps;
     }
     Optional<String> trouble =
         trouble()
             .or(() ->
-                instance.tasks().stream()
+                streamsInstance.tasks().stream()
                     .filter(it ->
                         parked.stream().noneMatch(before -> before.name().equals(it.row().name())))
                     .map(Task::of)
@@ -185,27 +185,24 @@ public final class TestStreams implements Streams {
     }
   }
 
-  /**
-   * Returns all values that were sent to a topic, in order, excluding empty messages.
-   */
+  /** Returns all values that were sent to a topic, in order, excluding empty messages. */
   public <V> List<V> read(String topic, Format<V> values) {
     return results(topic, values).stream().flatMap(it -> it.value().stream()).toList();
   }
 
   /**
    * A message that the topology sent.
+   *
    * @param key the ordering key, or empty if there is none
    * @param value the value, or empty if the message deletes its key
    */
   public record Result<V>(String key, Optional<V> value, Instant time) {}
 
-  /**
-   * Returns all messages that were sent to a topic, in order.
-   */
+  /** Returns all messages that were sent to a topic, in order. */
   public <V> List<Result<V>> results(String topic, Format<V> values) {
-    if (!program.plan().outputs().contains(topic)) {
+    if (!compiledTopology.plan().outputs().contains(topic)) {
       throw new IllegalArgumentException(
-          "the topology sends to " + program.plan().outputs() + ", not to " + topic);
+          "the topology sends to " + compiledTopology.plan().outputs() + ", not to " + topic);
     }
     return broker.results(topic).stream()
         .map(it ->
@@ -216,42 +213,38 @@ public final class TestStreams implements Streams {
         .toList();
   }
 
-  /**
-   * Returns the cause of each dead letter, in order.
-   */
+  /** Returns the cause of each dead letter, in order. */
   public List<String> deadLetters() {
     return broker.letters().stream().map(Commit.Letter::cause).toList();
   }
 
   @Override
   public <K, V> Optional<V> get(Table<K, V> table, K key) {
-    return own(table).get(instance, key);
+    return own(table).get(streamsInstance, key);
   }
 
   @Override
   public <K, V> Map<K, V> scan(Table<K, V> table, int limit) {
-    return own(table).scan(instance, limit);
+    return own(table).scan(streamsInstance, limit);
   }
 
   private <K, V> TableNode<K, V> own(Table<K, V> table) {
     TableNode<K, V> own = (TableNode<K, V>) table;
-    graph.requireOwn(own.graph());
+    topologyGraph.requireOwn(own.topologyGraph());
     return own;
   }
 
   @Override
   public List<Task> tasks() {
-    return instance.tasks().stream().map(Task::of).toList();
+    return streamsInstance.tasks().stream().map(Task::of).toList();
   }
 
   @Override
   public Optional<String> trouble() {
-    return instance.trouble();
+    return streamsInstance.trouble();
   }
 
-  /**
-   * Does nothing. A test instance has no threads and need not be closed.
-   */
+  /** Does nothing. A test instance has no threads and need not be closed. */
   @Override
   public void close() {}
 }

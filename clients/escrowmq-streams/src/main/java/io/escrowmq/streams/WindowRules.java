@@ -1,6 +1,6 @@
 package io.escrowmq.streams;
 
-import io.escrowmq.streams.runtime.Slot;
+import io.escrowmq.streams.runtime.StateSlot;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -11,14 +11,15 @@ import java.util.List;
 
 /**
  * The parameters of a window definition.
+ *
  * @param sizeMs the window size; for sessions, the gap
  */
 record WindowRules(Kind kind, long sizeMs, long advanceMs, ZoneId zone, long graceMs)
     implements Windows {
-  static final long USUAL_GRACE_MS = 10_000;
+  static final long DEFAULT_GRACE_MS = 10_000;
 
-  private static final int MOST_OVERLAPPING = 500;
-  private static final Duration LONGEST = Duration.ofDays(3_653);
+  private static final int MAX_OVERLAPPING = 500;
+  private static final Duration MAX_DURATION = Duration.ofDays(3_653);
 
   enum Kind {
     HOPPING,
@@ -29,32 +30,32 @@ record WindowRules(Kind kind, long sizeMs, long advanceMs, ZoneId zone, long gra
 
   static WindowRules of(Kind kind, Duration size) {
     return new WindowRules(
-        kind, millis("the length of a window", size, 1), 0, ZoneOffset.UTC, USUAL_GRACE_MS);
+        kind, millis("the length of a window", size, 1), 0, ZoneOffset.UTC, DEFAULT_GRACE_MS);
   }
 
   static WindowRules hopping(Duration size, Duration advance) {
     long sizeMs = millis("the length of a window", size, 1);
     long advanceMs = millis("the advance of windows", advance, 1);
-    if (advanceMs > sizeMs || sizeMs > MOST_OVERLAPPING * advanceMs) {
+    if (advanceMs > sizeMs || sizeMs > MAX_OVERLAPPING * advanceMs) {
       throw new IllegalArgumentException(
           "windows of %s cannot advance by %s: each event has to be in 1 to %s of them"
-              .formatted(size, advance, MOST_OVERLAPPING));
+              .formatted(size, advance, MAX_OVERLAPPING));
     }
-    return new WindowRules(Kind.HOPPING, sizeMs, advanceMs, ZoneOffset.UTC, USUAL_GRACE_MS);
+    return new WindowRules(Kind.HOPPING, sizeMs, advanceMs, ZoneOffset.UTC, DEFAULT_GRACE_MS);
   }
 
   static WindowRules days(ZoneId zone) {
-    return new WindowRules(Kind.DAYS, 0, 0, zone, USUAL_GRACE_MS);
+    return new WindowRules(Kind.DAYS, 0, 0, zone, DEFAULT_GRACE_MS);
   }
 
-  static long millis(String what, Duration time, long leastMs) {
+  static long millis(String description, Duration time, long minMs) {
     if (time.isNegative()
-        || time.compareTo(LONGEST) > 0
-        || time.toMillis() < leastMs
+        || time.compareTo(MAX_DURATION) > 0
+        || time.toMillis() < minMs
         || !Duration.ofMillis(time.toMillis()).equals(time)) {
       throw new IllegalArgumentException(
           "%s must be whole milliseconds, from %s ms to ten years, not %s"
-              .formatted(what, leastMs, time));
+              .formatted(description, minMs, time));
     }
     return time.toMillis();
   }
@@ -65,18 +66,19 @@ record WindowRules(Kind kind, long sizeMs, long advanceMs, ZoneId zone, long gra
   }
 
   /**
-   * Returns the fixed windows that contain a time, in order, each as a slot of its end and start. Not for windows whose bounds depend on events.
+   * Returns the fixed windows that contain a time, in order, each as a slot of its end and start.
+   * Not for windows whose bounds depend on events.
    */
-  List<Slot> around(long timeMs) {
+  List<StateSlot> windowsContaining(long timeMs) {
     if (kind == Kind.DAYS) {
       LocalDate day = LocalDate.ofInstant(Instant.ofEpochMilli(timeMs), zone);
-      return List.of(new Slot(0, startOf(day.plusDays(1)), startOf(day)));
+      return List.of(new StateSlot(0, startOf(day.plusDays(1)), startOf(day)));
     }
-    List<Slot> windows = new ArrayList<>(1);
+    List<StateSlot> windows = new ArrayList<>(1);
     for (long start = (Math.floorDiv(timeMs - sizeMs, advanceMs) + 1) * advanceMs;
         start <= timeMs;
         start += advanceMs) {
-      windows.add(new Slot(0, start + sizeMs, start));
+      windows.add(new StateSlot(0, start + sizeMs, start));
     }
     return windows;
   }
@@ -85,9 +87,7 @@ record WindowRules(Kind kind, long sizeMs, long advanceMs, ZoneId zone, long gra
     return day.atStartOfDay(zone).toInstant().toEpochMilli();
   }
 
-  /**
-   * Brokers compare this text with the stored text, so its wording must never change.
-   */
+  /** Brokers compare this text with the stored text, so its wording must never change. */
   @Override
   public String toString() {
     Duration size = Duration.ofMillis(sizeMs);

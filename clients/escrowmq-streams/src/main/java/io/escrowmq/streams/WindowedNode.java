@@ -2,19 +2,17 @@ package io.escrowmq.streams;
 
 import static java.util.Objects.requireNonNull;
 
-import io.escrowmq.streams.runtime.Key;
-import io.escrowmq.streams.runtime.Program;
-import io.escrowmq.streams.runtime.Store;
+import io.escrowmq.streams.runtime.CompiledTopology;
+import io.escrowmq.streams.runtime.StateKey;
+import io.escrowmq.streams.runtime.StateStore;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Events grouped by key and window.
- */
-final class WindowedNode<K, V> extends Aggregating<Window<K>, V> implements Windowed<K, V> {
+/** Events grouped by key and window. */
+final class WindowedNode<K, V> extends AbstractAggregates<Window<K>, V> implements Windowed<K, V> {
   private final KeyedNode<K, V> keyed;
   private final WindowRules rules;
   private final boolean onlyClosed;
@@ -43,73 +41,84 @@ final class WindowedNode<K, V> extends Aggregating<Window<K>, V> implements Wind
   }
 
   @Override
-  <R> Table<Window<K>, R> fold(String name, Fold<V, R> wanted) {
-    Graph graph = keyed.graph;
+  <R> Table<Window<K>, R> fold(String name, Aggregator<V, R> requested) {
+    TopologyGraph topologyGraph = keyed.topologyGraph;
     String how = rules + (onlyClosed ? ", when closed" : "");
-    graph.name(name, wanted.kind() + " by " + keyed.step.name() + " in " + how, false);
-    Fold<V, R> fold =
+    topologyGraph.name(name, requested.kind() + " by " + keyed.step.name() + " in " + how, false);
+    Aggregator<V, R> aggregator =
         rules.kind() == WindowRules.Kind.HOPPING || rules.kind() == WindowRules.Kind.DAYS
-            ? wanted
-            : wanted.mergeable(values());
-    WindowKeeper<V> keeper =
+            ? requested
+            : requested.mergeable(values());
+    WindowStrategy<V> strategy =
         switch (rules.kind()) {
-          case HOPPING, DAYS -> new FixedWindows<>(rules, fold);
-          case TRAILING -> new TrailingWindows<>(rules, fold);
-          case SESSION -> new SessionWindows<>(rules, fold);
+          case HOPPING, DAYS -> new FixedWindows<>(rules, aggregator);
+          case TRAILING -> new TrailingWindows<>(rules, aggregator);
+          case SESSION -> new SessionWindows<>(rules, aggregator);
         };
     TableNode<Window<K>, R> table =
         table(
-            graph.node(fold.kind() + " " + name + " in " + how, keyed.node),
-            Store.ofSlots(name, keeper::dueMs),
-            keeper,
-            fold);
-    Program.Sink<V> late = keyed.whenLate(lateTopic, table.node());
-    Store store = table.store();
-    WindowKeeper.Results results =
-        (window, sofar, work) ->
-            table.changed(window, sofar == null ? null : fold.result().apply(sofar), work);
+            topologyGraph.node(aggregator.kind() + " " + name + " in " + how, keyed.topologyNode),
+            StateStore.ofSlots(name, strategy::dueMs),
+            strategy,
+            aggregator);
+    CompiledTopology.Sink<V> late = keyed.whenLate(lateTopic, table.topologyNode());
+    StateStore stateStore = table.stateStore();
+    WindowStrategy.Results results =
+        (window, accumulator, processingContext) ->
+            table.changed(
+                window,
+                accumulator == null ? null : aggregator.result().apply(accumulator),
+                processingContext);
     keyed.step.follow(
-        store,
-        (value, work) -> {
-          if (!keeper.add(
-              new Slots(store, work), value, onlyClosed || !table.isFollowed() ? null : results)) {
-            late.accept(value, work);
+        stateStore,
+        (value, processingContext) -> {
+          if (!strategy.add(
+              new KeySlots(stateStore, processingContext),
+              value,
+              onlyClosed || !table.isFollowed() ? null : results)) {
+            late.accept(value, processingContext);
           }
         });
-    graph.add(
-        new Program.Timed(
-            store,
+    topologyGraph.add(
+        new CompiledTopology.TimerStep(
+            stateStore,
             List.of(keyed.step.name()),
-            (state, work) -> keeper.close(new Slots(store, work), onlyClosed ? results : null),
-            (state, work) -> keeper.close(new Slots(store, work), null)));
+            (state, processingContext) ->
+                strategy.close(
+                    new KeySlots(stateStore, processingContext), onlyClosed ? results : null),
+            (state, processingContext) ->
+                strategy.close(new KeySlots(stateStore, processingContext), null)));
     return table;
   }
 
   private <R> TableNode<Window<K>, R> table(
-      Node node, Store store, WindowKeeper<V> keeper, Fold<V, R> fold) {
+      TopologyNode topologyNode,
+      StateStore stateStore,
+      WindowStrategy<V> strategy,
+      Aggregator<V, R> aggregator) {
     return new TableNode<>(
-        keyed.graph,
-        node,
-        Timing.behind(store.name(), keeper.delayMs()),
-        store,
-        fold.format(),
-        (key, span) -> window(key, requireNonNull(span)),
-        window -> new Key(keyed.keys.encode(window.key())),
+        keyed.topologyGraph,
+        topologyNode,
+        EventTimeSource.behind(stateStore.name(), strategy.delayMs()),
+        stateStore,
+        aggregator.format(),
+        (stateKey, span) -> window(stateKey, requireNonNull(span)),
+        window -> new StateKey(keyed.keys.encode(window.key())),
         state -> {
           Map<Window<K>, R> rows = new LinkedHashMap<>();
-          keeper
+          strategy
               .open(state)
-              .forEach(
-                  (span, sofar) -> rows.put(window(state.key(), span), fold.result().apply(sofar)));
+              .forEach((span, accumulator) ->
+                  rows.put(window(state.stateKey(), span), aggregator.result().apply(accumulator)));
           return rows;
         },
         null,
         new ArrayList<>());
   }
 
-  private Window<K> window(Key key, TableNode.Span span) {
+  private Window<K> window(StateKey stateKey, TableNode.Span span) {
     return new Window<>(
-        Formats.decoded(keyed.keys, key.bytes()),
+        StandardFormats.decoded(keyed.keys, stateKey.bytes()),
         Instant.ofEpochMilli(span.startMs()),
         Instant.ofEpochMilli(span.endMs()));
   }

@@ -3,7 +3,7 @@ package io.escrowmq.streams;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.stream.coordinator.Commit;
-import io.escrowmq.streams.runtime.Instance;
+import io.escrowmq.streams.runtime.StreamsInstance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -90,7 +90,7 @@ final class BacklogTest {
     RoughRequests.Weather weather = new RoughRequests.Weather(random);
     lab.network = broker -> new RoughRequests(broker, weather);
     lab.memoryBytes = memoryBytes;
-    Instance.Worker worker = lab.start(topology, OnPoison.STOP).workers().get(0);
+    StreamsInstance.Worker worker = lab.start(topology, OnPoison.STOP).workers().get(0);
     for (int step = 0; step < 60; step++) {
       if (random.nextInt(8) == 0) {
         lab.broker(0).refuseNextCommit();

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.stream.coordinator.Take;
-import io.escrowmq.streams.runtime.Instance;
 import io.escrowmq.streams.runtime.MemoryBroker;
+import io.escrowmq.streams.runtime.StreamsInstance;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -195,7 +195,7 @@ final class FailuresTest {
         .changes()
         .to("out");
     Lab lab = new Lab(1, "in");
-    Instance.Worker worker = lab.start(topology, OnPoison.STOP).workers().get(0);
+    StreamsInstance.Worker worker = lab.start(topology, OnPoison.STOP).workers().get(0);
     Runnable sendAll =
         () ->
             IntStream.range(0, 6_000)
@@ -222,7 +222,7 @@ final class FailuresTest {
     lab.broker(0).createTopic("in", 1);
     IntStream.range(0, 30_000)
         .forEach(it -> lab.broker(0).append("in", 0, "", it, TEXT.encode("k" + it % 9)));
-    Instance.Worker worker = lab.start(topology, OnPoison.STOP).workers().get(0);
+    StreamsInstance.Worker worker = lab.start(topology, OnPoison.STOP).workers().get(0);
     for (int step = 0; step < 200; step++) {
       lab.step(worker);
       assertThat(lab.broker(0).size().rows()).isLessThan(8_000);
@@ -255,7 +255,7 @@ final class FailuresTest {
     assertThat(lab.texts("out")).containsExactly("1");
     lab.killAll();
     lab.brokers.remove(1);
-    Instance without = lab.start(counting, OnPoison.STOP);
+    StreamsInstance without = lab.start(counting, OnPoison.STOP);
     lab.settle();
     assertThat(without.trouble()).get().asString().contains("no name server knows broker later");
   }
@@ -354,7 +354,8 @@ final class FailuresTest {
   @Test
   void aNewVersionKeepsTheStateAndTakesOverFromTheOldOne() {
     Lab lab = new Lab(1, "in");
-    Instance old = lab.start(version("in", it -> it.count("counts").to("out")), OnPoison.STOP);
+    StreamsInstance old =
+        lab.start(version("in", it -> it.count("counts").to("out")), OnPoison.STOP);
     lab.broker(0).append("in", 0, "", 0, TEXT.encode("a"));
     lab.settle();
     lab.start(
@@ -376,14 +377,15 @@ final class FailuresTest {
   @Test
   void aReplacedInstanceDoesNotTellItsTopologyToANewBroker() {
     Lab lab = new Lab(1, "in");
-    Instance old = lab.start(version("in", it -> it.count("counts")), OnPoison.STOP);
-    Instance next = lab.start(version("in", it -> it.count("more").to("more")), OnPoison.STOP);
+    StreamsInstance old = lab.start(version("in", it -> it.count("counts")), OnPoison.STOP);
+    StreamsInstance next =
+        lab.start(version("in", it -> it.count("more").to("more")), OnPoison.STOP);
     lab.settle();
     lab.brokers.add(new MemoryBroker("later", () -> Instant.EPOCH));
     lab.broker(1).createTopic("in", 1);
     lab.broker(1).append("in", 0, "", 0, TEXT.encode("a"));
-    assertThat(next.meet()).hasSize(1);
-    assertThat(old.meet()).isEmpty();
+    assertThat(next.connectNewBrokers()).hasSize(1);
+    assertThat(old.connectNewBrokers()).isEmpty();
     lab.settle();
     assertThat(lab.texts("more")).containsExactly("1");
   }
@@ -407,21 +409,21 @@ final class FailuresTest {
           for (int minutes : new int[] {4, 2}) {
             lab.steadyMs += Duration.ofMinutes(minutes).toMillis();
             takes.set(0);
-            lab.workers().get(0).stay();
+            lab.workers().get(0).renewLease();
             renewals.add(
-                takes.get() + " " + lab.instances.get("member-1").trouble().orElse("well"));
+                takes.get() + " " + lab.streamsInstances.get("member-1").trouble().orElse("well"));
           }
           return true;
         })
         .to("out");
     lab.broker(0).append("in", 0, "", 0, TEXT.encode("a"));
-    Instance instance = lab.start(topology, OnPoison.STOP);
+    StreamsInstance streamsInstance = lab.start(topology, OnPoison.STOP);
     lab.settle();
     assertThat(renewals)
         .containsExactly(
             "1 well",
             "0 a function has not returned for five minutes, so the tasks on broker-0 are given up");
-    assertThat(instance.trouble()).isEmpty();
+    assertThat(streamsInstance.trouble()).isEmpty();
   }
 
   @Test

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.StreamRequests;
 import io.escrowmq.stream.coordinator.TaskRow;
-import io.escrowmq.streams.runtime.Instance;
+import io.escrowmq.streams.runtime.InstanceSettings;
 import io.escrowmq.streams.runtime.MemoryBroker;
-import io.escrowmq.streams.runtime.Settings;
+import io.escrowmq.streams.runtime.StreamsInstance;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +24,7 @@ final class Lab {
   private static final int QUEUES = 2;
 
   final List<MemoryBroker> brokers = new ArrayList<>();
-  final Map<String, Instance> instances = new LinkedHashMap<>();
+  final Map<String, StreamsInstance> streamsInstances = new LinkedHashMap<>();
 
   /** What stands between an instance and a broker. */
   UnaryOperator<StreamRequests> network = it -> it;
@@ -51,38 +51,39 @@ final class Lab {
     return brokers.get(number);
   }
 
-  Instance start(Topology topology, OnPoison poison) {
+  StreamsInstance start(Topology topology, OnPoison poison) {
     String member = "member-" + ++started;
     Map<MemoryBroker, StreamRequests> known = new HashMap<>();
     Supplier<List<StreamRequests>> doors =
         () -> brokers.stream().map(it -> known.computeIfAbsent(it, network)).toList();
-    Settings settings =
+    InstanceSettings instanceSettings =
         Streams.connect("test:1")
             .onPoison(poison)
             .memory(memoryBytes)
             .settings(member, PARTITIONS, () -> Instant.ofEpochMilli(nowMs - behindMs));
-    Instance instance =
-        new Instance(((Graph) topology).compile(poison), settings, doors, () -> steadyMs);
-    instance.meet();
-    instances.put(member, instance);
-    return instance;
+    StreamsInstance streamsInstance =
+        new StreamsInstance(
+            ((TopologyGraph) topology).compile(poison), instanceSettings, doors, () -> steadyMs);
+    streamsInstance.connectNewBrokers();
+    streamsInstances.put(member, streamsInstance);
+    return streamsInstance;
   }
 
   /** Brokers give it up; it goes on unless it is removed from the instances. */
   void lose(String member) {
-    brokers.forEach(it -> it.lose(member));
+    brokers.forEach(it -> it.disconnect(member));
   }
 
   void killAll() {
-    instances.keySet().forEach(this::lose);
-    instances.clear();
+    streamsInstances.keySet().forEach(this::lose);
+    streamsInstances.clear();
   }
 
-  List<Instance.Worker> workers() {
-    return instances.values().stream().flatMap(it -> it.workers().stream()).toList();
+  List<StreamsInstance.Worker> workers() {
+    return streamsInstances.values().stream().flatMap(it -> it.workers().stream()).toList();
   }
 
-  boolean step(Instance.Worker worker) {
+  boolean step(StreamsInstance.Worker worker) {
     steadyMs += 50;
     return worker.step();
   }
@@ -92,7 +93,7 @@ final class Lab {
     int steps = 0;
     for (int calm = 0; calm < 12; calm++) {
       steadyMs += 1_000;
-      for (Instance.Worker worker : workers()) {
+      for (StreamsInstance.Worker worker : workers()) {
         calm = step(worker) ? -1 : calm;
       }
       assertThat(++steps).as("steps without an end").isLessThan(100_000);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.StateSize;
 import io.escrowmq.stream.coordinator.TaskRow;
-import io.escrowmq.streams.runtime.Instance;
 import io.escrowmq.streams.runtime.MemoryBroker;
+import io.escrowmq.streams.runtime.StreamsInstance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -116,19 +116,19 @@ final class RandomTopologyTest {
 
   private static void stir(
       Lab lab, Topology topology, RoughRequests.Weather weather, Random random) {
-    List<String> members = List.copyOf(lab.instances.keySet());
+    List<String> members = List.copyOf(lab.streamsInstances.keySet());
     String member = members.get(random.nextInt(members.size()));
     int what = random.nextInt(30);
     if (what <= 1) {
       lab.lose(member); // it hung for longer than its lease, and does not know
     }
     if (what == 0) {
-      lab.instances.remove(member);
+      lab.streamsInstances.remove(member);
     }
-    if (lab.instances.isEmpty() || (what == 2 && members.size() < 3)) {
+    if (lab.streamsInstances.isEmpty() || (what == 2 && members.size() < 3)) {
       lab.start(topology, OnPoison.STOP);
     }
-    List<Instance.Worker> workers = lab.workers();
+    List<StreamsInstance.Worker> workers = lab.workers();
     for (int steps = random.nextInt(8 * workers.size()); steps > 0; steps--) {
       lab.step(workers.get(random.nextInt(workers.size())));
       if (random.nextBoolean()) {
@@ -145,7 +145,7 @@ final class RandomTopologyTest {
 
   private static void compare(String run, Lab lab, RandomTopology drawn) {
     assertThat(lab.stops()).as(run).isEmpty();
-    assertThat(lab.instances.values().stream().flatMap(it -> it.trouble().stream()))
+    assertThat(lab.streamsInstances.values().stream().flatMap(it -> it.trouble().stream()))
         .as(run)
         .isEmpty();
     assertThat(lab.tasks().stream().mapToLong(it -> it.counts().late()).sum())

@@ -3,7 +3,7 @@ package io.escrowmq.streams;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.stream.coordinator.ReadState;
-import io.escrowmq.streams.runtime.Key;
+import io.escrowmq.streams.runtime.StateKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -22,7 +22,7 @@ final class StoredStateTest {
   void keysStayInTheirPartitions() {
     assertThat(
             List.of("a", "card-1", "card-2", "/home").stream()
-                .map(it -> new Key(TEXT.encode(it)).partition(32)))
+                .map(it -> new StateKey(TEXT.encode(it)).partition(32)))
         .containsExactly(3, 31, 19, 5);
   }
 
@@ -90,7 +90,7 @@ final class StoredStateTest {
   @Test
   void whatBrokersCompareStepsWith() {
     assertThat(
-            ((Graph) everyKind())
+            ((TopologyGraph) everyKind())
                 .compile(OnPoison.STOP).plan().steps().stream()
                     .map(it -> it.name() + ": " + it.meaning())
                     .collect(Collectors.joining("\n")))

@@ -147,10 +147,10 @@ final class TopologyTest {
         new MissingInputs(
             List.of("orders", "custmers"), it -> asked.add(it) && existing.contains(it));
 
-    assertThat(inputs.look()).containsExactly("custmers");
+    assertThat(inputs.findNewlyMissing()).containsExactly("custmers");
     existing.add("custmers");
-    assertThat(inputs.look()).isEmpty();
-    assertThat(inputs.look()).isEmpty();
+    assertThat(inputs.findNewlyMissing()).isEmpty();
+    assertThat(inputs.findNewlyMissing()).isEmpty();
     assertThat(asked).containsExactly("orders", "custmers", "custmers");
   }
 }

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A test server on free ports, in a separate JVM. Its data is deleted when it is closed. The first start in a test run takes a few seconds, and each further start well under a second. Not thread-safe.
+ * A test server on free ports, in a separate JVM. Its data is deleted when it is closed. The first
+ * start in a test run takes a few seconds, and each further start well under a second. Not
+ * thread-safe.
  */
 public final class EscrowServer implements AutoCloseable {
 
@@ -25,6 +27,7 @@ public final class EscrowServer implements AutoCloseable {
 
   /**
    * Starts a server and waits until it accepts messages.
+   *
    * @param settings such as {@code escrowmq.topics.auto-create=false}
    */
   public static EscrowServer start(String... settings) {
@@ -36,85 +39,66 @@ public final class EscrowServer implements AutoCloseable {
               .toList();
       return new EscrowServer(
           directory,
-          ServerProcess.startRuled(ServerJar.path(), directory.resolve("data"), arguments));
+          ServerProcess.startControlled(ServerJar.path(), directory.resolve("data"), arguments));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /**
-   * Returns the name server address for clients, as {@code host:port}.
-   */
+  /** Returns the name server address for clients, as {@code host:port}. */
   public String address() {
     return server.nameServer();
   }
 
-  /**
-   * Returns the address for gRPC clients, as {@code host:port}.
-   */
+  /** Returns the address for gRPC clients, as {@code host:port}. */
   public String grpc() {
     return server.grpc();
   }
 
-  /**
-   * Returns the base URL of the REST API.
-   */
+  /** Returns the base URL of the REST API. */
   public String http() {
     return server.http();
   }
 
-  /**
-   * Returns the server's clock.
-   */
+  /** Returns the server's clock. */
   public TestClock clock() {
-    return time -> server.order("advance", Long.toString(time.toMillis()));
+    return time -> server.sendCommand("advance", Long.toString(time.toMillis()));
   }
 
-  /**
-   * Returns a view of a topic, which need not exist.
-   */
+  /** Returns a view of a topic, which need not exist. */
   public TestTopic topic(String name) {
     return new TestTopic(server, name);
   }
 
-  /**
-   * Makes the next requests of a kind fail; a {@code times} of 0 cancels pending failures.
-   */
+  /** Makes the next requests of a kind fail; a {@code times} of 0 cancels pending failures. */
   public void failNext(Request request, int times) {
-    server.order("fail", request.word(), Integer.toString(times));
+    server.sendCommand("fail", request.commandName(), Integer.toString(times));
   }
 
-  /**
-   * Returns the clients' operations on messages and transactions, one line each.
-   */
+  /** Returns the clients' operations on messages and transactions, one line each. */
   public List<String> timeLine() {
-    return server.order("events");
+    return server.sendCommand("events");
   }
 
-  /**
-   * Kills the process with SIGKILL, to simulate a crash. The stored messages are kept.
-   */
+  /** Kills the process with SIGKILL, to simulate a crash. The stored messages are kept. */
   public void kill() {
     server.kill();
   }
 
-  /**
-   * Stops the server gracefully.
-   */
+  /** Stops the server gracefully. */
   public void stop() {
     server.stop();
   }
 
   /**
-   * Starts the server again after {@link #kill} or {@link #stop}, with the same messages and addresses.
+   * Starts the server again after {@link #kill} or {@link #stop}, with the same messages and
+   * addresses.
    */
   public void restart() {
     server.restart();
   }
 
-  /**
-   * Returns the last lines of the server's log.
-   */
+  /** Returns the last lines of the server's log. */
   public String log() {
     return server.logTail();
   }

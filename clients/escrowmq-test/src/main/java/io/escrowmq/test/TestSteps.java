@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class TestSteps implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final EscrowClient client;
   private final SagaJson json;
@@ -47,9 +47,7 @@ public final class TestSteps implements AutoCloseable {
   private final Map<String, Subscription> listened = new ConcurrentHashMap<>();
   private final Map<List<String>, Course> courses = new ConcurrentHashMap<>();
 
-  /**
-   * Creates an instance without stubbed steps.
-   */
+  /** Creates an instance without stubbed steps. */
   public TestSteps(EscrowServer server, SagaJson json) {
     this(server, json, step -> false);
   }
@@ -75,7 +73,9 @@ public final class TestSteps implements AutoCloseable {
   }
 
   /**
-   * Returns the stub for a step that the application does not serve. A step that is not stubbed does not respond until it times out.
+   * Returns the stub for a step that the application does not serve. A step that is not stubbed
+   * does not respond until it times out.
+   *
    * @throws IllegalStateException if the application serves the step
    */
   public Played on(String step) {
@@ -88,9 +88,7 @@ public final class TestSteps implements AutoCloseable {
     return played.computeIfAbsent(step, Played::new);
   }
 
-  /**
-   * Returns the saga with this name and key, which need not have started yet.
-   */
+  /** Returns the saga with this name and key, which need not have started yet. */
   public Course saga(String name, String key) {
     listened.computeIfAbsent(
         name,
@@ -113,9 +111,7 @@ public final class TestSteps implements AutoCloseable {
     client.close();
   }
 
-  /**
-   * The stub of a step, which defines how the step responds from now on.
-   */
+  /** The stub of a step, which defines how the step responds from now on. */
   public final class Played {
     private final String name;
     private volatile @Nullable Callable<@Nullable Object> behaviour;
@@ -124,25 +120,19 @@ public final class TestSteps implements AutoCloseable {
       this.name = name;
     }
 
-    /**
-     * Makes the step succeed with this result.
-     */
+    /** Makes the step succeed with this result. */
     public void answer(@Nullable Object answer) {
       play(() -> answer);
     }
 
-    /**
-     * Makes the step reject its command permanently.
-     */
+    /** Makes the step reject its command permanently. */
     public void refuse(String reason) {
       play(() -> {
         throw new StepRefused(reason);
       });
     }
 
-    /**
-     * Makes the step fail; the server retries it after one second, then after two, and so on.
-     */
+    /** Makes the step fail; the server retries it after one second, then after two, and so on. */
     public void fail(String reason) {
       play(() -> {
         throw new IllegalStateException(reason);
@@ -174,9 +164,7 @@ public final class TestSteps implements AutoCloseable {
     }
   }
 
-  /**
-   * Assertions on one saga. The methods wait up to 30 s, and throw {@link AssertionError}.
-   */
+  /** Assertions on one saga. The methods wait up to 30 s, and throw {@link AssertionError}. */
   public final class Course {
     private final List<String> nameAndKey;
     private final CompletableFuture<SagaEnd> end = new CompletableFuture<>();
@@ -188,9 +176,7 @@ public final class TestSteps implements AutoCloseable {
       this.nameAndKey = nameAndKey;
     }
 
-    /**
-     * Asserts that all steps of the saga complete.
-     */
+    /** Asserts that all steps of the saga complete. */
     public SagaEnd endsComplete() {
       SagaEnd found = ended();
       if (!found.complete()) {
@@ -201,6 +187,7 @@ public final class TestSteps implements AutoCloseable {
 
     /**
      * Asserts that the saga is rolled back.
+     *
      * @param steps exactly the stubbed steps that were done and then undone, in any order
      */
     public SagaEnd endsUndone(String... steps) {
@@ -217,7 +204,8 @@ public final class TestSteps implements AutoCloseable {
     }
 
     /**
-     * Returns the command that a stubbed step receives. Waits only for that command, not for the end of the saga.
+     * Returns the command that a stubbed step receives. Waits only for that command, not for the
+     * end of the saga.
      */
     public <C> C command(String step, Class<C> type) {
       String command = awaited("reached step " + step, commandOf(step));
@@ -233,15 +221,15 @@ public final class TestSteps implements AutoCloseable {
       return awaited("ended", end);
     }
 
-    private <T> T awaited(String what, CompletableFuture<T> event) {
+    private <T> T awaited(String expectation, CompletableFuture<T> event) {
       try {
-        return event.copy().orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS).join();
+        return event.copy().orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
       } catch (CompletionException e) {
         List<String> reached =
             commands.keySet().stream().filter(step -> commandOf(step).isDone()).toList();
         throw new AssertionError(
             "saga %s has not %s within %s s. Played steps that got a command: %s; is each step played or served?"
-                .formatted(nameAndKey, what, PATIENCE.toSeconds(), reached),
+                .formatted(nameAndKey, expectation, TIMEOUT.toSeconds(), reached),
             e);
       }
     }

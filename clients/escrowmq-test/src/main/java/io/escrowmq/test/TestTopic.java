@@ -9,17 +9,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /**
- * The messages of a topic, and assertions on them. An assertion that is not met within ten seconds fails with the server's timeline. On a machine so busy that the test can hardly poll, the timeout is extended.
+ * The messages of a topic, and assertions on them. An assertion that is not met within ten seconds
+ * fails with the server's timeline. On a machine so busy that the test can hardly poll, the timeout
+ * is extended.
  */
 public final class TestTopic {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
-  private static final Duration LOOK = Duration.ofMillis(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-  /**
-   * An idle machine polls more often than this within the ten seconds.
-   */
-  private static final int LEAST_LOOKS = 400;
+  /** An idle machine polls more often than this within the ten seconds. */
+  private static final int MIN_POLLS = 400;
 
   private final ServerProcess server;
   private final String name;
@@ -29,16 +29,12 @@ public final class TestTopic {
     this.name = name;
   }
 
-  /**
-   * Returns the messages that are currently visible to consumers, queue by queue.
-   */
+  /** Returns the messages that are currently visible to consumers, queue by queue. */
   public List<StoredMessage> messages() {
-    return server.order("messages", name).stream().map(StoredMessage::parse).toList();
+    return server.sendCommand("messages", name).stream().map(StoredMessage::parse).toList();
   }
 
-  /**
-   * Waits until exactly this many messages are visible; more messages fail the assertion.
-   */
+  /** Waits until exactly this many messages are visible; more messages fail the assertion. */
   public void hasMessages(int count) {
     await(count + " messages", messages -> messages.size() == count);
   }
@@ -51,9 +47,7 @@ public final class TestTopic {
         messages -> messages.stream().map(StoredMessage::text).sorted().toList().equals(wanted));
   }
 
-  /**
-   * Fails immediately if a message is visible.
-   */
+  /** Fails immediately if a message is visible. */
   public void isEmpty() {
     List<StoredMessage> messages = messages();
     if (!messages.isEmpty()) {
@@ -62,13 +56,13 @@ public final class TestTopic {
   }
 
   private void await(String expected, Predicate<List<StoredMessage>> met) {
-    long endNanos = System.nanoTime() + PATIENCE.toNanos();
+    long endNanos = System.nanoTime() + TIMEOUT.toNanos();
     List<StoredMessage> messages = messages();
-    for (int looks = 1; !met.test(messages); looks++) {
-      if (looks >= LEAST_LOOKS && System.nanoTime() - endNanos > 0) {
+    for (int polls = 1; !met.test(messages); polls++) {
+      if (polls >= MIN_POLLS && System.nanoTime() - endNanos > 0) {
         throw failure(expected, messages);
       }
-      LockSupport.parkNanos(LOOK.toNanos());
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
       messages = messages();
     }
   }
@@ -78,7 +72,7 @@ public final class TestTopic {
     lines.add("expected in topic " + name + ": " + expected);
     lines.add("but there are " + messages.size() + ": " + messages);
     lines.add("What clients did:");
-    server.order("events").forEach(event -> lines.add("  " + event));
+    server.sendCommand("events").forEach(event -> lines.add("  " + event));
     return new AssertionError(String.join("\n", lines));
   }
 }

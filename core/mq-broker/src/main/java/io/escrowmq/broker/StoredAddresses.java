@@ -1,6 +1,6 @@
 package io.escrowmq.broker;
 
-import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Stores a broker's address for each protocol, for the other servers on a shared store. The single row has a first line with the broker's own address, followed by one {@code protocol=host:port} line per protocol. Blocking.
+ * Stores a broker's address for each protocol, for the other servers on a shared store. The single
+ * row has a first line with the broker's own address, followed by one {@code protocol=host:port}
+ * line per protocol. Blocking.
  */
 public final class StoredAddresses {
 
@@ -23,9 +25,7 @@ public final class StoredAddresses {
 
   private StoredAddresses() {}
 
-  /**
-   * Stores this broker's addresses if they have changed.
-   */
+  /** Stores this broker's addresses if they have changed. */
   public static void write(Storage storage, BrokerIdentity broker) {
     StringBuilder text = new StringBuilder(text(broker.address()));
     broker.addresses().entrySet().stream()
@@ -35,14 +35,16 @@ public final class StoredAddresses {
     Bytes value = Bytes.utf8(text.toString());
     Optional<Bytes> known = storage.tables().get(TABLE, KEY).map(TableRow::value);
     if (!known.equals(Optional.of(value))) {
-      Failures.await(storage.write(WriteBatch.of(new Mutation.Put(TABLE, KEY, value))));
+      BrokerExceptions.await(storage.write(WriteBatch.of(new Mutation.Put(TABLE, KEY, value))));
     }
   }
 
   /**
    * Returns the stored addresses by protocol.
+   *
    * @param tables the broker's tables
-   * @param address the broker's current address; a row written by a server that ran the broker at another address is ignored
+   * @param address the broker's current address; a row written by a server that ran the broker at
+   *     another address is ignored
    */
   public static Map<String, InetSocketAddress> read(Tables tables, InetSocketAddress address) {
     Map<String, InetSocketAddress> addresses = new HashMap<>();
@@ -60,22 +62,19 @@ public final class StoredAddresses {
   }
 
   /**
-   * Returns the broker's own address at the time it was last opened, or empty if it has never been opened.
+   * Returns the broker's own address at the time it was last opened, or empty if it has never been
+   * opened.
    */
   public static Optional<InetSocketAddress> last(Tables tables) {
     return tables.get(TABLE, KEY).map(row -> parse(row.value().asUtf8().split("\n", 2)[0]));
   }
 
-  /**
-   * Formats the address as {@code host:port}.
-   */
+  /** Formats the address as {@code host:port}. */
   public static String text(InetSocketAddress address) {
     return address.getHostString() + ":" + address.getPort();
   }
 
-  /**
-   * Parses and resolves an address formatted by {@link #text}.
-   */
+  /** Parses and resolves an address formatted by {@link #text}. */
   public static InetSocketAddress parse(String text) {
     int colon = text.lastIndexOf(':');
     return new InetSocketAddress(

@@ -59,7 +59,7 @@ final class AuditLogTest {
 
   @Test
   void whatIsDoneToTheServerItselfIsRecordedToo() {
-    AuditLog log = fixture.broker.operations().auditLog();
+    AuditLog log = fixture.messageBroker.operations().auditLog();
     log.note("backup.begin", "b-1", Map.of("directory", "/backups/b-1"));
     assertThat(log.entries(new AuditLog.Query(0, Long.MAX_VALUE, "", "", "", 9, Optional.empty())))
         .extracting(page -> page.entries().getFirst().json())
@@ -69,65 +69,76 @@ final class AuditLogTest {
 
   /** Everything that operators can do, in an order that works, by the action that it is. */
   private Map<String, Runnable> changes() {
-    Broker broker = fixture.broker;
+    MessageBroker messageBroker = fixture.messageBroker;
     Map<String, Runnable> changes = new LinkedHashMap<>();
-    changes.put("topic.create", () -> broker.topics().createOrUpdate(TopicConfig.of("orders", 2)));
-    changes.put("topic.update", () -> broker.topics().createOrUpdate(TopicConfig.of("orders", 4)));
+    changes.put(
+        "topic.create", () -> messageBroker.topics().createOrUpdate(TopicConfig.of("orders", 2)));
+    changes.put(
+        "topic.update", () -> messageBroker.topics().createOrUpdate(TopicConfig.of("orders", 4)));
     changes.put(
         "group.create",
-        () -> broker.operations().groups().createOrUpdate(GroupConfig.of("billing", 3)));
+        () -> messageBroker.operations().groups().createOrUpdate(GroupConfig.of("billing", 3)));
     changes.put(
         "group.update",
-        () -> broker.operations().groups().createOrUpdate(GroupConfig.of("billing", 5)));
+        () -> messageBroker.operations().groups().createOrUpdate(GroupConfig.of("billing", 5)));
     changes.put(
         "group.reading",
-        () -> broker.operations().groups().readRules().forbid("billing", "orders", true));
+        () -> messageBroker.operations().groups().readRules().forbid("billing", "orders", true));
     changes.put(
         "group.request-mode",
         () ->
-            broker
+            messageBroker
                 .consuming()
                 .popping()
                 .modes()
                 .set(new RequestModes.Mode("billing", "orders", true, 0)));
     changes.put(
         "offsets.move",
-        () -> broker.operations().groups().progress().move("billing", Map.of(ORDERS, 0L)));
+        () -> messageBroker.operations().groups().progress().move("billing", Map.of(ORDERS, 0L)));
     changes.put(
         "rules.set",
         () ->
-            broker.operations().transactionDesk().rules().put(Scope.GROUP, "shop", limit(), "ann"));
+            messageBroker
+                .operations()
+                .transactionDesk()
+                .rules()
+                .put(Scope.GROUP, "shop", limit(), "ann"));
     changes.put(
         "rules.remove",
         () -> {
           boolean _ =
-              broker.operations().transactionDesk().rules().remove(Scope.GROUP, "shop", "ann");
+              messageBroker
+                  .operations()
+                  .transactionDesk()
+                  .rules()
+                  .remove(Scope.GROUP, "shop", "ann");
         });
-    changes.put("value.set", () -> broker.operations().values().put("space", "key", "s3cret"));
-    changes.put("value.delete", () -> broker.operations().values().remove("space", "key"));
-    addUsers(broker, changes);
-    changes.put("offsets.delete", () -> broker.operations().groups().delete("none", true));
-    changes.put("group.delete", () -> broker.operations().groups().delete("billing", false));
+    changes.put(
+        "value.set", () -> messageBroker.operations().values().put("space", "key", "s3cret"));
+    changes.put("value.delete", () -> messageBroker.operations().values().remove("space", "key"));
+    addUsers(messageBroker, changes);
+    changes.put("offsets.delete", () -> messageBroker.operations().groups().delete("none", true));
+    changes.put("group.delete", () -> messageBroker.operations().groups().delete("billing", false));
     changes.put(
         "message.send",
         () -> {
           var _ =
-              broker
+              messageBroker
                   .sending()
                   .sendByHand(Requests.to("orders").body("s3cret").build())
                   .toCompletableFuture()
                   .join();
         });
-    changes.put("topic.delete", () -> broker.topics().delete("orders"));
+    changes.put("topic.delete", () -> messageBroker.topics().delete("orders"));
     return changes;
   }
 
-  private static void addUsers(Broker broker, Map<String, Runnable> changes) {
-    changes.put("user.create", () -> broker.authority().users().create(APP));
+  private static void addUsers(MessageBroker messageBroker, Map<String, Runnable> changes) {
+    changes.put("user.create", () -> messageBroker.authority().users().create(APP));
     changes.put(
         "user.update",
         () ->
-            broker
+            messageBroker
                 .authority()
                 .users()
                 .change(
@@ -137,8 +148,8 @@ final class AuditLogTest {
                         User.Type.NORMAL,
                         User.Status.ENABLED,
                         Set.of(Role.LOOK))));
-    changes.put("rights.update", () -> broker.authority().acls().put(rights()));
-    changes.put("user.delete", () -> broker.authority().users().delete("app"));
+    changes.put("rights.update", () -> messageBroker.authority().acls().put(rights()));
+    changes.put("user.delete", () -> messageBroker.authority().users().delete("app"));
   }
 
   private static Rules limit() {
@@ -167,7 +178,7 @@ final class AuditLogTest {
   @Test
   void everyChangeAndItsRecordAreOneBatch() throws Exception {
     fixture.topic("other", 1);
-    fixture.broker.offsets().commit("none", new QueueId("other", 0), 0);
+    fixture.messageBroker.offsets().commit("none", new QueueId("other", 0), 0);
     fixture.pass(Duration.ofSeconds(10));
     List<AuditEntry> recorded = new ArrayList<>();
     for (Map.Entry<String, Runnable> change : changes().entrySet()) {
@@ -208,9 +219,10 @@ final class AuditLogTest {
     fixture.storage.failWith(null);
     fixture.restart();
     assertThat(log().entries(all(100)).entries()).hasSize(before);
-    assertThat(fixture.broker.topics().configured("orders")).contains(TopicConfig.of("orders", 2));
-    assertThat(fixture.broker.authority().users().list()).isEmpty();
-    assertThat(fixture.broker.offsets().committed("billing", ORDERS, false)).isEmpty();
+    assertThat(fixture.messageBroker.topics().configured("orders"))
+        .contains(TopicConfig.of("orders", 2));
+    assertThat(fixture.messageBroker.authority().users().list()).isEmpty();
+    assertThat(fixture.messageBroker.offsets().committed("billing", ORDERS, false)).isEmpty();
   }
 
   @Test
@@ -250,7 +262,7 @@ final class AuditLogTest {
   @Test
   void whatTheServerDoesByItselfAndWhatChangesNothingAreNotThere() {
     fixture.send("made-by-a-send", "x");
-    fixture.broker.offsets().commit("g", new QueueId("made-by-a-send", 0), 0);
+    fixture.messageBroker.offsets().commit("g", new QueueId("made-by-a-send", 0), 0);
     assertThat(log().entries(all(10)).entries()).isEmpty();
     changes().get("topic.create").run();
     changes().get("topic.create").run();
@@ -313,7 +325,7 @@ final class AuditLogTest {
   }
 
   private AuditLog log() {
-    return fixture.broker.operations().auditLog();
+    return fixture.messageBroker.operations().auditLog();
   }
 
   private static Query all(int limit) {

@@ -1,6 +1,6 @@
 package io.escrowmq.broker;
 
-import io.escrowmq.broker.runtime.Background;
+import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -49,7 +49,7 @@ final class BrokerFixture implements AutoCloseable {
   private final InMemoryStorage real;
   private final BrokerSettings settings;
   private final TimeSource clock;
-  Broker broker;
+  MessageBroker messageBroker;
 
   BrokerFixture(BrokerSettings settings) {
     this(settings, Set.of(Capability.PUSH_NOTIFICATIONS));
@@ -93,19 +93,20 @@ final class BrokerFixture implements AutoCloseable {
 
   /** Stops the broker and starts another one over the same store. */
   void restart() {
-    broker.close();
+    messageBroker.close();
     start();
   }
 
   private void start() {
-    broker =
-        Broker.start(settings, storage, new Background(clock, scheduler, Runnable::run), () -> {});
-    broker.advertise(ADDRESS);
+    messageBroker =
+        MessageBroker.start(
+            settings, storage, new BrokerRuntime(clock, scheduler, Runnable::run), () -> {});
+    messageBroker.advertise(ADDRESS);
   }
 
   @Override
   public void close() {
-    broker.close();
+    messageBroker.close();
     storage.close();
   }
 
@@ -115,7 +116,7 @@ final class BrokerFixture implements AutoCloseable {
 
   TopicConfig topic(String name, int queues) {
     TopicConfig topic = TopicConfig.of(name, queues);
-    broker.topics().createOrUpdate(topic);
+    messageBroker.topics().createOrUpdate(topic);
     return topic;
   }
 
@@ -124,7 +125,7 @@ final class BrokerFixture implements AutoCloseable {
   }
 
   SendReceipt send(SendRequest request) {
-    return get(broker.sending().send(request));
+    return get(messageBroker.sending().send(request));
   }
 
   SendReceipt send(String topic, String body) {
@@ -226,7 +227,7 @@ final class BrokerFixture implements AutoCloseable {
   }
 
   CompletionStage<PullAnswer> pull(PullRequest request) {
-    return broker.consuming().pull(request);
+    return messageBroker.consuming().pull(request);
   }
 
   static List<String> bodies(PullAnswer answer) {

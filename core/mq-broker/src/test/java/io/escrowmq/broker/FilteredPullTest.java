@@ -159,11 +159,12 @@ final class FilteredPullTest {
   @Test
   void saysWhatIsWrongWithAnExpression() {
     String wrong =
-        "the SQL92 filter of topic orders is invalid at column 5, near \"a > AND b\": a" + " value is missing before AND. Write a property name";
+        "the SQL92 filter of topic orders is invalid at column 5, near \"a > AND b\": a"
+            + " value is missing before AND. Write a property name";
     assertThat(refusal(() -> get(fixture.pull(sql("a > AND b", 0, 0))))).startsWith(wrong);
 
     Subscription bad = new Subscription("orders", Subscription.SQL92, "a > AND b", 1);
-    assertThat(refusal(() -> fixture.broker.groups().checkSubscription("readers", bad)))
+    assertThat(refusal(() -> fixture.messageBroker.groups().checkSubscription("readers", bad)))
         .startsWith(wrong);
     // A heartbeat is not refused, or the client's other groups would suffer; its pulls are.
     beat(bad);
@@ -191,7 +192,7 @@ final class FilteredPullTest {
     Message message = fixture.messages(QUEUE).getFirst();
     get(
         fixture
-            .broker
+            .messageBroker
             .sending()
             .sendBack(
                 new SendBackRequest("readers", message.position(), "", 1, OptionalInt.empty())));
@@ -225,7 +226,7 @@ final class FilteredPullTest {
             Heartbeat.ConsumeFrom.FIRST_OFFSET,
             Set.of(subscriptions));
     fixture
-        .broker
+        .messageBroker
         .groups()
         .heartbeat(connection, new Heartbeat("client", Set.of(), List.of(consumer)));
   }

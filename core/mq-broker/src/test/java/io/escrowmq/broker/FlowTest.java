@@ -32,7 +32,10 @@ final class FlowTest {
   @BeforeEach
   void prepare() {
     fixture.topic("orders", 1);
-    fixture.broker.groups().heartbeat(connection, BrokerFixture.consumer("id", "g", "orders", "*"));
+    fixture
+        .messageBroker
+        .groups()
+        .heartbeat(connection, BrokerFixture.consumer("id", "g", "orders", "*"));
   }
 
   @AfterEach
@@ -44,14 +47,14 @@ final class FlowTest {
   void whatIsSentPulledAndGivenBackIsCounted() {
     fixture.send("orders", "one");
     BrokerFixture.get(
-        fixture.broker.sending().sendBatch(Requests.to("orders").batchOf("two", "three")));
+        fixture.messageBroker.sending().sendBatch(Requests.to("orders").batchOf("two", "three")));
     fixture.send(Requests.to("orders").property("DELAY", "1").body("later"));
     fixture.send(Requests.to("orders").property("TRAN_MSG", "true").body("half"));
     assertThat(pull(0)).isEqualTo(3);
     Message message = fixture.messages("orders", 0).getFirst();
     BrokerFixture.get(
         fixture
-            .broker
+            .messageBroker
             .sending()
             .sendBack(new SendBackRequest("g", message.position(), "", 1, OptionalInt.empty())));
     fixture.pass(Duration.ofSeconds(5));
@@ -120,11 +123,11 @@ final class FlowTest {
   @Test
   void streamsBeyondTheLimitAreNotCounted() {
     FlowMeters meters = new FlowMeters(new ManualTimeSource());
-    for (int i = 0; i <= FlowMeters.MOST; i++) {
+    for (int i = 0; i <= FlowMeters.MAX_METERS; i++) {
       meters.sent("t" + i, 1, 1);
     }
     assertThat(meters.of(Kind.SENT, "t0", "")).isPresent();
-    assertThat(meters.of(Kind.SENT, "t" + FlowMeters.MOST, "")).isEmpty();
+    assertThat(meters.of(Kind.SENT, "t" + FlowMeters.MAX_METERS, "")).isEmpty();
   }
 
   @Test
@@ -171,9 +174,9 @@ final class FlowTest {
 
   @Test
   void offsetsOfAllGroupsInOneLook() {
-    fixture.broker.offsets().commit("b", QUEUE, 3);
-    fixture.broker.offsets().commit("a", QUEUE, 1);
-    fixture.broker.offsets().commit("a", QUEUE, 2);
+    fixture.messageBroker.offsets().commit("b", QUEUE, 3);
+    fixture.messageBroker.offsets().commit("a", QUEUE, 1);
+    fixture.messageBroker.offsets().commit("a", QUEUE, 2);
     assertThat(groups().progress().all())
         .containsExactly(Map.entry("a", Map.of(QUEUE, 2L)), Map.entry("b", Map.of(QUEUE, 3L)));
   }
@@ -183,11 +186,11 @@ final class FlowTest {
     fixture.send("orders", "a");
     fixture.send("orders", "b");
     fixture.send("orders", "c");
-    assertThat(fixture.broker.offsets().look(QUEUE, 1, 5))
+    assertThat(fixture.messageBroker.offsets().look(QUEUE, 1, 5))
         .extracting(Message::queueOffset)
         .containsExactly(1L, 2L);
-    assertThat(fixture.broker.offsets().look(QUEUE, 0, 1)).hasSize(1);
-    assertThat(fixture.broker.offsets().look(QUEUE, 3, 1)).isEmpty();
+    assertThat(fixture.messageBroker.offsets().look(QUEUE, 0, 1)).hasSize(1);
+    assertThat(fixture.messageBroker.offsets().look(QUEUE, 3, 1)).isEmpty();
   }
 
   private static void pass(ManualTimeSource time, FlowMeters meters, Duration duration) {
@@ -225,10 +228,10 @@ final class FlowTest {
   }
 
   private GroupDirectory groups() {
-    return fixture.broker.operations().groups();
+    return fixture.messageBroker.operations().groups();
   }
 
   private Flow flow() {
-    return fixture.broker.operations().flow();
+    return fixture.messageBroker.operations().flow();
   }
 }

@@ -2,7 +2,7 @@ package io.escrowmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.broker.members.MemberNews;
+import io.escrowmq.broker.members.RebalanceNotifier;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.Heartbeat;
@@ -36,13 +36,13 @@ final class GroupsTest {
     beat(one, "b-client");
     fixture.pass(Duration.ofMillis(300));
     beat(two, "a-client");
-    assertThat(fixture.broker.groups().members("g")).containsExactly("a-client", "b-client");
+    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("a-client", "b-client");
     assertThat(one.pushes()).containsExactly(new MembersChanged("g"));
     assertThat(two.pushes()).as("its own heartbeat is under way").isEmpty();
     FakeConnection three = new FakeConnection("three");
     fixture.pass(Duration.ofMillis(300));
     beat(three, "c-client");
-    fixture.pass(MemberNews.QUIET.minusMillis(1));
+    fixture.pass(RebalanceNotifier.QUIET_PERIOD.minusMillis(1));
     assertThat(one.pushes()).hasSize(1);
     assertThat(two.pushes()).isEmpty();
     fixture.pass(Duration.ofMillis(1));
@@ -52,12 +52,12 @@ final class GroupsTest {
 
     beat(one, "b-client");
     beat(two, "a-client");
-    fixture.pass(MemberNews.LONGEST);
+    fixture.pass(RebalanceNotifier.MAX_NOTIFICATION_DELAY);
     assertThat(one.pushes()).hasSize(2);
     three.close();
-    fixture.broker.groups().connectionClosed(three);
+    fixture.messageBroker.groups().connectionClosed(three);
     assertThat(one.pushes()).hasSize(3);
-    fixture.pass(MemberNews.LONGEST);
+    fixture.pass(RebalanceNotifier.MAX_NOTIFICATION_DELAY);
     assertThat(one.pushes()).as("it knows").hasSize(3);
   }
 
@@ -69,7 +69,8 @@ final class GroupsTest {
       beat(new FakeConnection("c" + i), "member" + i);
       fixture.pass(Duration.ofMillis(250));
     }
-    assertThat(one.pushes()).hasSize((int) (seconds / MemberNews.LONGEST.toSeconds()));
+    assertThat(one.pushes())
+        .hasSize((int) (seconds / RebalanceNotifier.MAX_NOTIFICATION_DELAY.toSeconds()));
   }
 
   @Test
@@ -81,36 +82,36 @@ final class GroupsTest {
     assertThat(sharedIds()).isEmpty();
     beat(one, "10.0.0.1@1");
     assertThat(sharedIds()).containsExactly("10.0.0.1@1");
-    assertThat(fixture.broker.statistics()).containsEntry("shared-client-ids", 1L);
-    fixture.broker.groups().connectionClosed(two);
+    assertThat(fixture.messageBroker.statistics()).containsEntry("shared-client-ids", 1L);
+    fixture.messageBroker.groups().connectionClosed(two);
     assertThat(sharedIds()).isEmpty();
-    assertThat(fixture.broker.statistics()).containsEntry("shared-client-ids", 0L);
+    assertThat(fixture.messageBroker.statistics()).containsEntry("shared-client-ids", 0L);
   }
 
   private List<String> sharedIds() {
-    return fixture.broker.groups().sharedClientIds("g");
+    return fixture.messageBroker.groups().sharedClientIds("g");
   }
 
   @Test
   void countsAClientWithTwoConnectionsOnce() {
     beat(one, "client");
     beat(two, "client");
-    assertThat(fixture.broker.groups().members("g")).containsExactly("client");
-    fixture.broker.groups().connectionClosed(one);
-    assertThat(fixture.broker.groups().members("g")).containsExactly("client");
+    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("client");
+    fixture.messageBroker.groups().connectionClosed(one);
+    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("client");
   }
 
   @Test
   void tellsTheOthersWhenAMemberLeaves() {
     beat(one, "x");
     beat(two, "y");
-    fixture.pass(MemberNews.QUIET);
-    fixture.broker.groups().unregister(one, "x", "", "g");
-    assertThat(fixture.broker.groups().members("g")).containsExactly("y");
-    fixture.pass(MemberNews.QUIET);
+    fixture.pass(RebalanceNotifier.QUIET_PERIOD);
+    fixture.messageBroker.groups().unregister(one, "x", "", "g");
+    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("y");
+    fixture.pass(RebalanceNotifier.QUIET_PERIOD);
     assertThat(two.pushes(MembersChanged.class)).hasSize(2);
-    fixture.broker.groups().unregister(one, "x", "", "g");
-    fixture.pass(MemberNews.QUIET);
+    fixture.messageBroker.groups().unregister(one, "x", "", "g");
+    fixture.pass(RebalanceNotifier.QUIET_PERIOD);
     assertThat(two.pushes(MembersChanged.class)).hasSize(2);
     assertThat(one.pushes(MembersChanged.class)).hasSize(1);
   }
@@ -119,20 +120,20 @@ final class GroupsTest {
   void tellsTheOthersWhenAConnectionCloses() {
     beat(one, "x");
     beat(two, "y");
-    fixture.pass(MemberNews.QUIET);
+    fixture.pass(RebalanceNotifier.QUIET_PERIOD);
     one.close();
-    fixture.broker.groups().connectionClosed(one);
-    assertThat(fixture.broker.groups().members("g")).containsExactly("y");
-    fixture.pass(MemberNews.QUIET);
+    fixture.messageBroker.groups().connectionClosed(one);
+    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("y");
+    fixture.pass(RebalanceNotifier.QUIET_PERIOD);
     assertThat(two.pushes(MembersChanged.class)).hasSize(2);
-    fixture.broker.groups().connectionClosed(new FakeConnection("never seen"));
+    fixture.messageBroker.groups().connectionClosed(new FakeConnection("never seen"));
   }
 
   @Test
   void doesNotKeepAClientWhoseConnectionClosedMeanwhile() {
     one.close();
     beat(one, "x");
-    assertThat(fixture.broker.groups().members("g")).isEmpty();
+    assertThat(fixture.messageBroker.groups().members("g")).isEmpty();
   }
 
   @Test
@@ -142,9 +143,9 @@ final class GroupsTest {
     fixture.pass(Duration.ofSeconds(60));
     beat(two, "y");
     fixture.pass(Duration.ofSeconds(59));
-    assertThat(fixture.broker.groups().members("g")).containsExactly("x", "y");
+    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("x", "y");
     fixture.pass(Duration.ofSeconds(11));
-    assertThat(fixture.broker.groups().members("g")).containsExactly("y");
+    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("y");
     assertThat(two.pushes(MembersChanged.class)).hasSize(2);
   }
 
@@ -152,14 +153,14 @@ final class GroupsTest {
   void tellsEverybodyWhenASubscriptionChanges() {
     assertThat(beat(one, "x", subscription("orders", "*", 1))).isFalse();
     assertThat(beat(one, "x", subscription("orders", "*", 2))).isFalse();
-    fixture.pass(MemberNews.QUIET);
+    fixture.pass(RebalanceNotifier.QUIET_PERIOD);
     assertThat(one.pushes()).hasSize(1);
     assertThat(beat(one, "x", subscription("orders", "a", 3))).isTrue();
-    fixture.pass(MemberNews.QUIET);
+    fixture.pass(RebalanceNotifier.QUIET_PERIOD);
     assertThat(one.pushes()).hasSize(2);
     assertThat(beat(one, "x", subscription("orders", "a", 3), subscription("more", "*", 3)))
         .isTrue();
-    fixture.pass(MemberNews.QUIET);
+    fixture.pass(RebalanceNotifier.QUIET_PERIOD);
     assertThat(one.pushes()).hasSize(3);
   }
 
@@ -168,17 +169,20 @@ final class GroupsTest {
     beat(one, "x");
     one.fill();
     beat(two, "y");
-    assertThat(fixture.broker.groups().members("g")).containsExactly("x", "y");
+    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("x", "y");
   }
 
   @Test
   void checksSubscriptions() {
-    fixture.broker.groups().checkSubscription("g", subscription("orders", "a || b", 1));
-    fixture.broker.groups().checkSubscription("g", new Subscription("orders", "SQL92", "a > 1", 1));
+    fixture.messageBroker.groups().checkSubscription("g", subscription("orders", "a || b", 1));
+    fixture
+        .messageBroker
+        .groups()
+        .checkSubscription("g", new Subscription("orders", "SQL92", "a > 1", 1));
     assertThat(
             BrokerFixture.codeOf(() ->
                 fixture
-                    .broker
+                    .messageBroker
                     .groups()
                     .checkSubscription("g", new Subscription("orders", "SQL92", "a >", 1))))
         .isEqualTo(ErrorCode.FILTER_INVALID);
@@ -191,8 +195,8 @@ final class GroupsTest {
         BrokerFixture.start(
             BrokerSettings.DEFAULT.withTopics(BrokerSettings.Topics.DEFAULT.withAutoCreate(false)));
     assertThat(beat(one, "x")).isFalse();
-    assertThat(fixture.broker.groups().members("g")).isEmpty();
-    assertThat(fixture.broker.topics().route("%RETRY%g")).isEmpty();
+    assertThat(fixture.messageBroker.groups().members("g")).isEmpty();
+    assertThat(fixture.messageBroker.topics().route("%RETRY%g")).isEmpty();
   }
 
   @Test
@@ -205,8 +209,8 @@ final class GroupsTest {
     fixture.restart();
     fixture.storage.failWith(new StorageException.Full("no space"));
     beat(one, "x");
-    assertThat(fixture.broker.groups().members("g")).containsExactly("x");
-    assertThat(fixture.broker.offsets().committed("g", queue, true)).hasValue(1);
+    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("x");
+    assertThat(fixture.messageBroker.offsets().committed("g", queue, true)).hasValue(1);
     assertThat(
             BrokerFixture.get(fixture.pull(BrokerFixture.pull(one, queue, 0, 0, "*", "g")))
                 .status())
@@ -218,15 +222,15 @@ final class GroupsTest {
   void remembersGroupsOverARestart() {
     beat(one, "x");
     fixture.restart();
-    assertThat(fixture.broker.statistics()).containsEntry("consumer-groups", 1L);
-    assertThat(fixture.broker.groups().members("g")).isEmpty();
+    assertThat(fixture.messageBroker.statistics()).containsEntry("consumer-groups", 1L);
+    assertThat(fixture.messageBroker.groups().members("g")).isEmpty();
   }
 
   @Test
   void locksQueuesForOneClientAtATime() {
     QueueId a = new QueueId("orders", 0);
     QueueId b = new QueueId("orders", 1);
-    var consuming = fixture.broker.consuming();
+    var consuming = fixture.messageBroker.consuming();
     assertThat(consuming.lock("g", "x", List.of(a, b))).containsExactly(a, b);
     assertThat(consuming.lock("g", "y", List.of(a, b))).isEmpty();
     assertThat(consuming.lock("other", "y", List.of(a))).containsExactly(a);
@@ -237,7 +241,7 @@ final class GroupsTest {
     consuming.unlock("g", "y", List.of(a, b));
     assertThat(consuming.lock("g", "z", List.of(a, b))).containsExactly(b);
     fixture.pass(Duration.ofSeconds(70));
-    assertThat(fixture.broker.statistics()).containsEntry("queue-locks", 0L);
+    assertThat(fixture.messageBroker.statistics()).containsEntry("queue-locks", 0L);
   }
 
   private boolean beat(FakeConnection connection, String clientId) {
@@ -246,7 +250,7 @@ final class GroupsTest {
 
   private boolean beat(FakeConnection connection, String clientId, Subscription... subscriptions) {
     return fixture
-        .broker
+        .messageBroker
         .groups()
         .heartbeat(
             connection,

@@ -2,7 +2,7 @@ package io.escrowmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.broker.runtime.Ids;
+import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.SendServices.SendKey;
 import io.escrowmq.spi.protocol.SendServices.SentOnce;
@@ -39,7 +39,7 @@ final class KeyedSendTest {
   }
 
   private CompletionStage<SentOnce> begin(Requests message, SendKey key) {
-    return fixture.broker.sending().sendOnce(message.build(), key);
+    return fixture.messageBroker.sending().sendOnce(message.build(), key);
   }
 
   private SentOnce send(Requests message, SendKey key) {
@@ -69,7 +69,7 @@ final class KeyedSendTest {
     fixture.restart();
     assertThat(send(message, KEY)).isEqualTo(again);
     assertThat(fixture.bodies("wide", first.receipt().queue())).containsExactly("paid");
-    assertThat(fixture.broker.statistics())
+    assertThat(fixture.messageBroker.statistics())
         .containsEntry("sent-messages-total", 0L)
         .containsEntry("repeated-messages-total", 1L);
   }
@@ -177,8 +177,8 @@ final class KeyedSendTest {
   /** As after a restore from a backup, which knows decisions without addresses. */
   @Test
   void aKeyIsKnownInACopyOfTheStore() {
-    HoldId id = Ids.ofKey(KEY, false);
-    fixture.send(paid().key(Ids.uniqueKeyOf(id)));
+    HoldId id = IdGenerator.ofKey(KEY, false);
+    fixture.send(paid().key(IdGenerator.uniqueKeyOf(id)));
     HoldStatus released = new HoldStatus(HoldStatus.State.RELEASED, 0, -1, fixture.time.nowMs());
     BrokerFixture.get(
         fixture.storage.write(WriteBatch.of(new Mutation.Restore.Decided(id, released))));

@@ -43,11 +43,11 @@ final class LifeCycleTest {
           fixture.pull(pull(connection, QUEUE, 0, 15_000)).toCompletableFuture();
       fixture.storage.hold();
       CompletionStage<SendReceipt> accepted =
-          fixture.broker.sending().send(Requests.to("orders").build());
+          fixture.messageBroker.sending().send(Requests.to("orders").build());
       CountDownLatch drained = new CountDownLatch(1);
       Thread drain =
           Thread.startVirtualThread(() -> {
-            if (fixture.broker.drain(Duration.ofSeconds(30))) {
+            if (fixture.messageBroker.drain(Duration.ofSeconds(30))) {
               drained.countDown();
             }
           });
@@ -61,9 +61,9 @@ final class LifeCycleTest {
       assertThat(get(accepted).queueOffset()).isZero();
       assertThat(drained.await(60, TimeUnit.SECONDS)).isTrue();
       drain.join();
-      fixture.broker.offsets().commit("g", QUEUE, 1);
+      fixture.messageBroker.offsets().commit("g", QUEUE, 1);
       fixture.restart();
-      assertThat(fixture.broker.offsets().committed("g", QUEUE, false)).hasValue(1);
+      assertThat(fixture.messageBroker.offsets().committed("g", QUEUE, false)).hasValue(1);
     }
   }
 
@@ -73,8 +73,8 @@ final class LifeCycleTest {
       fixture.topic("orders", 1);
       fixture.storage.hold();
       CompletionStage<SendReceipt> accepted =
-          fixture.broker.sending().send(Requests.to("orders").build());
-      assertThat(fixture.broker.drain(Duration.ZERO)).isFalse();
+          fixture.messageBroker.sending().send(Requests.to("orders").build());
+      assertThat(fixture.messageBroker.drain(Duration.ZERO)).isFalse();
       fixture.storage.goOn();
       assertThat(get(accepted).queueOffset()).isZero();
     }
@@ -83,10 +83,11 @@ final class LifeCycleTest {
   @Test
   void tellsWhoItIs() {
     try (BrokerFixture fixture = BrokerFixture.withDefaults()) {
-      assertThat(fixture.broker.identity().cluster()).isEqualTo("DefaultCluster");
-      assertThat(fixture.broker.identity().address()).isEqualTo(BrokerFixture.ADDRESS);
+      assertThat(fixture.messageBroker.identity().cluster()).isEqualTo("DefaultCluster");
+      assertThat(fixture.messageBroker.identity().address()).isEqualTo(BrokerFixture.ADDRESS);
       Assertions.assertThatThrownBy(() ->
-              fixture.broker.advertise(InetSocketAddress.createUnresolved("nowhere.invalid", 1)))
+              fixture.messageBroker.advertise(
+                  InetSocketAddress.createUnresolved("nowhere.invalid", 1)))
           .hasMessageContaining("nowhere.invalid");
     }
   }
@@ -106,41 +107,47 @@ final class LifeCycleTest {
   @Test
   void closesTwice() {
     BrokerFixture fixture = BrokerFixture.withDefaults();
-    fixture.broker.close();
+    fixture.messageBroker.close();
     fixture.close();
-    assertThat(fixture.broker.statistics()).isNotEmpty();
+    assertThat(fixture.messageBroker.statistics()).isNotEmpty();
   }
 
   @Test
   void worksOnItsOwnThreads() {
     StorageSettings settings = StorageSettings.defaults(Path.of("unused"));
     InMemoryStorage first = InMemoryStorage.open(settings, StorageContext.system());
-    try (Broker broker = Broker.start(BrokerSettings.DEFAULT, first, TimeSource.system())) {
+    try (MessageBroker messageBroker =
+        MessageBroker.start(BrokerSettings.DEFAULT, first, TimeSource.system())) {
       CompletableFuture<PullAnswer> waiting;
-      get(broker.sending().send(Requests.to("orders").body("0").build()));
+      get(messageBroker.sending().send(Requests.to("orders").body("0").build()));
       waiting =
-          broker
+          messageBroker
               .consuming()
               .pull(pull(new FakeConnection("c"), QUEUE, 1, 60_000))
               .toCompletableFuture();
-      get(broker.sending().send(Requests.to("orders").body("1").build()));
+      get(messageBroker.sending().send(Requests.to("orders").body("1").build()));
       assertThat(BrokerFixture.bodies(get(waiting))).containsExactly("1");
       get(
-          broker
+          messageBroker
               .sending()
               .send(Requests.to("orders").body("2").property("TIMER_DELAY_MS", "30").build()));
-      await().atMost(Duration.ofMinutes(1)).until(() -> broker.offsets().bounds(QUEUE).max() == 3);
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> messageBroker.offsets().bounds(QUEUE).max() == 3);
       get(
-          broker
+          messageBroker
               .sending()
               .send(Requests.to("orders").body("3").property("TIMER_DELAY_MS", "300").build()));
-      broker.offsets().commit("g", QUEUE, 2);
+      messageBroker.offsets().commit("g", QUEUE, 2);
     }
     InMemoryStorage second = first.reopen(settings, StorageContext.system());
     try (second;
-        Broker broker = Broker.start(BrokerSettings.DEFAULT, second, TimeSource.system())) {
-      assertThat(broker.offsets().committed("g", QUEUE, false)).hasValue(2);
-      await().atMost(Duration.ofMinutes(1)).until(() -> broker.offsets().bounds(QUEUE).max() == 4);
+        MessageBroker messageBroker =
+            MessageBroker.start(BrokerSettings.DEFAULT, second, TimeSource.system())) {
+      assertThat(messageBroker.offsets().committed("g", QUEUE, false)).hasValue(2);
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> messageBroker.offsets().bounds(QUEUE).max() == 4);
     }
   }
 
@@ -150,20 +157,21 @@ final class LifeCycleTest {
     try (InMemoryStorage storage =
             InMemoryStorage.open(
                 StorageSettings.defaults(Path.of("unused")), StorageContext.system());
-        Broker broker = Broker.start(BrokerSettings.DEFAULT, storage, TimeSource.system())) {
+        MessageBroker messageBroker =
+            MessageBroker.start(BrokerSettings.DEFAULT, storage, TimeSource.system())) {
       List<CompletionStage<SendReceipt>> sends = new ArrayList<>();
       for (int i = 0; i < count; i++) {
         String delayMs = "" + (500 + i % 2_000);
         sends.add(
-            broker
+            messageBroker
                 .sending()
                 .send(Requests.to("orders").property("TIMER_DELAY_MS", delayMs).build()));
       }
       sends.forEach(BrokerFixture::get);
       await()
           .atMost(Duration.ofSeconds(60))
-          .until(() -> broker.offsets().bounds(QUEUE).max() == count);
-      assertThat(broker.statistics()).containsEntry("delayed-pending", 0L);
+          .until(() -> messageBroker.offsets().bounds(QUEUE).max() == count);
+      assertThat(messageBroker.statistics()).containsEntry("delayed-pending", 0L);
       try (MessageBatch batch =
           storage.log().read(QUEUE, 0, new ReadLimits(count, Integer.MAX_VALUE))) {
         // Hold ids are hashes; the delivery itself is in the order of the times.

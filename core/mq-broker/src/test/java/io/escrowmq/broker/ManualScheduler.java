@@ -1,13 +1,13 @@
 package io.escrowmq.broker;
 
-import io.escrowmq.broker.runtime.Scheduler;
+import io.escrowmq.broker.runtime.DelayScheduler;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import java.time.Duration;
 import java.util.PriorityQueue;
 
 /** Timers that fire when the test lets time pass. Thread-safe. */
-final class ManualScheduler implements Scheduler {
+final class ManualScheduler implements DelayScheduler {
 
   private static final long NANOS_PER_MS = 1_000_000;
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.settings.BrokerSettings;
-import io.escrowmq.broker.topics.Topics;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
@@ -98,7 +98,7 @@ final class SagaTest {
   }
 
   private SagaDesk desk() {
-    return fixture.broker.operations().sagaDesk();
+    return fixture.messageBroker.operations().sagaDesk();
   }
 
   private SagaStatus status(String id) {
@@ -106,7 +106,7 @@ final class SagaTest {
   }
 
   private long figure(String name) {
-    return fixture.broker.statistics().get("sagas-" + name);
+    return fixture.messageBroker.statistics().get("sagas-" + name);
   }
 
   @Test
@@ -165,7 +165,7 @@ final class SagaTest {
   @Test
   void aTimeLimitThatPassedWhileTheServerWasDownUndoesNothingAtOnce() {
     String id = start("t-1");
-    fixture.broker.close();
+    fixture.messageBroker.close();
     fixture.time.advance(Duration.ofHours(5));
     fixture.restart();
 
@@ -190,7 +190,8 @@ final class SagaTest {
   @Test
   void aTopicThatAnApplicationHadBeforeStaysItsOwn() {
     BrokerFixture.get(
-        fixture.storage.write(WriteBatch.of(Topics.putOf(TopicConfig.of(SagaDesk.TOPIC, 2)))));
+        fixture.storage.write(
+            WriteBatch.of(TopicManager.putOf(TopicConfig.of(SagaDesk.TOPIC, 2)))));
     fixture.restart();
     fixture.send(SagaDesk.TOPIC, "hello");
     fixture.send(SagaDesk.TOPIC, startOf("t-1", STEPS));
@@ -198,7 +199,7 @@ final class SagaTest {
     assertThat(asked("flight")).isEmpty();
     assertThat(figure("events-waiting")).isZero();
 
-    fixture.broker.topics().delete(SagaDesk.TOPIC);
+    fixture.messageBroker.topics().delete(SagaDesk.TOPIC);
     start("t-1");
     assertThat(asked("flight")).containsExactly("do");
   }
@@ -318,7 +319,7 @@ final class SagaTest {
   @Test
   void whatCannotBePlayedIsRefusedAtTheDoor() {
     fixture
-        .broker
+        .messageBroker
         .topics()
         .createOrUpdate(new TopicConfig("hotel", 1, 1, TopicConfig.READ, 0, false, Map.of()));
 
@@ -332,9 +333,12 @@ final class SagaTest {
         .hasMessageContaining("belongs to the system");
     assertThatThrownBy(() ->
             BrokerFixture.get(
-                fixture.broker.sending().sendBatch(Requests.to(SagaDesk.TOPIC).batchOf("{}"))))
+                fixture
+                    .messageBroker
+                    .sending()
+                    .sendBatch(Requests.to(SagaDesk.TOPIC).batchOf("{}"))))
         .hasMessageContaining("a batch cannot");
-    assertThatThrownBy(() -> fixture.broker.topics().delete(SagaDesk.TOPIC))
+    assertThatThrownBy(() -> fixture.messageBroker.topics().delete(SagaDesk.TOPIC))
         .hasMessageContaining("belongs to the system");
     assertThat(fixture.messages(SagaDesk.TOPIC, 0)).isEmpty();
   }

@@ -148,7 +148,7 @@ final class StoredAuthorityTest {
   }
 
   private Authority authority() {
-    return fixture.broker.authority();
+    return fixture.messageBroker.authority();
   }
 
   private boolean mayPublish(String topic) {

@@ -11,23 +11,26 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Authenticates callers on the name server listener. Accepts the administrator from the settings and the users of the brokers that this server serves. Each broker stores its own users.
+ * Authenticates callers on the name server listener. Accepts the administrator from the settings
+ * and the users of the brokers that this server serves. Each broker stores its own users.
  */
 final class ClusterAuthority implements Authority {
 
   private final SecuritySettings settings;
   private final Optional<Principal> administrator;
-  private final Supplier<List<Authority>> here;
+  private final Supplier<List<Authority>> localAuthorities;
   private final NameServerOnly nameServer;
 
   ClusterAuthority(
-      SecuritySettings settings, Supplier<List<Authority>> here, NameServerOnly nameServer) {
+      SecuritySettings settings,
+      Supplier<List<Authority>> localAuthorities,
+      NameServerOnly nameServer) {
     this.settings = settings;
     this.administrator =
         settings
             .administrator()
             .map(user -> new Principal(user, new Acl(user.name(), List.of(), List.of())));
-    this.here = here;
+    this.localAuthorities = localAuthorities;
     this.nameServer = nameServer;
   }
 
@@ -38,7 +41,7 @@ final class ClusterAuthority implements Authority {
 
   @Override
   public boolean fourEyes() {
-    return here.get().stream().anyMatch(Authority::fourEyes);
+    return localAuthorities.get().stream().anyMatch(Authority::fourEyes);
   }
 
   @Override
@@ -46,7 +49,9 @@ final class ClusterAuthority implements Authority {
     if (administrator.filter(admin -> admin.name().equals(name)).isPresent()) {
       return administrator;
     }
-    return here.get().stream().flatMap(broker -> broker.principal(name).stream()).findFirst();
+    return localAuthorities.get().stream()
+        .flatMap(broker -> broker.principal(name).stream())
+        .findFirst();
   }
 
   @Override

@@ -1,9 +1,9 @@
 package io.escrowmq.node;
 
 import io.escrowmq.broker.StoredAddresses;
-import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.topics.StoredTopics;
-import io.escrowmq.node.ShardKeeper.ClusterView;
+import io.escrowmq.node.ShardLeaseManager.ClusterView;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -30,53 +30,43 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topic routes of the whole cluster. For each shard, the route comes from the broker if the shard is served locally, and otherwise from the shard's rows. Results are at most one second old, unless the store is not responding. Thread-safe.
+ * The topic routes of the whole cluster. For each shard, the route comes from the broker if the
+ * shard is served locally, and otherwise from the shard's rows. Results are at most one second old,
+ * unless the store is not responding. Thread-safe.
  */
 final class ClusterRoutes implements Routes {
 
-  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final int MOST_REMEMBERED = 10_000;
+  private static final long CACHE_TTL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final int MAX_CACHED_TOPICS = 10_000;
 
-  /**
-   * Shorter than the request timeout of clients.
-   */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+  /** Shorter than the request timeout of clients. */
+  private static final long LOOKUP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long RETRY_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /**
-   * The time after startup by which the members have contacted each other.
-   */
-  private static final long YOUNG_NANOS = TimeUnit.SECONDS.toNanos(10);
+  /** The time after startup by which the members have contacted each other. */
+  private static final long STARTUP_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /**
-   * Tolerates the brief lag of a replica on a busy machine.
-   */
-  private static final long MOST_BEHIND_MS = 2_000;
+  /** Tolerates the brief lag of a replica on a busy machine. */
+  private static final long MAX_LAG_MS = 2_000;
 
   private final ClusterSettings settings;
   private final SharedStore store;
   private final TimeSource time;
   private final IntFunction<@Nullable EscrowNode> local;
-  private final Map<String, Known> known = new ConcurrentHashMap<>();
+  private final Map<String, CachedRoutes> routeCache = new ConcurrentHashMap<>();
   private final Supplier<ClusterView> view;
 
-  private final long beganNanos;
-  private final Map<Integer, Served> served = new ConcurrentHashMap<>();
+  private final long startedNanos;
+  private final Map<Integer, RemoteBroker> remoteBrokers = new ConcurrentHashMap<>();
 
-  /**
-   * A broker on another server. Valid while the shard's lease and address are unchanged.
-   */
-  private record Served(ShardState shard, BrokerIdentity broker) {}
+  /** A broker on another server. Valid while the shard's lease and address are unchanged. */
+  private record RemoteBroker(ShardState shard, BrokerIdentity broker) {}
 
-  /**
-   * The routes of a topic, with the shard states and the time of the lookup.
-   */
-  private record Known(List<Route> routes, List<ShardState> shards, long atNanos) {}
+  /** The routes of a topic, with the shard states and the time of the lookup. */
+  private record CachedRoutes(List<Route> routes, List<ShardState> shards, long atNanos) {}
 
-  /**
-   * Creates the routes. {@code local} returns the node of a locally served shard.
-   */
+  /** Creates the routes. {@code local} returns the node of a locally served shard. */
   ClusterRoutes(
       ClusterSettings settings,
       SharedStore store,
@@ -87,60 +77,59 @@ final class ClusterRoutes implements Routes {
     this.settings = settings;
     this.store = store;
     this.time = time;
-    this.beganNanos = time.nanos();
+    this.startedNanos = time.nanos();
     this.local = local;
   }
 
-  /**
-   * Returns the last known owner of each shard.
-   */
+  /** Returns the last known owner of each shard. */
   List<ShardState> shards() {
     return view.get().shards();
   }
 
   /**
-   * Waits briefly if the route is not available yet. Clients cache a response for 30 s, so an error is better than a partial route or a false report that the topic does not exist.
+   * Waits briefly if the route is not available yet. Clients cache a response for 30 s, so an error
+   * is better than a partial route or a false report that the topic does not exist.
    */
   @Override
   public List<Route> of(String topic) {
-    long askedNanos = time.nanos();
+    long requestedNanos = time.nanos();
     while (true) {
-      Known before = known.get(topic);
+      CachedRoutes before = routeCache.get(topic);
       List<ShardState> shardsNow = shards();
       if (before != null && isFresh(before, shardsNow)) {
         return before.routes();
       }
       try {
         if (shardsNow.isEmpty()) {
-          throw notYet("this server has just started and knows no broker yet");
+          throw retriableFailure("this server has just started and knows no broker yet");
         }
-        return remember(topic, new Known(find(topic, shardsNow), shardsNow, time.nanos()));
+        return cache(topic, new CachedRoutes(find(topic, shardsNow), shardsNow, time.nanos()));
       } catch (StorageException e) {
         if (before != null) {
           return before.routes();
         }
-        if (time.nanos() - askedNanos > PATIENCE_NANOS) {
+        if (time.nanos() - requestedNanos > LOOKUP_TIMEOUT_NANOS) {
           throw new BrokerException(
               ErrorCode.NOT_SERVING,
               "the route of topic " + topic + " is not available yet: " + e.getMessage(),
               e.remedy(),
               e);
         }
-        LockSupport.parkNanos(this, PAUSE_NANOS);
+        LockSupport.parkNanos(this, RETRY_BACKOFF_NANOS);
       }
     }
   }
 
-  private boolean isFresh(Known before, List<ShardState> shardsNow) {
-    return time.nanos() - before.atNanos() < FRESH_NANOS && before.shards().equals(shardsNow);
+  private boolean isFresh(CachedRoutes before, List<ShardState> shardsNow) {
+    return time.nanos() - before.atNanos() < CACHE_TTL_NANOS && before.shards().equals(shardsNow);
   }
 
-  private List<Route> remember(String topic, Known now) {
-    if (known.size() >= MOST_REMEMBERED) {
-      known.clear(); // clients may query arbitrary names
+  private List<Route> cache(String topic, CachedRoutes now) {
+    if (routeCache.size() >= MAX_CACHED_TOPICS) {
+      routeCache.clear(); // clients may query arbitrary names
     }
     if (!now.routes().isEmpty()) {
-      known.put(topic, now);
+      routeCache.put(topic, now);
     }
     return now.routes();
   }
@@ -151,20 +140,19 @@ final class ClusterRoutes implements Routes {
   }
 
   /**
-   * A broker that is moving is listed at its last address; a client that cannot connect there tries another broker.
+   * A broker that is moving is listed at its last address; a client that cannot connect there tries
+   * another broker.
    */
   @Override
   public List<BrokerIdentity> brokers() {
-    return Failures.translate(
+    return BrokerExceptions.translate(
         () -> shards().stream().flatMap(shard -> broker(shard).stream()).toList());
   }
 
-  /**
-   * Returns every topic that exists on any shard, one entry per name.
-   */
+  /** Returns every topic that exists on any shard, one entry per name. */
   @Override
   public List<TopicConfig> topics() {
-    return Failures.translate(this::allTopics);
+    return BrokerExceptions.translate(this::allTopics);
   }
 
   private List<TopicConfig> allTopics() {
@@ -172,7 +160,7 @@ final class ClusterRoutes implements Routes {
     for (ShardState shard : shards()) {
       EscrowNode node = local.apply(shard.shard());
       List<TopicConfig> here =
-          node != null ? node.broker().topics().list() : stored(shard.shard()).list();
+          node != null ? node.messageBroker().topics().list() : stored(shard.shard()).list();
       here.forEach(topic -> all.putIfAbsent(topic.name(), topic));
     }
     return List.copyOf(all.values());
@@ -188,16 +176,20 @@ final class ClusterRoutes implements Routes {
   }
 
   /**
-   * Looks on all shards, including those that are currently not served. If a topic temporarily lost queues, consumers would rebalance and ordered messages would move to other queues.
+   * Looks on all shards, including those that are currently not served. If a topic temporarily lost
+   * queues, consumers would rebalance and ordered messages would move to other queues.
    */
   private List<Route> find(String topic, List<ShardState> all) {
     List<Route> found = new ArrayList<>();
     for (ShardState shard : all) {
       EscrowNode node = local.apply(shard.shard());
       Optional<TopicConfig> config =
-          node != null ? node.broker().topics().route(topic) : stored(shard.shard()).route(topic);
+          node != null
+              ? node.messageBroker().topics().route(topic)
+              : stored(shard.shard()).route(topic);
       if (config.isEmpty() && node == null && isOutdated(shard.shard())) {
-        throw notYet("this server's copy of shard " + shard.shard() + " is not up to date");
+        throw retriableFailure(
+            "this server's copy of shard " + shard.shard() + " is not up to date");
       }
       config.ifPresent(
           known -> broker(shard).ifPresent(broker -> found.add(new Route(broker, known))));
@@ -205,11 +197,9 @@ final class ClusterRoutes implements Routes {
     return List.copyOf(found);
   }
 
-  /**
-   * Returns a consumer group's configuration from the first broker that has the group.
-   */
+  /** Returns a consumer group's configuration from the first broker that has the group. */
   Optional<GroupConfig> group(String name) {
-    return Failures.translate(
+    return BrokerExceptions.translate(
         () -> shards().stream().flatMap(shard -> group(shard, name).stream()).findFirst());
   }
 
@@ -217,32 +207,30 @@ final class ClusterRoutes implements Routes {
     EscrowNode node = local.apply(shard.shard());
     return node == null
         ? stored(shard.shard()).group(name)
-        : node.broker().operations().groups().find(name);
+        : node.messageBroker().operations().groups().find(name);
   }
 
-  private static StorageException notYet(String why) {
+  private static StorageException retriableFailure(String why) {
     return new StorageException.Unavailable(
         StorageException.Kind.RETRIABLE, why, "Retry in a moment, or query another name server.");
   }
 
-  /**
-   * Whether the local replica may lack old writes, for example after the member was offline.
-   */
+  /** Whether the local replica may lack old writes, for example after the member was offline. */
   private boolean isOutdated(int shard) {
     return store.replicas().stream()
-        .filter(copies -> copies.shard() == shard)
-        .flatMap(copies -> copies.replicas().stream())
-        .filter(copy -> copy.server().equals(settings.serverName()) && !copy.witness())
+        .filter(shardReplicas -> shardReplicas.shard() == shard)
+        .flatMap(shardReplicas -> shardReplicas.replicas().stream())
+        .filter(replica -> replica.server().equals(settings.serverName()) && !replica.witness())
         .anyMatch(this::isOutdated);
   }
 
-  private boolean isOutdated(Replica copy) {
-    return switch (copy.role()) {
+  private boolean isOutdated(Replica replica) {
+    return switch (replica.role()) {
       case LEADER -> false;
-      case FOLLOWER -> copy.behindMs() > MOST_BEHIND_MS;
+      case FOLLOWER -> replica.behindMs() > MAX_LAG_MS;
       case JOINING -> true;
       // There are no writes without a leader, but this server may have been offline before.
-      case UNKNOWN -> time.nanos() - beganNanos < YOUNG_NANOS;
+      case UNKNOWN -> time.nanos() - startedNanos < STARTUP_PERIOD_NANOS;
     };
   }
 
@@ -252,9 +240,9 @@ final class ClusterRoutes implements Routes {
   private Optional<BrokerIdentity> broker(ShardState shard) {
     EscrowNode node = local.apply(shard.shard());
     if (node != null) {
-      return Optional.of(node.broker().identity());
+      return Optional.of(node.messageBroker().identity());
     }
-    Served known = served.get(shard.shard());
+    RemoteBroker known = remoteBrokers.get(shard.shard());
     if (known != null && known.shard().equals(shard)) {
       return Optional.of(known.broker());
     }
@@ -272,7 +260,7 @@ final class ClusterRoutes implements Routes {
               broker.region(),
               at,
               StoredAddresses.read(tables, at));
-      served.put(shard.shard(), new Served(shard, found));
+      remoteBrokers.put(shard.shard(), new RemoteBroker(shard, found));
       return found;
     });
   }

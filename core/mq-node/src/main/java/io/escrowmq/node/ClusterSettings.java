@@ -5,6 +5,7 @@ import java.util.Map;
 
 /**
  * The settings of a server that shares a store with other servers.
+ *
  * @param shards the number of shards, at least 1; clients see one broker per shard
  * @param serverName the name of this process, which no other process may ever use
  * @param lease how long an unresponsive server keeps its shards
@@ -14,7 +15,7 @@ public record ClusterSettings(
     int shards,
     String serverName,
     Duration lease,
-    ShardNodes nodes,
+    ShardNodeSettings nodes,
     Map<String, Map<String, String>> front) {
 
   public ClusterSettings {
@@ -27,13 +28,12 @@ public record ClusterSettings(
     front = Map.copyOf(front);
   }
 
-  /**
-   * Provides the settings of each shard's node.
-   */
+  /** Provides the settings of each shard's node. */
   @FunctionalInterface
-  public interface ShardNodes {
+  public interface ShardNodeSettings {
     /**
-     * Returns the settings of a shard's node. {@code anyPort} is true if the regular port was found to be in use.
+     * Returns the settings of a shard's node. {@code anyPort} is true if the regular port was found
+     * to be in use.
      */
     NodeSettings of(int shard, boolean anyPort);
   }

@@ -1,6 +1,6 @@
 package io.escrowmq.node;
 
-import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.devices.DeviceCluster;
 import io.escrowmq.spi.storage.SharedStore;
@@ -8,9 +8,7 @@ import io.escrowmq.tx.ServerSecret;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/**
- * The device broker, which is the first shard, as seen from any server of a cluster.
- */
+/** The device broker, which is the first shard, as seen from any server of a cluster. */
 record DeviceShard(ClusterRoutes routes, SharedStore store, ClusterSettings settings)
     implements DeviceCluster {
 
@@ -19,14 +17,14 @@ record DeviceShard(ClusterRoutes routes, SharedStore store, ClusterSettings sett
   @Override
   public Optional<InetSocketAddress> address(String protocol) {
     return routes.brokers().stream()
-        .filter(this::isIt)
+        .filter(this::isDeviceBroker)
         .findFirst()
         .flatMap(broker -> broker.address(protocol));
   }
 
   @Override
   public Optional<byte[]> key(String purpose) {
-    return Failures.translate(() -> ServerSecret.derived(store.tables(NUMBER), purpose));
+    return BrokerExceptions.translate(() -> ServerSecret.derived(store.tables(NUMBER), purpose));
   }
 
   @Override
@@ -36,10 +34,10 @@ record DeviceShard(ClusterRoutes routes, SharedStore store, ClusterSettings sett
 
   @Override
   public boolean isElsewhere(String topic) {
-    return routes.of(topic).stream().anyMatch(route -> !isIt(route.broker()));
+    return routes.of(topic).stream().anyMatch(route -> !isDeviceBroker(route.broker()));
   }
 
-  private boolean isIt(BrokerIdentity broker) {
+  private boolean isDeviceBroker(BrokerIdentity broker) {
     return broker.name().equals(settings.nodes().of(NUMBER, false).broker().name());
   }
 }

@@ -1,7 +1,7 @@
 package io.escrowmq.node;
 
 import io.escrowmq.broker.StoredAddresses;
-import io.escrowmq.node.ShardKeeper.ClusterView;
+import io.escrowmq.node.ShardLeaseManager.ClusterView;
 import io.escrowmq.spi.protocol.AdvertisedAddress;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerIdentity;
@@ -38,32 +38,34 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of several servers on a shared store. The server serves some of the shards, each through its own node, which clients see as a broker, and answers route lookups for the whole cluster. Servers take over the shards of a stopped or unresponsive server, and hand shards to a new server. Thread-safe.
+ * One of several servers on a shared store. The server serves some of the shards, each through its
+ * own node, which clients see as a broker, and answers route lookups for the whole cluster. Servers
+ * take over the shards of a stopped or unresponsive server, and hand shards to a new server.
+ * Thread-safe.
  */
 public final class EscrowCluster implements RunningServer {
 
-  private static final InetSocketAddress NOWHERE = InetSocketAddress.createUnresolved("none", 0);
+  private static final InetSocketAddress NO_ADDRESS = InetSocketAddress.createUnresolved("none", 0);
 
   private final NodeSettings settings;
   private final ClusterSettings cluster;
   private final StorageContext context;
   private final SharedStore store;
-  private final ShardKeeper keeper;
+  private final ShardLeaseManager keeper;
   private final ClusterRoutes routes;
-  private final ClusterDoor door;
-  private final CommonSettings common;
+  private final NameServerServices door;
+  private final SharedSettingsCheck common;
 
   /**
-   * One set of providers for all shards, so that a protocol can share process-wide resources among them.
+   * One set of providers for all shards, so that a protocol can share process-wide resources among
+   * them.
    */
   private final List<ProtocolProvider> protocols;
 
   private final AtomicBoolean closing = new AtomicBoolean();
-  private volatile List<RunningProtocol> front = List.of();
+  private volatile List<RunningProtocol> nameServerProtocols = List.of();
 
-  /**
-   * The name server address of each protocol, by protocol id.
-   */
+  /** The name server address of each protocol, by protocol id. */
   private final Map<String, InetSocketAddress> listeners = new ConcurrentHashMap<>();
 
   private EscrowCluster(
@@ -76,24 +78,27 @@ public final class EscrowCluster implements RunningServer {
         ServiceLoader.load(ProtocolProvider.class, EscrowCluster.class.getClassLoader()).stream()
             .map(ServiceLoader.Provider::get)
             .toList();
-    this.keeper = new ShardKeeper(cluster, store, context.time(), this::openShard);
+    this.keeper = new ShardLeaseManager(cluster, store, context.time(), this::openShard);
     this.routes = new ClusterRoutes(cluster, store, context.time(), this::nodeOf, keeper::view);
-    this.common = new CommonSettings(cluster.serverName(), this::isThere);
+    this.common = new SharedSettingsCheck(cluster.serverName(), this::isAlive);
     this.door =
-        new ClusterDoor(
-            this::identity, routes, settings.broker().security(), this::authoritiesHere);
+        new NameServerServices(
+            this::identity, routes, settings.broker().security(), this::localAuthorities);
   }
 
   /**
-   * Connects to the shared store, starts the listeners and acquires a share of the shards. On failure, closes everything and throws a {@link NodeStartException} with the reason and the remedy.
+   * Connects to the shared store, starts the listeners and acquires a share of the shards. On
+   * failure, closes everything and throws a {@link NodeStartException} with the reason and the
+   * remedy.
    */
   public static EscrowCluster start(NodeSettings settings, ClusterSettings cluster) {
     StorageContext context = StorageContext.system();
     ClassLoader loader = EscrowCluster.class.getClassLoader();
     StorageProvider engine =
-        NodeParts.engine(settings.storageType(), ServiceLoader.load(StorageProvider.class, loader));
+        NodeBootstrap.engine(
+            settings.storageType(), ServiceLoader.load(StorageProvider.class, loader));
     SharedStore store =
-        new NodeParts(settings, context)
+        new NodeBootstrap(settings, context)
             .open(engine.id(), () -> engine.share(settings.storage(), context, cluster.shards()))
             .orElseThrow(() ->
                 new NodeStartException(
@@ -116,19 +121,19 @@ public final class EscrowCluster implements RunningServer {
   }
 
   private void listen() {
-    NodeParts parts = new NodeParts(settings.withProtocols(cluster.front()), context);
+    NodeBootstrap parts = new NodeBootstrap(settings.withProtocols(cluster.front()), context);
     DevicePlace devices =
         new DevicePlace(Optional.empty(), Optional.of(new DeviceShard(routes, store, cluster)));
-    front =
+    nameServerProtocols =
         parts.startProtocols(
-            protocols, new ProtocolDoor(door, routes, this::listensAt).at(devices));
+            protocols, new ProtocolBackend(door, routes, this::recordListener).at(devices));
     parts.open(
         settings.storageType(),
         () -> {
-          String address = StoredAddresses.text(frontAddress());
-          if (!frontAddress().equals(NOWHERE)) {
-            new SameAddress(store.register(), cluster.lease())
-                .refuse(cluster.serverName(), address);
+          String address = StoredAddresses.text(nameServerAddress());
+          if (!nameServerAddress().equals(NO_ADDRESS)) {
+            new DuplicateAddressCheck(store.register(), cluster.lease())
+                .requireUnique(cluster.serverName(), address);
           }
           keeper.start(address);
           return keeper;
@@ -139,7 +144,7 @@ public final class EscrowCluster implements RunningServer {
     }
   }
 
-  private void listensAt(ProtocolProvider protocol, InetSocketAddress address) {
+  private void recordListener(ProtocolProvider protocol, InetSocketAddress address) {
     listeners.put(protocol.id(), address);
   }
 
@@ -158,19 +163,21 @@ public final class EscrowCluster implements RunningServer {
 
   private EscrowNode openShard(OwnedShard shard, boolean anyPort) {
     NodeSettings node = cluster.nodes().of(shard.shard(), anyPort);
-    NodeParts parts = new NodeParts(node, context);
-    parts.beShard(shard.shard(), new DeviceShard(routes, store, cluster));
+    NodeBootstrap parts = new NodeBootstrap(node, context);
+    parts.configureAsShard(shard.shard(), new DeviceShard(routes, store, cluster));
     String name = settings.storageType() + ", shard " + shard.shard();
     Supplier<Storage> opened =
-        () -> parts.open(name, () -> agreed(shard.shard(), store.open(shard.lease()), node));
+        () ->
+            parts.open(
+                name, () -> checkSharedSettings(shard.shard(), store.open(shard.lease()), node));
     return parts.start(
-        opened, protocols, Optional.of(routes), () -> shard.current(context.time().nanos()));
+        opened, protocols, Optional.of(routes), () -> shard.isLeaseValid(context.time().nanos()));
   }
 
-  private Storage agreed(int shard, Storage storage, NodeSettings node) {
+  private Storage checkSharedSettings(int shard, Storage storage, NodeSettings node) {
     boolean agreed = false;
     try {
-      common.agree(shard, storage, node);
+      common.compareAndRecord(shard, storage, node);
       agreed = true;
       return storage;
     } finally {
@@ -180,12 +187,12 @@ public final class EscrowCluster implements RunningServer {
     }
   }
 
-  private boolean isThere(String server) {
+  private boolean isAlive(String server) {
     return servers().stream().anyMatch(state -> state.name().equals(server));
   }
 
-  private List<Authority> authoritiesHere() {
-    return nodesHere().map(node -> node.broker().authority()).toList();
+  private List<Authority> localAuthorities() {
+    return nodesHere().map(node -> node.messageBroker().authority()).toList();
   }
 
   private Stream<EscrowNode> nodesHere() {
@@ -202,17 +209,17 @@ public final class EscrowCluster implements RunningServer {
         settings.broker().cluster(),
         settings.broker().name(),
         settings.broker().region(),
-        frontAddress(),
+        nameServerAddress(),
         listeners);
   }
 
-  private InetSocketAddress frontAddress() {
-    return front.stream()
+  private InetSocketAddress nameServerAddress() {
+    return nameServerProtocols.stream()
         .sorted(Comparator.comparing(protocol -> !protocol.provider().namesBrokersByAddress()))
         .flatMap(protocol -> protocol.server().endpoints().values().stream())
         .findFirst()
         .map(bound -> AdvertisedAddress.of(settings.advertisedAddress(), bound.getPort()))
-        .orElse(NOWHERE);
+        .orElse(NO_ADDRESS);
   }
 
   @Override
@@ -221,38 +228,32 @@ public final class EscrowCluster implements RunningServer {
   }
 
   @Override
-  public BrokerServices door() {
+  public BrokerServices services() {
     return door;
   }
 
   /**
    * Announces the address of this server's admin API, as {@code host:port}, to the other servers.
    */
-  public void reachableAt(String http) {
-    keeper.reachableAt(http);
+  public void announceAdminAddress(String http) {
+    keeper.announceAdminAddress(http);
   }
 
-  /**
-   * Returns the names of all brokers, in shard order.
-   */
+  /** Returns the names of all brokers, in shard order. */
   public List<String> brokers() {
     return shards().stream().map(shard -> brokerOf(shard.shard())).toList();
   }
 
-  /**
-   * Returns the named broker if this server serves it.
-   */
-  public Optional<BrokerServices> brokerHere(String name) {
+  /** Returns the named broker if this server serves it. */
+  public Optional<BrokerServices> localBroker(String name) {
     return keeper.owned().stream()
         .filter(shard -> brokerOf(shard.shard()).equals(name))
         .flatMap(shard -> Optional.ofNullable(nodeOf(shard.shard())).stream())
-        .<BrokerServices>map(EscrowNode::broker)
+        .<BrokerServices>map(EscrowNode::messageBroker)
         .findFirst();
   }
 
-  /**
-   * Returns the last known server of the named broker.
-   */
+  /** Returns the last known server of the named broker. */
   public Optional<ServerState> serverOf(String name) {
     return shards().stream()
         .filter(shard -> brokerOf(shard.shard()).equals(name) && shard.current())
@@ -260,15 +261,15 @@ public final class EscrowCluster implements RunningServer {
         .findFirst();
   }
 
-  /**
-   * Returns the broker name of a shard.
-   */
+  /** Returns the broker name of a shard. */
   public String brokerOf(int shard) {
     return cluster.nodes().of(shard, false).broker().name();
   }
 
   /**
-   * Returns a per-purpose secret key that only the servers on this store share, for their communication about a broker. Empty if the broker does not exist or has never been served. Blocks.
+   * Returns a per-purpose secret key that only the servers on this store share, for their
+   * communication about a broker. Empty if the broker does not exist or has never been served.
+   * Blocks.
    */
   public Optional<byte[]> commonKey(String broker, String purpose) {
     return shards().stream()
@@ -281,30 +282,22 @@ public final class EscrowCluster implements RunningServer {
     return cluster.serverName();
   }
 
-  /**
-   * Returns every shard with its last known owner.
-   */
+  /** Returns every shard with its last known owner. */
   public List<ShardState> shards() {
     return keeper.view().shards();
   }
 
-  /**
-   * Returns the servers last known to be alive.
-   */
+  /** Returns the servers last known to be alive. */
   public List<ServerState> servers() {
     return keeper.view().servers();
   }
 
-  /**
-   * Returns the replicas of each shard; empty if the store has no built-in replication.
-   */
+  /** Returns the replicas of each shard; empty if the store has no built-in replication. */
   public List<ShardReplicas> replicas() {
     return store.replicas();
   }
 
-  /**
-   * Returns the current replication problems.
-   */
+  /** Returns the current replication problems. */
   public List<ReplicaTrouble> replicaTroubles() {
     StoreMembers members = store.members();
     return Stream.of(
@@ -316,22 +309,23 @@ public final class EscrowCluster implements RunningServer {
   }
 
   /**
-   * Returns the membership of a store with built-in replication. The server that serves shard 0 can change the membership, and records each change in its audit log.
+   * Returns the membership of a store with built-in replication. The server that serves shard 0 can
+   * change the membership, and records each change in its audit log.
    */
   public StoreMembers members() {
-    return new RecordedMembers(store, keeper, context.time());
+    return new AuditedStoreMembers(store, keeper, context.time());
   }
 
   /**
-   * Enables or disables draining. A drained server hands each shard to another server as soon as one can serve it immediately, and acquires only shards that no other server takes. Draining ends when this server stops.
+   * Enables or disables draining. A drained server hands each shard to another server as soon as
+   * one can serve it immediately, and acquires only shards that no other server takes. Draining
+   * ends when this server stops.
    */
   public void drain(boolean wanted) {
     keeper.drain(wanted);
   }
 
-  /**
-   * Whether this server is set to be drained.
-   */
+  /** Whether this server is set to be drained. */
   public boolean isDrained() {
     return keeper.isDrained();
   }
@@ -339,7 +333,7 @@ public final class EscrowCluster implements RunningServer {
   @Override
   public Map<String, InetSocketAddress> endpoints() {
     Map<String, InetSocketAddress> all = new LinkedHashMap<>();
-    front.forEach(protocol -> all.putAll(protocol.server().endpoints()));
+    nameServerProtocols.forEach(protocol -> all.putAll(protocol.server().endpoints()));
     for (OwnedShard shard : keeper.owned()) {
       EscrowNode node = nodeOf(shard.shard());
       if (node != null) {
@@ -350,7 +344,8 @@ public final class EscrowCluster implements RunningServer {
   }
 
   /**
-   * Returns the guarantees of a local shard, which apply to all shards of the store. Empty while no shard is served here.
+   * Returns the guarantees of a local shard, which apply to all shards of the store. Empty while no
+   * shard is served here.
    */
   @Override
   public Set<Mishap> survives() {
@@ -366,7 +361,7 @@ public final class EscrowCluster implements RunningServer {
   public NodeHealth health() {
     ClusterView view = keeper.view();
     Map<String, Boolean> listening = new LinkedHashMap<>();
-    front.forEach(protocol ->
+    nameServerProtocols.forEach(protocol ->
         listening.put(protocol.id(), !closing.get() && !protocol.server().endpoints().isEmpty()));
     if (closing.get()) {
       return new NodeHealth(
@@ -377,7 +372,8 @@ public final class EscrowCluster implements RunningServer {
           new StorageHealth(
               StorageHealth.State.DOWN,
               "the shared store does not answer: " + view.trouble(),
-              "Check that the database is up and reachable; the server then recovers" + " automatically.");
+              "Check that the database is up and reachable; the server then recovers"
+                  + " automatically.");
       return new NodeHealth(false, down.reason(), down.remedy(), down, listening);
     }
     for (OwnedShard shard : keeper.owned()) {
@@ -392,10 +388,10 @@ public final class EscrowCluster implements RunningServer {
             listening);
       }
     }
-    return ofTheWhole(view, listening);
+    return clusterHealth(view, listening);
   }
 
-  private NodeHealth ofTheWhole(ClusterView view, Map<String, Boolean> listening) {
+  private NodeHealth clusterHealth(ClusterView view, Map<String, Boolean> listening) {
     List<Integer> unserved =
         view.shards().stream().filter(shard -> !shard.isServed()).map(ShardState::shard).toList();
     if (unserved.isEmpty()) {
@@ -416,13 +412,14 @@ public final class EscrowCluster implements RunningServer {
 
   @Override
   public SortedMap<String, Long> statistics() {
-    return statistics(ShardFigures.ofNodes());
+    return statistics(ShardStatsAggregator.ofNodes());
   }
 
   /**
-   * Returns the statistics through an aggregator that remembers earlier calls, so that counters do not drop when a shard moves away.
+   * Returns the statistics through an aggregator that remembers earlier calls, so that counters do
+   * not drop when a shard moves away.
    */
-  public SortedMap<String, Long> statistics(ShardFigures<EscrowNode> figures) {
+  public SortedMap<String, Long> statistics(ShardStatsAggregator<EscrowNode> figures) {
     List<EscrowNode> serving = nodesHere().toList();
     SortedMap<String, Long> all = figures.of(serving);
     all.put("cluster-shards", (long) keeper.view().shards().size());
@@ -439,7 +436,7 @@ public final class EscrowCluster implements RunningServer {
       return;
     }
     keeper.stop(settings.shutdownGrace());
-    front.forEach(protocol -> protocol.server().close());
+    nameServerProtocols.forEach(protocol -> protocol.server().close());
     store.close();
   }
 }

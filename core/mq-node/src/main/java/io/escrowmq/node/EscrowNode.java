@@ -1,6 +1,6 @@
 package io.escrowmq.node;
 
-import io.escrowmq.broker.Broker;
+import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ProtocolProvider;
 import io.escrowmq.spi.protocol.ProtocolServer;
@@ -31,71 +31,68 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running node: one engine, the broker and the protocols. {@link #close()} shuts the node down from the outside in: the protocols answer the accepted requests, the broker finishes its work, and the store syncs and releases its files. Thread-safe.
+ * A running node: one engine, the broker and the protocols. {@link #close()} shuts the node down
+ * from the outside in: the protocols answer the accepted requests, the broker finishes its work,
+ * and the store syncs and releases its files. Thread-safe.
  */
 public final class EscrowNode implements RunningServer {
 
   private static final Logger log = LoggerFactory.getLogger(EscrowNode.class);
 
-  /**
-   * The time allowed to answer the requests that were already written when a shard was lost.
-   */
-  private static final Duration LAST_ANSWERS = Duration.ofSeconds(2);
+  /** The time allowed to answer the requests that were already written when a shard was lost. */
+  private static final Duration ABANDON_GRACE = Duration.ofSeconds(2);
 
-  /**
-   * The number of shutdown steps, each of which may slightly exceed the grace period.
-   */
-  private static final int STEPS = 5;
+  /** The number of shutdown steps, each of which may slightly exceed the grace period. */
+  private static final int SHUTDOWN_STEPS = 5;
 
   private final NodeSettings settings;
   private final TimeSource time;
   private final Storage storage;
-  private final Broker broker;
+  private final MessageBroker messageBroker;
   private final List<RunningProtocol> protocols;
   private final AtomicBoolean closing = new AtomicBoolean();
-  private final CountDownLatch silent = new CountDownLatch(1);
+  private final CountDownLatch listenersClosed = new CountDownLatch(1);
   private final CountDownLatch closed = new CountDownLatch(1);
 
   EscrowNode(
       NodeSettings settings,
       TimeSource time,
       Storage storage,
-      Broker broker,
+      MessageBroker messageBroker,
       List<RunningProtocol> protocols) {
     this.settings = settings;
     this.time = time;
     this.storage = storage;
-    this.broker = broker;
+    this.messageBroker = messageBroker;
     this.protocols = List.copyOf(protocols);
   }
 
   /**
-   * Opens the engine, then starts the broker and every enabled protocol on the class path. On failure, closes everything and throws a {@link NodeStartException} with the reason and the remedy.
+   * Opens the engine, then starts the broker and every enabled protocol on the class path. On
+   * failure, closes everything and throws a {@link NodeStartException} with the reason and the
+   * remedy.
    */
   public static EscrowNode start(NodeSettings settings) {
-    return start(settings, Surroundings.ofMachine());
+    return start(settings, NodeEnvironment.ofMachine());
   }
 
-  /**
-   * Starts a node with the given clock and disk, for tests.
-   */
+  /** Starts a node with the given clock and disk, for tests. */
   public static EscrowNode start(NodeSettings settings, StorageContext context) {
-    return start(settings, Surroundings.of(context));
+    return start(settings, NodeEnvironment.of(context));
   }
 
-  /**
-   * Starts a node in the given environment, for tests.
-   */
-  public static EscrowNode start(NodeSettings settings, Surroundings surroundings) {
+  /** Starts a node in the given environment, for tests. */
+  public static EscrowNode start(NodeSettings settings, NodeEnvironment nodeEnvironment) {
     ClassLoader loader = EscrowNode.class.getClassLoader();
-    return new NodeParts(settings, surroundings)
+    return new NodeBootstrap(settings, nodeEnvironment)
         .start(
             ServiceLoader.load(StorageProvider.class, loader),
             ServiceLoader.load(ProtocolProvider.class, loader));
   }
 
   /**
-   * Validates the engine's options without opening anything. Throws {@code InvalidOptions} if an option is invalid.
+   * Validates the engine's options without opening anything. Throws {@code InvalidOptions} if an
+   * option is invalid.
    */
   public static void checkStorage(String storageType, StorageSettings settings) {
     installed()
@@ -108,9 +105,7 @@ public final class EscrowNode implements RunningServer {
     return installed().map(StorageProvider::id).sorted().toList();
   }
 
-  /**
-   * Returns the engine-specific settings of each engine on the class path, by engine id.
-   */
+  /** Returns the engine-specific settings of each engine on the class path, by engine id. */
   public static SortedMap<String, List<StorageOption>> engineOptions() {
     SortedMap<String, List<StorageOption>> all = new TreeMap<>();
     installed().forEach(engine -> all.put(engine.id(), engine.options()));
@@ -122,11 +117,9 @@ public final class EscrowNode implements RunningServer {
         .map(ServiceLoader.Provider::get);
   }
 
-  /**
-   * Returns the broker, for code that embeds the node.
-   */
-  public Broker broker() {
-    return broker;
+  /** Returns the broker, for code that embeds the node. */
+  public MessageBroker messageBroker() {
+    return messageBroker;
   }
 
   @Override
@@ -135,8 +128,8 @@ public final class EscrowNode implements RunningServer {
   }
 
   @Override
-  public BrokerServices door() {
-    return broker;
+  public BrokerServices services() {
+    return messageBroker;
   }
 
   @Override
@@ -151,7 +144,7 @@ public final class EscrowNode implements RunningServer {
         protocol
             .server()
             .endpoints()
-            .forEach((role, address) -> all.put(role + protocol.atName(), address)));
+            .forEach((role, address) -> all.put(role + protocol.nameSuffix(), address)));
     return all;
   }
 
@@ -173,12 +166,12 @@ public final class EscrowNode implements RunningServer {
     if (!store.writable()) {
       return new NodeHealth(false, store.reason(), store.remedy(), store, listening);
     }
-    Optional<String> deaf =
+    Optional<String> stopped =
         listening.entrySet().stream().filter(e -> !e.getValue()).map(Map.Entry::getKey).findFirst();
-    if (deaf.isPresent()) {
+    if (stopped.isPresent()) {
       return new NodeHealth(
           false,
-          "protocol " + deaf.get() + " does not listen any more",
+          "protocol " + stopped.get() + " does not listen any more",
           "Restart the server; the log says why the listener closed.",
           store,
           listening);
@@ -190,81 +183,82 @@ public final class EscrowNode implements RunningServer {
   public SortedMap<String, Long> statistics() {
     SortedMap<String, Long> merged = new TreeMap<>();
     merge(merged, "storage-", storage.maintenance().statistics());
-    merge(merged, "broker-", broker.statistics());
+    merge(merged, "broker-", messageBroker.statistics());
     protocols.forEach(
         protocol -> merge(merged, protocol.id() + "-", protocol.server().statistics()));
     return merged;
   }
 
-  /**
-   * Returns the broker's statistics, which remain available after the node is closed.
-   */
+  /** Returns the broker's statistics, which remain available after the node is closed. */
   Map<String, Long> lastStatistics() {
     SortedMap<String, Long> counted = new TreeMap<>();
-    merge(counted, "broker-", broker.statistics());
+    merge(counted, "broker-", messageBroker.statistics());
     return counted;
   }
 
-  /**
-   * See {@link RunningServer#close}. A step that times out is left running in the background.
-   */
+  /** See {@link RunningServer#close}. A step that times out is left running in the background. */
   @Override
   public void close() {
-    end(settings.shutdownGrace());
+    shutDown(settings.shutdownGrace());
   }
 
   /**
-   * Closes a node that has lost its shard. The node can no longer write, so the grace period is short.
+   * Closes a node that has lost its shard. The node can no longer write, so the grace period is
+   * short.
    */
   void abandon() {
-    end(LAST_ANSWERS);
+    shutDown(ABANDON_GRACE);
   }
 
-  /**
-   * Waits until a closing node has released its ports. Returns false on a timeout.
-   */
-  boolean awaitSilence(Duration atMost) {
-    return Deadline.await(silent, atMost);
+  /** Waits until a closing node has released its ports. Returns false on a timeout. */
+  boolean awaitListenersClosed(Duration timeout) {
+    return ShutdownDeadline.await(listenersClosed, timeout);
   }
 
-  private void end(Duration grace) {
+  private void shutDown(Duration grace) {
     if (!closing.compareAndSet(false, true)) {
       awaitClosed();
       return;
     }
     try {
-      Deadline deadline = new Deadline(time, grace);
-      inParallel("drain", deadline, protocol -> protocol.drain(deadline.remaining()));
+      ShutdownDeadline shutdownDeadline = new ShutdownDeadline(time, grace);
+      inParallel(
+          "drain", shutdownDeadline, protocol -> protocol.drain(shutdownDeadline.remaining()));
       boolean _ =
-          ClosingStep.start("broker drain", () -> drainBroker(deadline)).await(deadline.patience());
-      inParallel("close", deadline, ProtocolServer::close);
-      silent.countDown();
-      boolean _ = ClosingStep.start("broker close", broker::close).await(deadline.patience());
-      closeStorage(deadline);
+          ShutdownStep.start("broker drain", () -> drainBroker(shutdownDeadline))
+              .await(shutdownDeadline.stepTimeout());
+      inParallel("close", shutdownDeadline, ProtocolServer::close);
+      listenersClosed.countDown();
+      boolean _ =
+          ShutdownStep.start("broker close", messageBroker::close)
+              .await(shutdownDeadline.stepTimeout());
+      closeStorage(shutdownDeadline);
     } finally {
-      silent.countDown();
+      listenersClosed.countDown();
       closed.countDown();
     }
   }
 
-  private void inParallel(String what, Deadline deadline, Consumer<ProtocolServer> action) {
+  private void inParallel(
+      String stepName, ShutdownDeadline shutdownDeadline, Consumer<ProtocolServer> action) {
     protocols.stream()
         .map(protocol ->
-            ClosingStep.start(protocol.id() + " " + what, () -> action.accept(protocol.server())))
+            ShutdownStep.start(
+                protocol.id() + " " + stepName, () -> action.accept(protocol.server())))
         .toList()
         .forEach(step -> {
-          boolean _ = step.await(deadline.patience());
+          boolean _ = step.await(shutdownDeadline.stepTimeout());
         });
   }
 
-  private void drainBroker(Deadline deadline) {
-    if (!broker.drain(deadline.remaining())) {
+  private void drainBroker(ShutdownDeadline shutdownDeadline) {
+    if (!messageBroker.drain(shutdownDeadline.remaining())) {
       log.warn("some accepted messages were not stored in time; acknowledged messages are safe");
     }
   }
 
-  private void closeStorage(Deadline deadline) {
-    if (ClosingStep.start("store close", storage::close).await(deadline.patience())) {
+  private void closeStorage(ShutdownDeadline shutdownDeadline) {
+    if (ShutdownStep.start("store close", storage::close).await(shutdownDeadline.stepTimeout())) {
       log.info("store closed: {}", settings.storage().directory());
     } else {
       log.error(
@@ -274,8 +268,9 @@ public final class EscrowNode implements RunningServer {
   }
 
   private void awaitClosed() {
-    Duration patience = settings.shutdownGrace().plus(Deadline.SLACK.multipliedBy(STEPS));
-    if (!Deadline.await(closed, patience)) {
+    Duration patience =
+        settings.shutdownGrace().plus(ShutdownDeadline.SLACK.multipliedBy(SHUTDOWN_STEPS));
+    if (!ShutdownDeadline.await(closed, patience)) {
       log.warn("another thread is still closing the node");
     }
   }

@@ -16,7 +16,8 @@ import java.util.ServiceLoader;
 import java.util.function.BiFunction;
 
 /**
- * The installed protocols and their options. Protocols that define the broker's own address come first; the rest are sorted by id.
+ * The installed protocols and their options. Protocols that define the broker's own address come
+ * first; the rest are sorted by id.
  */
 public record InstalledProtocols(List<ProtocolProvider> providers) {
 
@@ -31,9 +32,7 @@ public record InstalledProtocols(List<ProtocolProvider> providers) {
             .toList();
   }
 
-  /**
-   * Discovers the protocols on the class path.
-   */
+  /** Discovers the protocols on the class path. */
   public static InstalledProtocols find() {
     return new InstalledProtocols(
         ServiceLoader.load(ProtocolProvider.class, InstalledProtocols.class.getClassLoader())
@@ -42,9 +41,7 @@ public record InstalledProtocols(List<ProtocolProvider> providers) {
             .toList());
   }
 
-  /**
-   * Returns the settings of each protocol, by protocol id.
-   */
+  /** Returns the settings of each protocol, by protocol id. */
   public Map<String, List<StorageOption>> options() {
     Map<String, List<StorageOption>> all = new LinkedHashMap<>();
     for (ProtocolProvider provider : providers) {
@@ -74,7 +71,8 @@ public record InstalledProtocols(List<ProtocolProvider> providers) {
   }
 
   /**
-   * Returns the ports that the first listeners require, by role; 0 means any free port. Ports of optional protocols are omitted.
+   * Returns the ports that the first listeners require, by role; 0 means any free port. Ports of
+   * optional protocols are omitted.
    */
   public Map<String, Integer> ports(ServerPlan plan) {
     Map<String, Integer> ports = new LinkedHashMap<>();
@@ -93,31 +91,28 @@ public record InstalledProtocols(List<ProtocolProvider> providers) {
   }
 
   /**
-   * Derives a port's role from its key: {@code name-server-port} gives "name server", and {@code port} gives the protocol id.
+   * Derives a port's role from its key: {@code name-server-port} gives "name server", and {@code
+   * port} gives the protocol id.
    */
   private static String role(ProtocolProvider provider, StorageOption port) {
     String role = port.key().replaceFirst("-?port$", "").replace('-', ' ');
     return role.isEmpty() ? provider.id() : role;
   }
 
-  /**
-   * Returns the reasons why the server must not start on a network-reachable address.
-   */
+  /** Returns the reasons why the server must not start on a network-reachable address. */
   public List<String> dangers(ServerPlan plan) {
-    return said(ListenerRules::danger, plan);
+    return collect(ListenerRules::danger, plan);
   }
 
-  /**
-   * Returns notices about effects of the settings that operators may not expect.
-   */
+  /** Returns notices about effects of the settings that operators may not expect. */
   public List<String> notices(ServerPlan plan) {
-    return said(ListenerRules::notice, plan);
+    return collect(ListenerRules::notice, plan);
   }
 
-  private List<String> said(
-      BiFunction<ListenerRules, ServerPlan, Optional<String>> what, ServerPlan plan) {
+  private List<String> collect(
+      BiFunction<ListenerRules, ServerPlan, Optional<String>> rule, ServerPlan plan) {
     return providers.stream()
-        .flatMap(provider -> what.apply(provider.listeners(), plan).stream())
+        .flatMap(provider -> rule.apply(provider.listeners(), plan).stream())
         .toList();
   }
 }

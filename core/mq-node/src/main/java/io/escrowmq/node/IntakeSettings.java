@@ -4,38 +4,35 @@ import io.escrowmq.broker.intake.IntakeTopics;
 import java.util.Map;
 
 /**
- * The settings of an intake table, into which applications insert messages within their own transactions.
- * @param options the table's location: {@code schema}, plus {@code url}, {@code username} and {@code password} unless the table is in the store's own database
+ * The settings of an intake table, into which applications insert messages within their own
+ * transactions.
+ *
+ * @param options the table's location: {@code schema}, plus {@code url}, {@code username} and
+ *     {@code password} unless the table is in the store's own database
  * @param part the index, from 0, of the part that this node moves, out of {@code parts}
  */
 public record IntakeSettings(
     Map<String, String> options, IntakeTopics topics, int part, int parts) {
 
-  /**
-   * The option that selects a database other than the store's.
-   */
+  /** The option that selects a database other than the store's. */
   public static final String URL = "url";
 
   public IntakeSettings {
     options = Map.copyOf(options);
   }
 
-  /**
-   * Returns the settings for moving a whole table.
-   */
+  /** Returns the settings for moving a whole table. */
   public static IntakeSettings of(Map<String, String> options, IntakeTopics topics) {
     return new IntakeSettings(options, topics, 0, 1);
   }
 
-  /**
-   * Returns a copy for one of several nodes that share the table.
-   */
+  /** Returns a copy for one of several nodes that share the table. */
   public IntakeSettings ofPart(int number, int count) {
     return new IntakeSettings(options, topics, number, count);
   }
 
   /** True if the table is in the store's own database. */
-  public boolean besideTheStore() {
+  public boolean isInStoreDatabase() {
     return !options.containsKey(URL);
   }
 

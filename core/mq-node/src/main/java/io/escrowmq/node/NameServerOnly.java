@@ -18,15 +18,14 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Rejects broker-only requests with an error that lists the brokers' addresses. Group configuration lookups are answered, because some clients send them before they know a broker.
+ * Rejects broker-only requests with an error that lists the brokers' addresses. Group configuration
+ * lookups are answered, because some clients send them before they know a broker.
  */
 record NameServerOnly(
     Supplier<List<ShardState>> shards, Function<String, Optional<GroupConfig>> group) {
 
-  /**
-   * Returns the addresses of all brokers, for error messages.
-   */
-  String where() {
+  /** Returns the addresses of all brokers, for error messages. */
+  String brokerAddresses() {
     String addresses =
         shards.get().stream()
             .filter(ShardState::isServed)
@@ -35,27 +34,27 @@ record NameServerOnly(
     return addresses.isEmpty() ? "none of them is there now" : addresses;
   }
 
-  BrokerException refusal() {
+  BrokerException rejection() {
     return new BrokerException(
         ErrorCode.ILLEGAL_OPERATION,
-        "this listener is the name server of a cluster; the brokers are at " + where(),
+        "this listener is the name server of a cluster; the brokers are at " + brokerAddresses(),
         "Ask the broker that has the queue: its address is in the route of the topic.");
   }
 
   /** Returns a service that refuses every call. */
   <T> T refusing(Class<T> service) {
-    return new RefusingProxy<>(service, this::refusal, Map.of()).create();
+    return new RefusingProxy<>(service, this::rejection, Map.of()).create();
   }
 
   /** Returns a service that refuses every call except those of the named method. */
   <T> T refusing(Class<T> service, String method, RefusingProxy.MethodOverride override) {
-    return new RefusingProxy<>(service, this::refusal, Map.of(method, override)).create();
+    return new RefusingProxy<>(service, this::rejection, Map.of(method, override)).create();
   }
 
   SendServices sending() {
     // The default overload of end() would refuse without the brokers' addresses.
     TransactionServices transactions =
-        refusing(TransactionServices.class, "end", _ -> CompletableFuture.failedStage(refusal()));
+        refusing(TransactionServices.class, "end", _ -> CompletableFuture.failedStage(rejection()));
     return refusing(SendServices.class, "transactions", _ -> transactions);
   }
 

@@ -1,6 +1,6 @@
 package io.escrowmq.node;
 
-import io.escrowmq.broker.Broker;
+import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.spi.storage.ForeignIntake;
 import io.escrowmq.spi.storage.IntakeProvider;
 import io.escrowmq.spi.storage.IntakeScope;
@@ -9,9 +9,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.ServiceLoader;
 
-/**
- * Opens the intake tables and passes them to the broker.
- */
+/** Opens the intake tables and passes them to the broker. */
 final class NodeIntakes {
 
   private final NodeSettings settings;
@@ -22,19 +20,17 @@ final class NodeIntakes {
     this.time = time;
   }
 
-  /**
-   * Opens every configured table. Throws if a table is unusable until an operator acts.
-   */
-  void open(Broker broker, Storage storage) {
+  /** Opens every configured table. Throws if a table is unusable until an operator acts. */
+  void open(MessageBroker messageBroker, Storage storage) {
     settings
         .intakes()
         .forEach((name, intake) -> {
           String where = "escrowmq.intake." + name;
           try {
-            if (intake.besideTheStore()) {
-              own(broker, storage, name, intake);
+            if (intake.isInStoreDatabase()) {
+              openInStoreDatabase(messageBroker, storage, name, intake);
             } else {
-              broker.moveFrom(name, foreign(broker, intake), intake.topics());
+              messageBroker.addIntake(name, openExternal(messageBroker, intake), intake.topics());
             }
           } catch (StorageException e) {
             throw new NodeStartException(
@@ -50,9 +46,10 @@ final class NodeIntakes {
         });
   }
 
-  private void own(Broker broker, Storage storage, String name, IntakeSettings intake) {
+  private void openInStoreDatabase(
+      MessageBroker messageBroker, Storage storage, String name, IntakeSettings intake) {
     IntakeScope scope = new IntakeScope(intake.schema(), intake.part(), intake.parts());
-    broker.moveFrom(
+    messageBroker.addIntake(
         name,
         storage
             .intake(scope)
@@ -66,12 +63,12 @@ final class NodeIntakes {
         intake.topics());
   }
 
-  private ForeignIntake foreign(Broker broker, IntakeSettings intake) {
+  private ForeignIntake openExternal(MessageBroker messageBroker, IntakeSettings intake) {
     String url = intake.options().getOrDefault(IntakeSettings.URL, "");
     for (IntakeProvider provider :
         ServiceLoader.load(IntakeProvider.class, NodeIntakes.class.getClassLoader())) {
       if (provider.accepts(url)) {
-        return provider.open(intake.options(), broker.storeName(), time);
+        return provider.open(intake.options(), messageBroker.storeName(), time);
       }
     }
     throw new IllegalArgumentException(

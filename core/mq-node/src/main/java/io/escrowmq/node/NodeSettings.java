@@ -11,12 +11,16 @@ import java.util.Map;
 
 /**
  * The settings of a node.
+ *
  * @param bindAddress the host name or address on which protocols listen
  * @param advertisedAddress the host name or address advertised to clients
  * @param storageType the engine's id, for example {@code commitlog}
  * @param storage the engine's settings; the directory is used unchanged
- * @param moreBrokerNames additional names under which clients see the broker, each with a share of the queues. A protocol whose clients address brokers by name has one listener per name, with the options of {@code <protocol>@<name>}
- * @param protocols the options by protocol id, in kebab-case and without prefix. An unlisted protocol runs with its defaults; a protocol with {@code enabled=false} does not run
+ * @param moreBrokerNames additional names under which clients see the broker, each with a share of
+ *     the queues. A protocol whose clients address brokers by name has one listener per name, with
+ *     the options of {@code <protocol>@<name>}
+ * @param protocols the options by protocol id, in kebab-case and without prefix. An unlisted
+ *     protocol runs with its defaults; a protocol with {@code enabled=false} does not run
  * @param shutdownGrace how long a shutdown may take to complete the accepted requests
  * @param intakes the intake tables by name
  */
@@ -33,28 +37,21 @@ public record NodeSettings(
 
   public static final String DEFAULT_STORAGE_TYPE = "commitlog";
 
-  /**
-   * The default bind address, which is reachable only from this machine.
-   */
+  /** The default bind address, which is reachable only from this machine. */
   public static final String DEFAULT_BIND_ADDRESS = "127.0.0.1";
 
-  /**
-   * The default shutdown grace period.
-   */
+  /** The default shutdown grace period. */
   public static final Duration DEFAULT_SHUTDOWN_GRACE = Duration.ofSeconds(20);
 
-  /**
-   * The option that every protocol has: {@code false} prevents the protocol from starting.
-   */
+  /** The option that every protocol has: {@code false} prevents the protocol from starting. */
   public static final String ENABLED = ListenerRules.ENABLED;
 
-  /**
-   * The option that overrides {@link #bindAddress} for one protocol.
-   */
+  /** The option that overrides {@link #bindAddress} for one protocol. */
   public static final String ADDRESS = "bind-address";
 
   /**
-   * The value of {@link #ENABLED} that lets the node start without the protocol if the port is in use.
+   * The value of {@link #ENABLED} that lets the node start without the protocol if the port is in
+   * use.
    */
   public static final String IF_PORT_IS_FREE = ListenerRules.IF_PORT_IS_FREE;
 
@@ -69,9 +66,7 @@ public record NodeSettings(
     intakes = Map.copyOf(intakes);
   }
 
-  /**
-   * Returns the default settings, with the default engine's files in the given directory.
-   */
+  /** Returns the default settings, with the default engine's files in the given directory. */
   public static NodeSettings defaults(Path directory) {
     return new NodeSettings(
         DEFAULT_BIND_ADDRESS,
@@ -100,9 +95,7 @@ public record NodeSettings(
     return with(id, broker, moreBrokerNames, protocols, shutdownGrace, intakes);
   }
 
-  /**
-   * Returns a copy in which these options replace the protocol's previous options.
-   */
+  /** Returns a copy in which these options replace the protocol's previous options. */
   public NodeSettings withProtocol(String id, Map<String, String> options) {
     return withProtocols(Map.of(id, options));
   }
@@ -117,9 +110,7 @@ public record NodeSettings(
     return with(storageType, changed, moreBrokerNames, protocols, shutdownGrace, intakes);
   }
 
-  /**
-   * Returns a copy with these additional broker names.
-   */
+  /** Returns a copy with these additional broker names. */
   public NodeSettings withMoreBrokerNames(List<String> changed) {
     return with(storageType, broker, changed, protocols, shutdownGrace, intakes);
   }
@@ -136,13 +127,11 @@ public record NodeSettings(
     return !"false".equals(protocols.getOrDefault(protocol, Map.of()).get(ENABLED));
   }
 
-  boolean canDoWithout(String protocol) {
+  boolean isOptional(String protocol) {
     return IF_PORT_IS_FREE.equals(protocols.getOrDefault(protocol, Map.of()).get(ENABLED));
   }
 
-  /**
-   * Returns the options that are passed to the protocol, without those that the node handles.
-   */
+  /** Returns the options that are passed to the protocol, without those that the node handles. */
   Map<String, String> options(String protocol) {
     Map<String, String> options = new HashMap<>(protocols.getOrDefault(protocol, Map.of()));
     options.remove(ENABLED);
@@ -150,9 +139,7 @@ public record NodeSettings(
     return options;
   }
 
-  /**
-   * Returns the protocol's bind address.
-   */
+  /** Returns the protocol's bind address. */
   String address(String protocol) {
     return protocols.getOrDefault(protocol, Map.of()).getOrDefault(ADDRESS, bindAddress);
   }

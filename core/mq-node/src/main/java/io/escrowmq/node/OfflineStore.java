@@ -1,6 +1,6 @@
 package io.escrowmq.node;
 
-import io.escrowmq.node.StorageCopy.Side;
+import io.escrowmq.node.StorageCopy.StoreLocation;
 import io.escrowmq.node.StorageCopyException.Reason;
 import io.escrowmq.spi.storage.Maintenance;
 import io.escrowmq.spi.storage.ShardFiles;
@@ -19,46 +19,45 @@ import java.util.ServiceLoader;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/**
- * Opens the store of a stopped server, for commands that read or fill the store.
- */
+/** Opens the store of a stopped server, for commands that read or fill the store. */
 public final class OfflineStore {
 
-  /**
-   * Longer than any decision retention, so that a command deletes nothing.
-   */
-  private static final Duration FOR_EVER = Duration.ofDays(36_500);
+  /** Longer than any decision retention, so that a command deletes nothing. */
+  private static final Duration UNLIMITED_RETENTION = Duration.ofDays(36_500);
 
   private static final String RETENTION_INTERVAL = "retention-interval-ms";
 
   private OfflineStore() {}
 
   /**
-   * Opens a store for filling, creating any missing parts. Retention is disabled while the store is open. Throws a {@link StorageCopyException} if the store is in use, damaged or misconfigured.
+   * Opens a store for filling, creating any missing parts. Retention is disabled while the store is
+   * open. Throws a {@link StorageCopyException} if the store is in use, damaged or misconfigured.
    */
-  public static Storage open(Side side, StorageContext context) {
+  public static Storage open(StoreLocation location, StorageContext context) {
     return open(
-        side,
+        location,
         context,
-        (files, settings) -> files.fill(settings, context, Math.max(side.shard(), 0)));
+        (files, settings) -> files.fill(settings, context, Math.max(location.shard(), 0)));
   }
 
   /**
    * Opens a store for reading. Also throws if the store has several shards and none is selected.
    */
-  public static Storage read(Side side, StorageContext context) {
+  public static Storage read(StoreLocation location, StorageContext context) {
     return open(
-        side, context, (files, settings) -> files.read(settings, context, shard(side, files)));
+        location,
+        context,
+        (files, settings) -> files.read(settings, context, shard(location, files)));
   }
 
   private static Storage open(
-      Side side,
+      StoreLocation location,
       StorageContext context,
       BiFunction<ShardFiles, StorageSettings, Storage> openShard) {
-    StorageProvider engine = engine(side);
-    StorageSettings settings = unforgetting(engine, side.settings());
-    return opening(
-        side,
+    StorageProvider engine = engine(location);
+    StorageSettings settings = withoutRetention(engine, location.settings());
+    return translateErrors(
+        location,
         () ->
             engine
                 .shardFiles()
@@ -66,55 +65,52 @@ public final class OfflineStore {
                 .orElseGet(() -> engine.open(settings, context)));
   }
 
-  /**
-   * Whether the store exists. Throws if that cannot be determined. Creates nothing.
-   */
-  public static boolean exists(Side side) {
-    StorageProvider engine = engine(side);
-    return opening(
-        side,
+  /** Whether the store exists. Throws if that cannot be determined. Creates nothing. */
+  public static boolean exists(StoreLocation location) {
+    StorageProvider engine = engine(location);
+    return translateErrors(
+        location,
         () ->
-            engine.exists(side.settings())
-                && (side.shard() == Side.ONLY_SHARD || shards(side).contains(side.shard())));
+            engine.exists(location.settings())
+                && (location.shard() == StoreLocation.ONLY_SHARD
+                    || shards(location).contains(location.shard())));
+  }
+
+  /** Returns the existing shards; empty for a single-server store. Creates nothing. */
+  public static List<Integer> shards(StoreLocation location) {
+    Optional<ShardFiles> files = engine(location).shardFiles();
+    return translateErrors(
+        location, () -> files.map(known -> known.present(location.settings())).orElse(List.of()));
   }
 
   /**
-   * Returns the existing shards; empty for a single-server store. Creates nothing.
+   * Whether several servers open such a store together, in which case a command opens one shard at
+   * a time.
    */
-  public static List<Integer> shards(Side side) {
-    Optional<ShardFiles> files = engine(side).shardFiles();
-    return opening(
-        side, () -> files.map(known -> known.present(side.settings())).orElse(List.of()));
+  public static boolean isSharded(StoreLocation location) {
+    return engine(location).shardFiles().isPresent();
   }
 
   /**
-   * Whether several servers open such a store together, in which case a command opens one shard at a time.
+   * Initializes a store from another store's files. Returns false, without any change, if the
+   * target's engine cannot use the files. Throws if the target is not empty.
    */
-  public static boolean isSharded(Side side) {
-    return engine(side).shardFiles().isPresent();
-  }
-
-  /**
-   * Initializes a store from another store's files. Returns false, without any change, if the target's engine cannot use the files. Throws if the target is not empty.
-   */
-  static boolean take(Side from, Storage source, Side to) {
+  static boolean adoptFiles(StoreLocation from, Storage source, StoreLocation to) {
     Optional<ShardFiles> target = engine(to).shardFiles();
     return target.isPresent()
         && source.snapshots().orElse(null) instanceof Snapshots.OfFiles files
-        && opening(
+        && translateErrors(
             to,
             () -> target.get().take(from.type(), files, to.settings(), Math.max(to.shard(), 0)));
   }
 
-  /**
-   * Reads all shards of a store completely. Throws {@code Corrupt} on damage.
-   */
-  public static Maintenance.Verification verify(Side side, StorageContext context) {
-    List<Integer> shards = isSharded(side) ? shards(side) : List.of(side.shard());
+  /** Reads all shards of a store completely. Throws {@code Corrupt} on damage. */
+  public static Maintenance.Verification verify(StoreLocation location, StorageContext context) {
+    List<Integer> shards = isSharded(location) ? shards(location) : List.of(location.shard());
     long records = 0;
     long bytes = 0;
     for (int shard : shards) {
-      try (Storage store = read(side.withShard(shard), context)) {
+      try (Storage store = read(location.withShard(shard), context)) {
         Maintenance.Verification verified = store.maintenance().verify();
         records += verified.records();
         bytes += verified.bytes();
@@ -123,59 +119,58 @@ public final class OfflineStore {
     return new Maintenance.Verification(records, bytes);
   }
 
-  private static int shard(Side side, ShardFiles files) {
-    List<Integer> present = files.present(side.settings());
-    if (side.shard() == Side.ONLY_SHARD && present.size() != 1) {
+  private static int shard(StoreLocation location, ShardFiles files) {
+    List<Integer> present = files.present(location.settings());
+    if (location.shard() == StoreLocation.ONLY_SHARD && present.size() != 1) {
       throw new StorageCopyException(
           Reason.NOT_USABLE,
-          side.name() + " has the shards " + present + ", and one of them goes into a store",
+          location.name() + " has the shards " + present + ", and one of them goes into a store",
           "Name it with --from-shard, and copy each into a store of its own.",
           null);
     }
-    return side.shard() == Side.ONLY_SHARD ? present.getFirst() : side.shard();
+    return location.shard() == StoreLocation.ONLY_SHARD ? present.getFirst() : location.shard();
   }
 
-  static <T> T opening(Side side, Supplier<T> work) {
+  static <T> T translateErrors(StoreLocation location, Supplier<T> work) {
     try {
       return work.get();
     } catch (StorageException e) {
       throw new StorageCopyException(
-          Reason.NOT_USABLE, side.name() + ": " + e.getMessage(), e.remedy(), e);
+          Reason.NOT_USABLE, location.name() + ": " + e.getMessage(), e.remedy(), e);
     } catch (IllegalArgumentException e) {
       throw new StorageCopyException(
           Reason.NOT_USABLE,
-          side.name() + ": " + e.getMessage(),
+          location.name() + ": " + e.getMessage(),
           "Correct the settings of this store.",
           e);
     }
   }
 
-  /**
-   * Returns the settings with retention disabled.
-   */
-  private static StorageSettings unforgetting(StorageProvider engine, StorageSettings settings) {
+  /** Returns the settings with retention disabled. */
+  private static StorageSettings withoutRetention(
+      StorageProvider engine, StorageSettings settings) {
     Map<String, String> options = new HashMap<>(settings.options());
     if (engine.options().stream().anyMatch(option -> option.key().equals(RETENTION_INTERVAL))) {
       options.put(RETENTION_INTERVAL, "0");
     }
-    return settings.withDecisionRetention(FOR_EVER).withOptions(options);
+    return settings.withDecisionRetention(UNLIMITED_RETENTION).withOptions(options);
   }
 
-  private static StorageProvider engine(Side side) {
+  private static StorageProvider engine(StoreLocation location) {
     StorageProvider engine;
     try {
       engine =
-          NodeParts.engine(
-              side.type(),
+          NodeBootstrap.engine(
+              location.type(),
               ServiceLoader.load(StorageProvider.class, OfflineStore.class.getClassLoader()));
     } catch (NodeStartException e) {
       throw new StorageCopyException(
           Reason.NOT_USABLE, e.what() + ": " + e.where() + ": " + e.why(), e.remedy(), e);
     }
-    if (side.shard() != Side.ONLY_SHARD && engine.shardFiles().isEmpty()) {
+    if (location.shard() != StoreLocation.ONLY_SHARD && engine.shardFiles().isEmpty()) {
       throw new StorageCopyException(
           Reason.NOT_USABLE,
-          "a store of the engine " + side.type() + " is one by itself, without numbered shards",
+          "a store of the engine " + location.type() + " is one by itself, without numbered shards",
           "Leave the shard's number out.",
           null);
     }

@@ -7,7 +7,9 @@ import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard whose lease this server holds. No other server can acquire the shard before the lease expires. After the expiry, the node rejects requests until the lease is renewed, so a server that was paused detects by its clock alone that it may have been replaced. Thread-safe.
+ * A shard whose lease this server holds. No other server can acquire the shard before the lease
+ * expires. After the expiry, the node rejects requests until the lease is renewed, so a server that
+ * was paused detects by its clock alone that it may have been replaced. Thread-safe.
  */
 final class OwnedShard {
 
@@ -31,18 +33,19 @@ final class OwnedShard {
     return lease.shard();
   }
 
-  void extended(long toNanos) {
+  void extendUntil(long toNanos) {
     untilNanos = toNanos;
   }
 
-  boolean current(long nowNanos) {
+  boolean isLeaseValid(long nowNanos) {
     return !lost && nowNanos - untilNanos < 0;
   }
 
   /**
-   * Records that a newer lease exists, possibly of this same server. The node no longer serves requests.
+   * Records that a newer lease exists, possibly of this same server. The node no longer serves
+   * requests.
    */
-  void lose() {
+  void markLost() {
     lost = true;
   }
 
@@ -50,35 +53,32 @@ final class OwnedShard {
     return lost;
   }
 
-  void serving(EscrowNode started) {
+  void setNode(EscrowNode started) {
     node = started;
   }
 
-  /**
-   * Records that the node has started or has failed to start.
-   */
+  /** Records that the node has started or has failed to start. */
   void endOpening() {
     opened.countDown();
   }
 
   /**
-   * Waits until the node has released its ports. The timeout applies once to the node's start and once to its shutdown.
+   * Waits until the node has released its ports. The timeout applies once to the node's start and
+   * once to its shutdown.
    */
-  boolean awaitSilence(Duration atMost) {
-    if (!Deadline.await(opened, atMost)) {
+  boolean awaitListenersClosed(Duration timeout) {
+    if (!ShutdownDeadline.await(opened, timeout)) {
       return false;
     }
     EscrowNode served = node;
-    return served == null || served.awaitSilence(atMost);
+    return served == null || served.awaitListenersClosed(timeout);
   }
 
   @Nullable EscrowNode node() {
     return node;
   }
 
-  /**
-   * Returns true for the first caller, which must close the node.
-   */
+  /** Returns true for the first caller, which must close the node. */
   synchronized boolean beginClosing() {
     boolean first = !closing;
     closing = true;
@@ -89,14 +89,12 @@ final class OwnedShard {
     return closing;
   }
 
-  /**
-   * Returns the address at which clients reach the shard; empty while the shard is not served.
-   */
+  /** Returns the address at which clients reach the shard; empty while the shard is not served. */
   String address() {
     EscrowNode serving = node;
     if (serving == null || closing) {
       return "";
     }
-    return StoredAddresses.text(serving.broker().identity().address());
+    return StoredAddresses.text(serving.messageBroker().identity().address());
   }
 }

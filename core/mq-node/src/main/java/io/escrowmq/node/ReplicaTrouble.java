@@ -11,34 +11,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/**
- * A problem with a store's replicas, and the remedy for operators.
- */
+/** A problem with a store's replicas, and the remedy for operators. */
 public record ReplicaTrouble(String text, String remedy) {
 
   public ReplicaTrouble {
     remedy = OwnCommand.in(remedy);
   }
 
-  /**
-   * Tolerates the brief lag of a replica on a busy machine.
-   */
-  private static final long MOST_BEHIND_MS = Duration.ofSeconds(10).toMillis();
+  /** Tolerates the brief lag of a replica on a busy machine. */
+  private static final long MAX_LAG_MS = Duration.ofSeconds(10).toMillis();
 
   private static final String STOP_NO_OTHER = " Stop no other server until it is up to date.";
 
-  private static final ReplicaTrouble PAIR =
+  private static final ReplicaTrouble TWO_MEMBERS =
       new ReplicaTrouble(
           "the store has two members and needs both",
           "Stop neither. './mq cluster member add HOST:PORT' adds a third one.");
 
-  /**
-   * One member's replica of one shard.
-   */
-  private record Copy(int shard, Replica replica) {}
+  /** One member's replica of one shard. */
+  private record ShardReplica(int shard, Replica replica) {}
 
   /**
-   * Returns all problems, starting with those that make a shard unavailable. Empty if any one server can safely be stopped.
+   * Returns all problems, starting with those that make a shard unavailable. Empty if any one
+   * server can safely be stopped.
    */
   static List<ReplicaTrouble> of(List<ShardReplicas> shards) {
     List<ReplicaTrouble> all = new ArrayList<>();
@@ -48,19 +43,19 @@ public record ReplicaTrouble(String text, String remedy) {
     shards.stream()
         .filter(shard -> shard.leader().isPresent() && shard.replicas().size() == 2)
         .findFirst()
-        .ifPresent(_ -> all.add(PAIR));
-    Map<String, List<Copy>> byMember = new LinkedHashMap<>();
+        .ifPresent(_ -> all.add(TWO_MEMBERS));
+    Map<String, List<ShardReplica>> byMember = new LinkedHashMap<>();
     for (ShardReplicas shard : shards) {
       for (Replica replica : shard.replicas()) {
         byMember
             .computeIfAbsent(replica.member(), _ -> new ArrayList<>())
-            .add(new Copy(shard.shard(), replica));
+            .add(new ShardReplica(shard.shard(), replica));
       }
     }
     Map<String, String> refusals = new LinkedHashMap<>();
     shards.forEach(shard -> refusals.putAll(shard.refusals()));
     refusals.forEach((member, reason) -> all.add(refusing(member, reason)));
-    byMember.forEach((member, copies) -> ofMember(member, copies, all));
+    byMember.forEach((member, replicas) -> ofMember(member, replicas, all));
     return List.copyOf(all);
   }
 
@@ -71,24 +66,27 @@ public record ReplicaTrouble(String text, String remedy) {
   }
 
   private static ReplicaTrouble leaderless(ShardReplicas shard) {
-    long there = shard.replicas().stream().filter(Replica::connected).count();
+    long connected = shard.replicas().stream().filter(Replica::connected).count();
     int members = shard.replicas().size();
     return new ReplicaTrouble(
         "shard %s has no leader; %s of its %s members are there"
-            .formatted(shard.shard(), there, members),
+            .formatted(shard.shard(), connected, members),
         "It needs %s of them: start the others. If they run, their logs say what they wait for."
             .formatted(members / 2 + 1));
   }
 
-  private static void ofMember(String address, List<Copy> copies, List<ReplicaTrouble> all) {
-    boolean witness = copies.stream().anyMatch(copy -> copy.replica().witness());
+  private static void ofMember(
+      String address, List<ShardReplica> replicas, List<ReplicaTrouble> all) {
+    boolean witness = replicas.stream().anyMatch(shardReplica -> shardReplica.replica().witness());
     String member = (witness ? "witness " : "member ") + address;
-    List<Copy> silent = those(copies, it -> it.role() != Role.UNKNOWN && !it.connected());
-    List<Copy> joining = those(copies, it -> it.role() == Role.JOINING && it.connected());
-    List<Copy> behind =
-        those(
-            copies,
-            it -> it.role() == Role.FOLLOWER && it.connected() && it.behindMs() > MOST_BEHIND_MS);
+    List<ShardReplica> silent =
+        matching(replicas, it -> it.role() != Role.UNKNOWN && !it.connected());
+    List<ShardReplica> joining =
+        matching(replicas, it -> it.role() == Role.JOINING && it.connected());
+    List<ShardReplica> lagging =
+        matching(
+            replicas,
+            it -> it.role() == Role.FOLLOWER && it.connected() && it.behindMs() > MAX_LAG_MS);
     if (!silent.isEmpty()) {
       all.add(
           new ReplicaTrouble(
@@ -102,27 +100,33 @@ public record ReplicaTrouble(String text, String remedy) {
                   .formatted(member, names(joining)),
               "Wait." + STOP_NO_OTHER));
     }
-    if (!behind.isEmpty()) {
+    if (!lagging.isEmpty()) {
       all.add(
           new ReplicaTrouble(
-              "%s is %s s behind in %s".formatted(member, seconds(behind), names(behind)),
+              "%s is %s s behind in %s".formatted(member, seconds(lagging), names(lagging)),
               "If that grows, its disk or its network is too slow: './mq doctor' there measures the"
                   + " disk."
                   + STOP_NO_OTHER));
     }
   }
 
-  private static List<Copy> those(List<Copy> copies, Predicate<Replica> wanted) {
-    return copies.stream().filter(copy -> wanted.test(copy.replica())).toList();
+  private static List<ShardReplica> matching(
+      List<ShardReplica> replicas, Predicate<Replica> wanted) {
+    return replicas.stream().filter(shardReplica -> wanted.test(shardReplica.replica())).toList();
   }
 
-  private static long seconds(List<Copy> copies) {
-    long ms = copies.stream().mapToLong(copy -> copy.replica().behindMs()).max().orElse(0);
+  private static long seconds(List<ShardReplica> replicas) {
+    long ms =
+        replicas.stream()
+            .mapToLong(shardReplica -> shardReplica.replica().behindMs())
+            .max()
+            .orElse(0);
     return Duration.ofMillis(ms).toSeconds();
   }
 
-  private static String names(List<Copy> copies) {
-    List<String> shards = copies.stream().map(copy -> Integer.toString(copy.shard())).toList();
+  private static String names(List<ShardReplica> replicas) {
+    List<String> shards =
+        replicas.stream().map(shardReplica -> Integer.toString(shardReplica.shard())).toList();
     return (shards.size() == 1 ? "shard " : "shards ") + String.join(", ", shards);
   }
 }

@@ -9,20 +9,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 
-/**
- * A running server, either standalone or one of several on a shared store. Thread-safe.
- */
+/** A running server, either standalone or one of several on a shared store. Thread-safe. */
 public sealed interface RunningServer extends AutoCloseable permits EscrowNode, EscrowCluster {
 
-  /**
-   * Returns the settings with which the server was started.
-   */
+  /** Returns the settings with which the server was started. */
   NodeSettings settings();
 
-  /**
-   * Returns the services through which operators administer the server.
-   */
-  BrokerServices door();
+  /** Returns the services through which operators administer the server. */
+  BrokerServices services();
 
   /** Listening addresses by role, for example {@code nameServer} and {@code remoting}. */
   Map<String, InetSocketAddress> endpoints();
@@ -32,23 +26,21 @@ public sealed interface RunningServer extends AutoCloseable permits EscrowNode, 
    */
   NodeHealth health();
 
-  /**
-   * Returns the failures that an acknowledged message survives. Cheap.
-   */
+  /** Returns the failures that an acknowledged message survives. Cheap. */
   Set<Mishap> survives();
 
-  /**
-   * Returns the means to back up the running store; empty if the server cannot make backups.
-   */
+  /** Returns the means to back up the running store; empty if the server cannot make backups. */
   Optional<Snapshots> snapshots();
 
   /**
-   * Returns the gauges and counters of all components. Each name is prefixed with {@code storage-}, {@code broker-} or the protocol's id. Cheap.
+   * Returns the gauges and counters of all components. Each name is prefixed with {@code storage-},
+   * {@code broker-} or the protocol's id. Cheap.
    */
   SortedMap<String, Long> statistics();
 
   /**
-   * Completes the accepted requests within the configured grace period, then closes everything. Idempotent; a second caller waits for the first. Never throws.
+   * Completes the accepted requests within the configured grace period, then closes everything.
+   * Idempotent; a second caller waits for the first. Never throws.
    */
   @Override
   void close();

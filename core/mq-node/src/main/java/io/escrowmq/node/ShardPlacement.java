@@ -8,30 +8,30 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Decides which shards a server leaves or hands over to other servers. Used by the thread of the {@link ShardKeeper}.
+ * Decides which shards a server leaves or hands over to other servers. Used by the thread of the
+ * {@link ShardLeaseManager}.
  */
 final class ShardPlacement {
 
   private final SharedStore store;
   private final String server;
-  private final RouteAges routes;
-  private final int patience;
+  private final RoutePropagationTracker routes;
+  private final int maxFreeRounds;
   private final Map<Integer, Integer> freeRounds = new ConcurrentHashMap<>();
   private volatile boolean drained;
 
   /**
-   * Creates a placement that leaves a free shard to other servers for {@code patience} rounds.
+   * Creates a placement that leaves a free shard to other servers for {@code maxFreeRounds} rounds.
    */
-  ShardPlacement(SharedStore store, String server, RouteAges routes, int patience) {
+  ShardPlacement(
+      SharedStore store, String server, RoutePropagationTracker routes, int maxFreeRounds) {
     this.store = store;
     this.server = server;
     this.routes = routes;
-    this.patience = patience;
+    this.maxFreeRounds = maxFreeRounds;
   }
 
-  /**
-   * Sets whether this server is drained. May be called from any thread.
-   */
+  /** Sets whether this server is drained. May be called from any thread. */
   void drain(boolean wanted) {
     drained = wanted;
   }
@@ -40,29 +40,30 @@ final class ShardPlacement {
     return drained;
   }
 
-  /**
-   * Records the current shard states. Called in each round.
-   */
-  void look(List<ShardState> shards) {
-    routes.look(shards);
+  /** Records the current shard states. Called in each round. */
+  void update(List<ShardState> shards) {
+    routes.update(shards);
     shards.stream()
         .filter(shard -> shard.current() && !shard.server().isEmpty())
         .forEach(shard -> freeRounds.remove(shard.shard()));
   }
 
   /**
-   * Whether to leave a free shard to other servers. Called in each round; {@code hasMore} is true if another server has fewer shards.
+   * Whether to leave a free shard to other servers. Called in each round; {@code hasMore} is true
+   * if another server has fewer shards.
    */
-  boolean isForOthers(int shard, boolean hasMore) {
-    boolean nobodyElseTakesIt = freeRounds.merge(shard, 1, Integer::sum) > patience;
-    return (drained || hasMore) && !nobodyElseTakesIt && !store.placesShards();
+  boolean shouldLeaveToOthers(int shard, boolean hasMore) {
+    boolean unclaimed = freeRounds.merge(shard, 1, Integer::sum) > maxFreeRounds;
+    return (drained || hasMore) && !unclaimed && !store.placesShards();
   }
 
   /**
-   * Whether a locally served shard should move to another server. The move waits until clients know the addresses of all other shards, which they use in the meantime, unless the shard rejects messages here.
+   * Whether a locally served shard should move to another server. The move waits until clients know
+   * the addresses of all other shards, which they use in the meantime, unless the shard rejects
+   * messages here.
    */
-  boolean isToGo(int shard, List<ServerState> servers) {
-    if (!routes.areKnownWithout(shard) && !takesNoMessages(shard)) {
+  boolean shouldHandOver(int shard, List<ServerState> servers) {
+    if (!routes.areKnownWithout(shard) && !rejectsMessages(shard)) {
       return false;
     }
     return store.placesShards()
@@ -70,14 +71,14 @@ final class ShardPlacement {
         : servers.stream().anyMatch(other -> other.takesShards() && !other.name().equals(server));
   }
 
-  private boolean takesNoMessages(int shard) {
+  private boolean rejectsMessages(int shard) {
     return store.replicas().stream()
-        .filter(copies -> copies.shard() == shard)
-        .anyMatch(copies ->
-            copies
+        .filter(shardReplicas -> shardReplicas.shard() == shard)
+        .anyMatch(shardReplicas ->
+            shardReplicas
                 .leader()
                 .filter(leader -> leader.server().equals(server))
-                .filter(leader -> copies.refusals().containsKey(leader.member()))
+                .filter(leader -> shardReplicas.refusals().containsKey(leader.member()))
                 .isPresent());
   }
 }

@@ -16,71 +16,64 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Copies the data of a stopped server into an empty store of any engine: verifies the source, copies everything, reopens the target and compares it with the source. A server can open the target only after the comparison. Retention is disabled in both stores meanwhile. Single-use and blocking.
+ * Copies the data of a stopped server into an empty store of any engine: verifies the source,
+ * copies everything, reopens the target and compares it with the source. A server can open the
+ * target only after the comparison. Retention is disabled in both stores meanwhile. Single-use and
+ * blocking.
  */
 public final class StorageCopy {
 
-  /**
-   * The remedy for an incomplete target.
-   */
+  /** The remedy for an incomplete target. */
   static final String REMEDY =
       "Delete what is in it (the files of that directory; for jdbc the mq_ tables of its schema)"
           + " and run the command again ('./mq storage copy' or './mq restore'); the source is whole.";
 
-  private final Side from;
-  private final Side to;
+  private final StoreLocation from;
+  private final StoreLocation to;
   private final boolean acceptDegraded;
   private final StorageContext context;
 
   /**
-   * A store, given by its server's settings and a display name without a password. If the directory holds several shards, {@code shard} selects one; {@link #ONLY_SHARD} selects the only shard, or the first shard of a new store.
+   * A store, given by its server's settings and a display name without a password. If the directory
+   * holds several shards, {@code shard} selects one; {@link #ONLY_SHARD} selects the only shard, or
+   * the first shard of a new store.
    */
-  public record Side(String type, StorageSettings settings, String name, int shard) {
+  public record StoreLocation(String type, StorageSettings settings, String name, int shard) {
 
-    /**
-     * Selects the only existing shard.
-     */
+    /** Selects the only existing shard. */
     public static final int ONLY_SHARD = -1;
 
-    /**
-     * Creates the location of a store that has no other shards beside it.
-     */
-    public Side(String type, StorageSettings settings, String name) {
+    /** Creates the location of a store that has no other shards beside it. */
+    public StoreLocation(String type, StorageSettings settings, String name) {
       this(type, settings, name, ONLY_SHARD);
     }
 
-    /**
-     * Returns a copy for another shard.
-     */
-    public Side withShard(int other) {
-      return new Side(type, settings, name, other);
+    /** Returns a copy for another shard. */
+    public StoreLocation withShard(int other) {
+      return new StoreLocation(type, settings, name, other);
     }
   }
 
-  /**
-   * Receives the progress of a copy.
-   */
+  /** Receives the progress of a copy. */
   public interface Progress extends CopyListener {
 
-    /**
-     * Reports the start of the next phase.
-     */
-    void begins(String what);
+    /** Reports the start of the next phase. */
+    void onPhase(String description);
   }
 
   /**
-   * Creates a copy without starting it. {@code acceptDegraded} allows copying from a source whose engine is degraded.
+   * Creates a copy without starting it. {@code acceptDegraded} allows copying from a source whose
+   * engine is degraded.
    */
-  public StorageCopy(Side from, Side to, boolean acceptDegraded, StorageContext context) {
+  public StorageCopy(
+      StoreLocation from, StoreLocation to, boolean acceptDegraded, StorageContext context) {
     this.from = from;
     this.to = to;
     this.acceptDegraded = acceptDegraded;
     this.context = context;
   }
 
-  /**
-   * Copies and compares. Throws if the copy is impossible or differs from the source.
-   */
+  /** Copies and compares. Throws if the copy is impossible or differs from the source. */
   public CopyFigures run(Progress progress) {
     if (from.type().equals(to.type())
         && from.name().equals(to.name())
@@ -96,21 +89,21 @@ public final class StorageCopy {
           null);
     }
     try (Storage source = OfflineStore.read(from, context)) {
-      progress.begins("verifying " + from.name());
+      progress.onPhase("verifying " + from.name());
       checkSource(source);
-      progress.begins("copying into " + to.name());
-      if (!OfflineStore.take(from, source, to)) {
+      progress.onPhase("copying into " + to.name());
+      if (!OfflineStore.adoptFiles(from, source, to)) {
         copy(source, progress);
       }
       // Reopen the target, so that the comparison sees the data that a server would see.
       try (Storage target = OfflineStore.open(to, context)) {
         if (CopyMark.of(target).isEmpty()) {
-          CopyMark.set(
-              target, from.name()); // adopted files are compared like any other copy
+          CopyMark.set(target, from.name()); // adopted files are compared like any other copy
         }
-        progress.begins("comparing " + to.name() + " with " + from.name());
-        CopyFigures same = copying(() -> new StoreComparison(source, target, progress).run());
-        copying(() -> {
+        progress.onPhase("comparing " + to.name() + " with " + from.name());
+        CopyFigures same =
+            translateErrors(() -> new StoreComparison(source, target, progress).run());
+        translateErrors(() -> {
           CopyMark.clear(target);
           return same;
         });
@@ -122,7 +115,7 @@ public final class StorageCopy {
   private void copy(Storage source, Progress progress) {
     try (Storage target = OfflineStore.open(to, context)) {
       checkTarget(target);
-      copying(() -> new StoreCopy(source, target, progress).run(from.name()));
+      translateErrors(() -> new StoreCopy(source, target, progress).run(from.name()));
     }
   }
 
@@ -138,11 +131,11 @@ public final class StorageCopy {
           null);
     }
     StorageHealth health = source.maintenance().health();
-    boolean inOrder =
+    boolean healthy =
         health.state() == StorageHealth.State.UP
             || health.state() == StorageHealth.State.DEGRADED && acceptDegraded
             || health.state() == StorageHealth.State.READ_ONLY && OfflineStore.isSharded(from);
-    if (!inOrder) {
+    if (!healthy) {
       throw new StorageCopyException(
           Reason.NOT_USABLE,
           from.name() + " is " + health.state() + ": " + health.reason(),
@@ -152,7 +145,7 @@ public final class StorageCopy {
                   : ""),
           null);
     }
-    OfflineStore.opening(from, () -> source.maintenance().verify());
+    OfflineStore.translateErrors(from, () -> source.maintenance().verify());
   }
 
   private void checkTarget(Storage target) {
@@ -181,7 +174,7 @@ public final class StorageCopy {
     }
   }
 
-  private <T> T copying(Supplier<T> work) {
+  private <T> T translateErrors(Supplier<T> work) {
     try {
       return work.get();
     } catch (CopyFailure e) {

@@ -1,5 +1,15 @@
 /**
- * One EscrowMQ node in plain Java: an engine and protocols discovered through {@link java.util.ServiceLoader}, the broker between them, and their life cycle. <p>Start at {@link io.escrowmq.node.EscrowNode}. A test or an application embeds a node with {@code EscrowNode.start(NodeSettings.defaults(directory))}; the server adds configuration, health and metrics to the same class. A {@link io.escrowmq.node.NodeStartException} gives the reason and the remedy for a failed start. <p>{@link io.escrowmq.node.EscrowCluster} starts one of several servers on a shared store instead. {@link io.escrowmq.node.ShardKeeper} manages that server's leases, and each owned shard is an {@code EscrowNode}.
+ * One EscrowMQ node in plain Java: an engine and protocols discovered through {@link
+ * java.util.ServiceLoader}, the broker between them, and their life cycle.
+ *
+ * <p>Start at {@link io.escrowmq.node.EscrowNode}. A test or an application embeds a node with
+ * {@code EscrowNode.start(NodeSettings.defaults(directory))}; the server adds configuration, health
+ * and metrics to the same class. A {@link io.escrowmq.node.NodeStartException} gives the reason and
+ * the remedy for a failed start.
+ *
+ * <p>{@link io.escrowmq.node.EscrowCluster} starts one of several servers on a shared store
+ * instead. {@link io.escrowmq.node.ShardLeaseManager} manages that server's leases, and each owned
+ * shard is an {@code EscrowNode}.
  */
 @NullMarked
 package io.escrowmq.node;

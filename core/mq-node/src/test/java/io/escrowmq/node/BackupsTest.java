@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.escrowmq.node.StorageCopy.Side;
+import io.escrowmq.node.StorageCopy.StoreLocation;
 import io.escrowmq.node.StorageCopyException.Reason;
 import io.escrowmq.node.backup.BackupException;
+import io.escrowmq.node.backup.BackupManager;
 import io.escrowmq.node.backup.BackupRestore;
 import io.escrowmq.node.backup.BackupRestore.Restored;
 import io.escrowmq.node.backup.BackupState;
 import io.escrowmq.node.backup.BackupState.Phase;
-import io.escrowmq.node.backup.Backups;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.MessageProperties;
@@ -55,7 +55,7 @@ final class BackupsTest {
     check(restore(ofRocks, side("rocksdb", "d")), side("rocksdb", "d"));
     try (EscrowNode node = EscrowNode.start(settings(side("commitlog", "a")))) {
       send(node, Map.of());
-      assertThat(node.broker().offsets().bounds(QUEUE).max()).isEqualTo(MESSAGES + 1);
+      assertThat(node.messageBroker().offsets().bounds(QUEUE).max()).isEqualTo(MESSAGES + 1);
     }
     // A second time: the first store has changed nothing in the backup.
     check(restore(ofFiles, side("commitlog", "e")), side("commitlog", "e"));
@@ -66,31 +66,32 @@ final class BackupsTest {
 
   @Test
   void whatCannotBeBackedUpIsSaidAndLeavesNothing() throws Exception {
-    Side side = side("commitlog", "data");
+    StoreLocation storeLocation = side("commitlog", "data");
     CompletableFuture<Void> mayGoOn = new CompletableFuture<>();
     StorageContext waiting = new StorageContext(new WaitingClock(mayGoOn), Disk.real());
-    try (EscrowNode node = EscrowNode.start(settings(side));
-        Backups backups = new Backups(directory.resolve("backups"), waiting)) {
+    try (EscrowNode node = EscrowNode.start(settings(storeLocation));
+        BackupManager backupManager = new BackupManager(directory.resolve("backups"), waiting)) {
       fill(node);
       Files.createDirectories(directory.resolve("backups").resolve("taken"));
-      refused(backups, node, "taken", BackupException.Reason.EXISTS);
+      refused(backupManager, node, "taken", BackupException.Reason.EXISTS);
       for (String outside : List.of("../x", "/tmp/x", "a/b", ".", "..", "", "a\nb", "\0")) {
-        refused(backups, node, outside, BackupException.Reason.NOT_ALLOWED);
+        refused(backupManager, node, outside, BackupException.Reason.NOT_ALLOWED);
       }
-      BackupState begun = backups.begin(node, Optional.of("one"), true);
+      BackupState begun = backupManager.begin(node, Optional.of("one"), true);
       assertThat(begun.phase()).isEqualTo(Phase.RUNNING);
-      refused(backups, node, "two", BackupException.Reason.BUSY);
+      refused(backupManager, node, "two", BackupException.Reason.BUSY);
       mayGoOn.complete(null);
-      assertThat(finished(backups, "one").failure()).isEmpty();
-      assertThat(backups.find("taken")).isEmpty();
-      assertThat(backups.find("../data")).isEmpty();
+      assertThat(finished(backupManager, "one").failure()).isEmpty();
+      assertThat(backupManager.find("taken")).isEmpty();
+      assertThat(backupManager.find("../data")).isEmpty();
 
       Path file = Files.createFile(directory.resolve("a-file"));
-      try (Backups nowhere = new Backups(file.resolve("backups"), StorageContext.system())) {
+      try (BackupManager nowhere =
+          new BackupManager(file.resolve("backups"), StorageContext.system())) {
         var _ = nowhere.begin(node, Optional.of("one"), false);
         assertThat(finished(nowhere, "one").failure()).isPresent();
       }
-      try (Stream<Path> left = Files.list(side.settings().directory())) {
+      try (Stream<Path> left = Files.list(storeLocation.settings().directory())) {
         assertThat(left.map(path -> path.getFileName().toString()))
             .containsExactlyInAnyOrder("LOCK", "durable-mark", "log", "views");
       }
@@ -100,7 +101,7 @@ final class BackupsTest {
   @Test
   void aBackupThatIsNotWholeIsNotRestored() throws Exception {
     Path backup = backup(side("commitlog", "data"), "backup");
-    Side to = side("commitlog", "to");
+    StoreLocation to = side("commitlog", "to");
     refused(directory.resolve("none"), to, Reason.NO_SOURCE, "is no backup");
 
     Path manifest = backup.resolve("manifest");
@@ -129,12 +130,13 @@ final class BackupsTest {
   }
 
   /** Fills a node and makes a backup of it while more messages come. */
-  private Path backup(Side side, String name) throws Exception {
-    try (EscrowNode node = EscrowNode.start(settings(side));
-        Backups backups = new Backups(directory.resolve("backups"), StorageContext.system())) {
+  private Path backup(StoreLocation storeLocation, String name) throws Exception {
+    try (EscrowNode node = EscrowNode.start(settings(storeLocation));
+        BackupManager backupManager =
+            new BackupManager(directory.resolve("backups"), StorageContext.system())) {
       fill(node);
-      var _ = backups.begin(node, Optional.of(name), false);
-      BackupState made = finished(backups, name);
+      var _ = backupManager.begin(node, Optional.of(name), false);
+      BackupState made = finished(backupManager, name);
       assertThat(made.failure()).isEmpty();
       assertThat(made.takenAt()).isPresent();
       send(node, Map.of());
@@ -142,10 +144,11 @@ final class BackupsTest {
     }
   }
 
-  private static BackupState finished(Backups backups, String name) {
+  private static BackupState finished(BackupManager backupManager, String name) {
     return await()
         .atMost(Duration.ofMinutes(3))
-        .until(() -> backups.find(name).orElseThrow(), state -> state.phase() != Phase.RUNNING);
+        .until(
+            () -> backupManager.find(name).orElseThrow(), state -> state.phase() != Phase.RUNNING);
   }
 
   private static void fill(EscrowNode node) throws Exception {
@@ -161,24 +164,26 @@ final class BackupsTest {
   }
 
   private static void send(EscrowNode node, Map<String, String> properties) throws Exception {
-    var _ = SampleSend.send(node.broker(), 0, properties, new byte[] {1}).get(60, TimeUnit.SECONDS);
+    var _ =
+        SampleSend.send(node.messageBroker(), 0, properties, new byte[] {1})
+            .get(60, TimeUnit.SECONDS);
   }
 
-  private static Restored restore(Path backup, Side to) {
+  private static Restored restore(Path backup, StoreLocation to) {
     return new BackupRestore(backup, to, StorageContext.system()).run(new Quiet());
   }
 
-  private static void check(Restored restored, Side side) {
+  private static void check(Restored restored, StoreLocation storeLocation) {
     assertThat(restored.records()).isGreaterThanOrEqualTo(MESSAGES);
-    try (Storage storage = OfflineStore.open(side, StorageContext.system())) {
+    try (Storage storage = OfflineStore.open(storeLocation, StorageContext.system())) {
       assertThat(storage.log().bounds(QUEUE).max()).isEqualTo(MESSAGES);
       assertThat(storage.escrow().scan(HoldKind.TRANSACTION, Optional.empty(), 10)).hasSize(1);
     }
   }
 
   private static void refused(
-      Backups backups, EscrowNode node, String name, BackupException.Reason reason) {
-    assertThatThrownBy(() -> backups.begin(node, Optional.of(name), false))
+      BackupManager backupManager, EscrowNode node, String name, BackupException.Reason reason) {
+    assertThatThrownBy(() -> backupManager.begin(node, Optional.of(name), false))
         .isInstanceOfSatisfying(
             BackupException.class,
             e -> {
@@ -187,7 +192,7 @@ final class BackupsTest {
             });
   }
 
-  private static void refused(Path backup, Side to, Reason reason, String message)
+  private static void refused(Path backup, StoreLocation to, Reason reason, String message)
       throws IOException {
     assertThatThrownBy(() -> restore(backup, to))
         .isInstanceOfSatisfying(
@@ -199,7 +204,7 @@ final class BackupsTest {
             });
   }
 
-  private Side side(String type, String name) {
+  private StoreLocation side(String type, String name) {
     Path home = directory.resolve(name).resolve(type);
     Map<String, String> options =
         switch (type) {
@@ -211,17 +216,17 @@ final class BackupsTest {
                   "ring-bytes", "8388608");
           default -> Map.of();
         };
-    return new Side(
+    return new StoreLocation(
         type, StorageSettings.defaults(home).withOptions(options), type + " in " + home);
   }
 
-  private static NodeSettings settings(Side side) {
-    NodeSettings defaults = NodeSettings.defaults(side.settings().directory());
+  private static NodeSettings settings(StoreLocation storeLocation) {
+    NodeSettings defaults = NodeSettings.defaults(storeLocation.settings().directory());
     return new NodeSettings(
         defaults.bindAddress(),
         defaults.advertisedAddress(),
-        side.type(),
-        side.settings(),
+        storeLocation.type(),
+        storeLocation.settings(),
         defaults.broker(),
         List.of(),
         Map.of("remoting", Map.of("enabled", "false")),
@@ -248,7 +253,7 @@ final class BackupsTest {
     private final List<String> works = new ArrayList<>();
 
     @Override
-    public void begins(String what) {
+    public void onPhase(String what) {
       works.add(what);
     }
 

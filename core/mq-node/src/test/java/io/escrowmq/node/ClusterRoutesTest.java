@@ -3,9 +3,9 @@ package io.escrowmq.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.escrowmq.broker.Broker;
+import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.StoredAddresses;
-import io.escrowmq.node.ShardKeeper.ClusterView;
+import io.escrowmq.node.ShardLeaseManager.ClusterView;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -57,9 +57,10 @@ final class ClusterRoutesTest {
           new InMemoryStorageProvider()
               .open(NodeSettings.defaults(directory).storage(), StorageContext.system());
       storages.add(storage);
-      try (Broker broker =
-          Broker.start(NodeSettings.defaults(directory).broker(), storage, TimeSource.system())) {
-        broker.topics().createOrUpdate(TopicConfig.of(TOPIC, 4));
+      try (MessageBroker messageBroker =
+          MessageBroker.start(
+              NodeSettings.defaults(directory).broker(), storage, TimeSource.system())) {
+        messageBroker.topics().createOrUpdate(TopicConfig.of(TOPIC, 4));
       }
       StoredAddresses.write(
           storage,
@@ -101,10 +102,10 @@ final class ClusterRoutesTest {
 
   @Test
   void aTopicOnlyOnTheShardThatMovesIsThere() {
-    try (Broker broker =
-        Broker.start(
+    try (MessageBroker messageBroker =
+        MessageBroker.start(
             NodeSettings.defaults(directory).broker(), storages.get(1), TimeSource.system())) {
-      broker.topics().createOrUpdate(TopicConfig.of("invoices", 1));
+      messageBroker.topics().createOrUpdate(TopicConfig.of("invoices", 1));
     }
     shards = List.of(served(0), new ShardState(1, "", 8, "", false));
     assertThat(addresses(routes.of("invoices"))).containsExactly("192.0.2.9:2");

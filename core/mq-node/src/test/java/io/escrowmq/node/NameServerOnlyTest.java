@@ -28,9 +28,9 @@ final class NameServerOnlyTest {
   void aBlockingCallThrows() {
     assertThatThrownBy(() -> nameServer.refusing(OffsetServices.class).at(0))
         .isInstanceOf(BrokerException.class)
-        .hasMessage(nameServer.refusal().getMessage());
+        .hasMessage(nameServer.rejection().getMessage());
     assertThatThrownBy(() -> nameServer.operations().groups().list())
-        .hasMessage(nameServer.refusal().getMessage());
+        .hasMessage(nameServer.rejection().getMessage());
   }
 
   @Test
@@ -49,7 +49,7 @@ final class NameServerOnlyTest {
             assertThatThrownBy(stage.toCompletableFuture()::join)
                 .cause()
                 .isInstanceOf(BrokerException.class)
-                .hasMessage(nameServer.refusal().getMessage()));
+                .hasMessage(nameServer.rejection().getMessage()));
   }
 
   @Test

@@ -37,7 +37,7 @@ final class ProtocolAddressTest {
     for (List<ProtocolProvider> protocols :
         List.of(List.of(FIRST, SECOND), List.of(SECOND, FIRST))) {
       try (EscrowNode node = start(NodeSettings.defaults(directory), protocols)) {
-        BrokerIdentity broker = node.broker().identity();
+        BrokerIdentity broker = node.messageBroker().identity();
         assertThat(broker.address()).isEqualTo(CLASSIC);
         assertThat(broker.address("classic")).contains(CLASSIC);
         assertThat(broker.address("light")).contains(LIGHT);
@@ -53,7 +53,7 @@ final class ProtocolAddressTest {
             .withMoreBrokerNames(List.of("second"))
             .withProtocol("classic@second", Map.of());
     try (EscrowNode node = start(settings, List.of(FIRST, SECOND))) {
-      assertThat(node.broker().identity().addresses())
+      assertThat(node.messageBroker().identity().addresses())
           .containsOnly(Map.entry("classic", CLASSIC), Map.entry("light", LIGHT));
     }
   }
@@ -63,11 +63,12 @@ final class ProtocolAddressTest {
     Storage storage =
         new InMemoryStorageProvider()
             .open(NodeSettings.defaults(directory).storage(), StorageContext.system());
-    NodeParts parts = new NodeParts(NodeSettings.defaults(directory), StorageContext.system());
+    NodeBootstrap parts =
+        new NodeBootstrap(NodeSettings.defaults(directory), StorageContext.system());
     try (EscrowNode node =
         parts.start(
             () -> storage, List.of(FIRST, SECOND), Optional.of(new NoRoutes()), () -> true)) {
-      assertThat(node.broker().identity().address()).isEqualTo(CLASSIC);
+      assertThat(node.messageBroker().identity().address()).isEqualTo(CLASSIC);
       assertThat(StoredAddresses.read(storage.tables(), CLASSIC))
           .containsOnly(Map.entry("classic", CLASSIC), Map.entry("light", LIGHT));
       assertThat(StoredAddresses.read(storage.tables(), at(10912)))
@@ -77,7 +78,7 @@ final class ProtocolAddressTest {
   }
 
   private static EscrowNode start(NodeSettings settings, List<ProtocolProvider> protocols) {
-    return new NodeParts(settings.withStorageType(TestEngine.ID), StorageContext.system())
+    return new NodeBootstrap(settings.withStorageType(TestEngine.ID), StorageContext.system())
         .start(List.of(new TestEngine(storage -> storage)), protocols);
   }
 

@@ -35,16 +35,16 @@ final class ShutdownTest {
   @Test
   void acceptedSendsAreFinished() throws Exception {
     EscrowNode node = start(SlowStorage::new, NodeSettings.DEFAULT_SHUTDOWN_GRACE);
-    SampleSend.send(node.broker()).get(60, TimeUnit.SECONDS);
+    SampleSend.send(node.messageBroker()).get(60, TimeUnit.SECONDS);
     List<CompletableFuture<SendReceipt>> accepted = new ArrayList<>();
     for (int i = 0; i < SENDS; i++) {
-      accepted.add(SampleSend.send(node.broker()));
+      accepted.add(SampleSend.send(node.messageBroker()));
     }
     node.close();
     for (CompletableFuture<SendReceipt> send : accepted) {
       assertThat(send).isCompletedWithValueMatching(receipt -> receipt.queueOffset() >= 0);
     }
-    assertThatThrownBy(() -> SampleSend.send(node.broker()).get(60, TimeUnit.SECONDS))
+    assertThatThrownBy(() -> SampleSend.send(node.messageBroker()).get(60, TimeUnit.SECONDS))
         .isInstanceOf(ExecutionException.class)
         .cause()
         .isInstanceOfSatisfying(
@@ -64,7 +64,7 @@ final class ShutdownTest {
   private EscrowNode start(UnaryOperator<Storage> wrapper, Duration grace) {
     NodeSettings settings =
         NodeSettings.defaults(directory).withStorageType(TestEngine.ID).withShutdownGrace(grace);
-    return new NodeParts(settings, StorageContext.system())
+    return new NodeBootstrap(settings, StorageContext.system())
         .start(List.of(new TestEngine(wrapper)), List.of());
   }
 

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.escrowmq.node.StorageCopy.Side;
+import io.escrowmq.node.StorageCopy.StoreLocation;
 import io.escrowmq.node.StorageCopyException.Reason;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.SendReceipt;
@@ -65,12 +65,12 @@ final class StorageCopyTest {
 
   @Test
   void aBrokerGoesOnWithItsDataOnEveryEngine() throws Exception {
-    Side first = side("commitlog", "first");
+    StoreLocation first = side("commitlog", "first");
     Known known = fill(first);
-    List<Side> copies =
+    List<StoreLocation> copies =
         List.of(side("rocksdb", "second"), side("jdbc", "third"), side("commitlog", "fourth"));
-    Side from = first;
-    for (Side to : copies) {
+    StoreLocation from = first;
+    for (StoreLocation to : copies) {
       Notes notes = new Notes();
       CopyFigures figures = new StorageCopy(from, to, false, StorageContext.system()).run(notes);
       assertThat(figures.messages()).isEqualTo(MESSAGES);
@@ -81,10 +81,10 @@ final class StorageCopyTest {
       assertThat(notes.steps).containsEntry(CopyStep.MESSAGES, figures.messages());
       from = to;
     }
-    for (Side copy : copies) {
+    for (StoreLocation copy : copies) {
       assertThat(compare(first, copy).messages()).isEqualTo(MESSAGES);
     }
-    for (Side copy : copies) {
+    for (StoreLocation copy : copies) {
       goesOn(copy, known);
     }
     goesOn(first, known);
@@ -92,22 +92,22 @@ final class StorageCopyTest {
 
   @Test
   void aTargetThatIsNotEmptyIsLeftAlone() throws Exception {
-    Side from = side("commitlog", "from");
-    Side to = side("rocksdb", "to");
+    StoreLocation from = side("commitlog", "from");
+    StoreLocation to = side("rocksdb", "to");
     fill(from);
     try (EscrowNode node = EscrowNode.start(settings(to))) {
-      send(node.broker(), 0, Map.of(), "its own");
+      send(node.messageBroker(), 0, Map.of(), "its own");
     }
     refused(from, to, Reason.NOT_USABLE, "is not empty", "Copy into a new directory");
     try (EscrowNode node = EscrowNode.start(settings(to))) {
-      assertThat(node.broker().offsets().bounds(QUEUE)).isEqualTo(new QueueBounds(0, 1));
+      assertThat(node.messageBroker().offsets().bounds(QUEUE)).isEqualTo(new QueueBounds(0, 1));
     }
   }
 
   @Test
   void aSourceInUseIsRefused() {
-    Side from = side("commitlog", "from");
-    Side to = side("rocksdb", "to");
+    StoreLocation from = side("commitlog", "from");
+    StoreLocation to = side("rocksdb", "to");
     try (EscrowNode node = EscrowNode.start(settings(from))) {
       assertThat(node.health().canSend()).isTrue();
       refused(from, to, Reason.NOT_USABLE, from.settings().directory().toString(), "");
@@ -118,7 +118,7 @@ final class StorageCopyTest {
   @Test
   void aSourceThatIsNotThereIsNotCreated() {
     for (String type : List.of("commitlog", "rocksdb", "jdbc")) {
-      Side from = side(type, "nowhere");
+      StoreLocation from = side(type, "nowhere");
       refused(
           from, side("commitlog", "to"), Reason.NO_SOURCE, "there is no store", "data directory");
       assertThat(directory.resolve("nowhere")).doesNotExist();
@@ -128,14 +128,14 @@ final class StorageCopyTest {
 
   @Test
   void bothSidesCannotBeTheSame() throws Exception {
-    Side from = side("commitlog", "from");
+    StoreLocation from = side("commitlog", "from");
     fill(from);
     refused(from, from, Reason.NOT_USABLE, "both sides are", "two different stores");
   }
 
   @Test
   void aDamagedSourceIsRefused() throws Exception {
-    Side from = side("commitlog", "from");
+    StoreLocation from = side("commitlog", "from");
     fill(from);
     damage(from.settings().directory().resolve("log"));
     refused(from, side("rocksdb", "to"), Reason.NOT_USABLE, "damage", "backup");
@@ -143,10 +143,10 @@ final class StorageCopyTest {
 
   @Test
   void aSourceThatNeedsAttentionIsRefusedUnlessThatIsAccepted() throws Exception {
-    Side healthy = side("commitlog", "from");
+    StoreLocation healthy = side("commitlog", "from");
     fill(healthy);
-    Side from = with(healthy, "disk-expire-percent", "1");
-    Side to = side("rocksdb", "to");
+    StoreLocation from = with(healthy, "disk-expire-percent", "1");
+    StoreLocation to = side("rocksdb", "to");
     refused(from, to, Reason.NOT_USABLE, "is DEGRADED: the file system is", "--accept-degraded");
     CopyFigures figures = new StorageCopy(from, to, true, StorageContext.system()).run(new Notes());
     assertThat(figures.messages()).isEqualTo(MESSAGES);
@@ -154,8 +154,8 @@ final class StorageCopyTest {
 
   @Test
   void aStoreThatWasNotFilledToTheEndDoesNotServe() throws Exception {
-    Side from = side("commitlog", "from");
-    Side to = side("rocksdb", "to");
+    StoreLocation from = side("commitlog", "from");
+    StoreLocation to = side("rocksdb", "to");
     fill(from);
     try (Storage source = open(from);
         Storage target = open(to)) {
@@ -182,10 +182,10 @@ final class StorageCopyTest {
   }
 
   /** Plain, delayed, open, committed and rolled back messages, a consumer's offset, a cut head. */
-  private Known fill(Side side) throws Exception {
+  private Known fill(StoreLocation storeLocation) throws Exception {
     Known known;
-    try (EscrowNode node = EscrowNode.start(settings(side))) {
-      BrokerServices door = node.broker();
+    try (EscrowNode node = EscrowNode.start(settings(storeLocation))) {
+      BrokerServices door = node.messageBroker();
       for (int i = 0; i < PLAIN; i++) {
         send(door, 0, Map.of(MessageProperties.KEYS, "key-" + i), "plain " + i);
       }
@@ -201,7 +201,7 @@ final class StorageCopyTest {
       door.offsets().commit("consumers", QUEUE, 23);
       known = new Known(open, committed, rolledBack);
     }
-    try (Storage storage = open(side)) {
+    try (Storage storage = open(storeLocation)) {
       storage
           .write(WriteBatch.of(new Mutation.Trim(QUEUE, TRIMMED)))
           .toCompletableFuture()
@@ -210,9 +210,9 @@ final class StorageCopyTest {
     return known;
   }
 
-  private void goesOn(Side side, Known known) throws Exception {
-    try (EscrowNode node = EscrowNode.start(settings(side))) {
-      BrokerServices door = node.broker();
+  private void goesOn(StoreLocation storeLocation, Known known) throws Exception {
+    try (EscrowNode node = EscrowNode.start(settings(storeLocation))) {
+      BrokerServices door = node.messageBroker();
       assertThat(door.offsets().bounds(QUEUE)).isEqualTo(new QueueBounds(TRIMMED, PLAIN + 1L));
       assertThat(door.offsets().bounds(OTHER)).isEqualTo(new QueueBounds(0, 1));
       assertThat(door.offsets().committed("consumers", QUEUE, true)).isEqualTo(OptionalLong.of(23));
@@ -284,7 +284,8 @@ final class StorageCopyTest {
         .toString();
   }
 
-  private static void refused(Side from, Side to, Reason reason, String message, String remedy) {
+  private static void refused(
+      StoreLocation from, StoreLocation to, Reason reason, String message, String remedy) {
     assertThatThrownBy(
             () -> new StorageCopy(from, to, false, StorageContext.system()).run(new Notes()))
         .isInstanceOfSatisfying(
@@ -296,22 +297,22 @@ final class StorageCopyTest {
             });
   }
 
-  private static CopyFigures compare(Side a, Side b) {
+  private static CopyFigures compare(StoreLocation a, StoreLocation b) {
     try (Storage first = open(a);
         Storage second = open(b)) {
       return new StoreComparison(first, second, CopyListener.NONE).run();
     }
   }
 
-  private static Storage open(Side side) {
-    return provider(side.type()).open(side.settings(), StorageContext.system());
+  private static Storage open(StoreLocation storeLocation) {
+    return provider(storeLocation.type()).open(storeLocation.settings(), StorageContext.system());
   }
 
   private static StorageProvider provider(String id) {
-    return NodeParts.engine(id, ServiceLoader.load(StorageProvider.class));
+    return NodeBootstrap.engine(id, ServiceLoader.load(StorageProvider.class));
   }
 
-  private Side side(String type, String name) {
+  private StoreLocation side(String type, String name) {
     Path home = directory.resolve(name);
     Map<String, String> options =
         switch (type) {
@@ -323,26 +324,29 @@ final class StorageCopyTest {
                   "ring-bytes", "8388608");
           default -> Map.of();
         };
-    return new Side(type, settings(home, options), type + " in " + home);
+    return new StoreLocation(type, settings(home, options), type + " in " + home);
   }
 
-  private static Side with(Side side, String option, String value) {
-    Map<String, String> options = new HashMap<>(side.settings().options());
+  private static StoreLocation with(StoreLocation storeLocation, String option, String value) {
+    Map<String, String> options = new HashMap<>(storeLocation.settings().options());
     options.put(option, value);
-    return new Side(side.type(), settings(side.settings().directory(), options), side.name());
+    return new StoreLocation(
+        storeLocation.type(),
+        settings(storeLocation.settings().directory(), options),
+        storeLocation.name());
   }
 
   private static StorageSettings settings(Path home, Map<String, String> options) {
     return StorageSettings.defaults(home).withOptions(options);
   }
 
-  private static NodeSettings settings(Side side) {
-    NodeSettings defaults = NodeSettings.defaults(side.settings().directory());
+  private static NodeSettings settings(StoreLocation storeLocation) {
+    NodeSettings defaults = NodeSettings.defaults(storeLocation.settings().directory());
     return new NodeSettings(
         defaults.bindAddress(),
         defaults.advertisedAddress(),
-        side.type(),
-        side.settings(),
+        storeLocation.type(),
+        storeLocation.settings(),
         defaults.broker(),
         List.of(),
         Map.of("remoting", Map.of("enabled", "false")),
@@ -380,7 +384,7 @@ final class StorageCopyTest {
     private final Map<CopyStep, Long> steps = new HashMap<>();
 
     @Override
-    public void begins(String what) {
+    public void onPhase(String what) {
       works.add(what);
     }
 

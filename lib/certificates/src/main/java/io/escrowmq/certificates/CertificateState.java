@@ -7,6 +7,7 @@ import java.util.Optional;
 
 /**
  * The state of the certificate that a port presents.
+ *
  * @param port the purpose of the port
  * @param file the file that contains the certificate
  * @param ends the certificate's expiry time
@@ -16,29 +17,28 @@ import java.util.Optional;
 public record CertificateState(
     String port, String file, Instant ends, Optional<String> problem, Optional<String> warning) {
 
-  /**
-   * The remedy for every warning.
-   */
+  /** The remedy for every warning. */
   public static final String REMEDY =
       "Replace the certificate and its key with new ones: they are in use within seconds.";
 
-  /**
-   * The warning period before expiry. Automatic renewal has normally happened by then.
-   */
-  private static final Duration SOON = Duration.ofDays(14);
+  /** The warning period before expiry. Automatic renewal has normally happened by then. */
+  private static final Duration WARNING_PERIOD = Duration.ofDays(14);
 
-  /**
-   * For a short-lived certificate, the warning period is its lifetime divided by this number.
-   */
-  private static final int LAST_PART = 4;
+  /** For a short-lived certificate, the warning period is its lifetime divided by this number. */
+  private static final int LIFETIME_DIVISOR = 4;
 
   /**
    * Evaluates a certificate.
+   *
    * @param problem the reason why the current files are not in use
    */
   public static CertificateState of(
-      String port, String file, X509Certificate shown, Optional<String> problem, Instant now) {
-    Instant ends = shown.getNotAfter().toInstant();
+      String port,
+      String file,
+      X509Certificate certificate,
+      Optional<String> problem,
+      Instant now) {
+    Instant ends = certificate.getNotAfter().toInstant();
     String subject = "the certificate of " + port + " (" + file + ")";
     Optional<String> warning = Optional.empty();
     if (!ends.isAfter(now)) {
@@ -49,16 +49,17 @@ public record CertificateState(
               ("%s was changed and cannot be used (%s); the old one is shown until it ends"
                       + " on %s")
                   .formatted(subject, problem.get(), ends));
-    } else if (Duration.between(now, ends).compareTo(soon(shown)) < 0) {
+    } else if (Duration.between(now, ends).compareTo(warningPeriod(certificate)) < 0) {
       warning = Optional.of(subject + " ends on " + ends);
     }
     return new CertificateState(port, file, ends, problem, warning);
   }
 
-  private static Duration soon(X509Certificate shown) {
+  private static Duration warningPeriod(X509Certificate certificate) {
     Duration life =
-        Duration.between(shown.getNotBefore().toInstant(), shown.getNotAfter().toInstant());
-    Duration part = life.dividedBy(LAST_PART);
-    return part.compareTo(SOON) < 0 ? part : SOON;
+        Duration.between(
+            certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant());
+    Duration part = life.dividedBy(LIFETIME_DIVISOR);
+    return part.compareTo(WARNING_PERIOD) < 0 ? part : WARNING_PERIOD;
   }
 }

@@ -13,89 +13,79 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A value built from files with certificates, keys and authorities, and rebuilt when their content changes. If the new content is unusable, for example a key without its certificate because only one file has been replaced so far, the previous value stays in use. Symbolic links are followed on every read. Thread-safe.
+ * A value built from files with certificates, keys and authorities, and rebuilt when their content
+ * changes. If the new content is unusable, for example a key without its certificate because only
+ * one file has been replaced so far, the previous value stays in use. Symbolic links are followed
+ * on every read. Thread-safe.
+ *
  * @param <T> the type of the value built from the files
  */
 public final class RenewedFiles<T> {
 
-  /**
-   * The maximum file size. A larger file cannot be a certificate or key.
-   */
-  private static final long LONGEST_BYTES = 1 << 20;
+  /** The maximum file size. A larger file cannot be a certificate or key. */
+  private static final long MAX_FILE_BYTES = 1 << 20;
 
   private final List<Path> files;
-  private final Use<T> use;
+  private final Loader<T> loader;
   private List<byte[]> used;
   private volatile T current;
   private volatile String problem = "";
 
-  /**
-   * Builds the value from the contents of the files, in their order.
-   */
+  /** Builds the value from the contents of the files, in their order. */
   @FunctionalInterface
-  public interface Use<T> {
+  public interface Loader<T> {
     /**
      * Builds the value.
-     * @throws GeneralSecurityException if the content is unusable; the other exceptions mean the same
+     *
+     * @throws GeneralSecurityException if the content is unusable; the other exceptions mean the
+     *     same
      * @throws IllegalArgumentException if the content is unusable
      */
     T of(List<byte[]> contents) throws IOException, GeneralSecurityException;
   }
 
-  /**
-   * The result of checking the files.
-   */
+  /** The result of checking the files. */
   public enum Outcome {
-    /**
-     * Nothing has changed since the last check.
-     */
+    /** Nothing has changed since the last check. */
     SAME,
-    /**
-     * The content has changed, and the new content is in use.
-     */
+    /** The content has changed, and the new content is in use. */
     RENEWED,
-    /**
-     * The content has changed and is unusable. {@link RenewedFiles#problem} gives the reason.
-     */
+    /** The content has changed and is unusable. {@link RenewedFiles#problem} gives the reason. */
     REFUSED
   }
 
   /**
    * Reads the files. Blocks.
+   *
    * @throws GeneralSecurityException if their content is unusable; the message gives the reason
    * @throws IOException if they cannot be read
    */
-  public RenewedFiles(List<Path> files, Use<T> use) throws IOException, GeneralSecurityException {
+  public RenewedFiles(List<Path> files, Loader<T> loader)
+      throws IOException, GeneralSecurityException {
     this.files = List.copyOf(files);
-    this.use = use;
+    this.loader = loader;
     this.used = read(this.files);
-    this.current = use.of(used);
+    this.current = loader.of(used);
   }
 
-  /**
-   * Returns the value for new connections.
-   */
+  /** Returns the value for new connections. */
   public T current() {
     return current;
   }
 
-  /**
-   * Returns the reason why the current files are not in use, or empty if they are.
-   */
+  /** Returns the reason why the current files are not in use, or empty if they are. */
   public Optional<String> problem() {
     return Optional.of(problem).filter(text -> !text.isEmpty());
   }
 
-  /**
-   * Checks whether the files have changed. Blocks. The same problem is reported only once.
-   */
+  /** Checks whether the files have changed. Blocks. The same problem is reported only once. */
   public synchronized Outcome refresh() {
     String before = problem;
     try {
       List<byte[]> now = read(files);
       boolean changed = !same(now, used);
       if (changed) {
-        current = use.of(now);
+        current = loader.of(now);
         used = now;
       }
       problem = "";
@@ -114,7 +104,7 @@ public final class RenewedFiles<T> {
     List<byte[]> contents = new ArrayList<>();
     for (Path file : files) {
       try {
-        if (Files.size(file) > LONGEST_BYTES) {
+        if (Files.size(file) > MAX_FILE_BYTES) {
           throw new IOException(file + " is longer than a certificate or key can be");
         }
         contents.add(Files.readAllBytes(file));

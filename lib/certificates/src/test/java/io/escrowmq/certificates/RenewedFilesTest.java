@@ -51,7 +51,7 @@ final class RenewedFilesTest {
     return new RenewedFiles<>(
         List.of(certificate, key),
         contents ->
-            Identity.of(contents.get(0), contents.get(1))
+            TlsIdentity.of(contents.get(0), contents.get(1))
                 .chain()
                 .getFirst()
                 .getSubjectX500Principal()
@@ -118,17 +118,17 @@ final class RenewedFilesTest {
     String both =
         "Subject: first\n" + first.getPrivateKeyPEM() + "\n# text\n" + first.getCertificatePEM();
     byte[] content = both.getBytes(StandardCharsets.UTF_8);
-    assertThat(Identity.of(content, content).chain()).containsExactly(first.getCertificate());
+    assertThat(TlsIdentity.of(content, content).chain()).containsExactly(first.getCertificate());
   }
 
   @Test
   void anAuthorityVouchesForWhatItSigned() throws Exception {
     X509Bundle signed = new CertificateBuilder().subject("CN=a").buildIssuedBy(first);
-    Identity identity =
-        new Identity(signed.getKeyPair().getPrivate(), List.of(signed.getCertificatePath()));
-    identity.requireSignedBy(List.of(first.getCertificate()));
+    TlsIdentity tlsIdentity =
+        new TlsIdentity(signed.getKeyPair().getPrivate(), List.of(signed.getCertificatePath()));
+    tlsIdentity.requireSignedBy(List.of(first.getCertificate()));
     X509Bundle stranger = made("first", Algorithm.ecp256);
-    assertThatThrownBy(() -> identity.requireSignedBy(List.of(stranger.getCertificate())))
+    assertThatThrownBy(() -> tlsIdentity.requireSignedBy(List.of(stranger.getCertificate())))
         .isInstanceOf(GeneralSecurityException.class);
   }
 }

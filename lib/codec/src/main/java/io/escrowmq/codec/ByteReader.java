@@ -15,19 +15,21 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Reads the encoding of {@link ByteWriter}, and validates every length. Every method throws {@link IllegalArgumentException} for truncated or malformed input. Not thread-safe.
+ * Reads the encoding of {@link ByteWriter}, and validates every length. Every method throws {@link
+ * IllegalArgumentException} for truncated or malformed input. Not thread-safe.
  */
 public final class ByteReader {
   /**
-   * The maximum number of items in all lists together, so that a small input cannot cause a large allocation.
+   * The maximum number of items in all lists together, so that a small input cannot cause a large
+   * allocation.
    */
-  private static final int MOST_ITEMS = 300_000;
+  private static final int MAX_ITEMS = 300_000;
 
   private static final byte[] EMPTY = {};
 
   private final byte[] in;
   private final int end;
-  private int at;
+  private int position;
   private int items;
 
   /** Names a stored row in error messages; empty for other input. */
@@ -36,12 +38,12 @@ public final class ByteReader {
   public ByteReader(ByteBuffer bytes) {
     if (bytes.hasArray()) {
       in = bytes.array();
-      at = bytes.arrayOffset() + bytes.position();
+      position = bytes.arrayOffset() + bytes.position();
     } else {
       in = new byte[bytes.remaining()];
       bytes.duplicate().get(in);
     }
-    end = at + bytes.remaining();
+    end = position + bytes.remaining();
   }
 
   public ByteReader(byte[] bytes) {
@@ -50,7 +52,7 @@ public final class ByteReader {
 
   public ByteReader(byte[] bytes, int from, int to) {
     in = bytes;
-    at = from;
+    position = from;
     end = to;
   }
 
@@ -83,8 +85,8 @@ public final class ByteReader {
 
   public long varint() {
     long value = 0;
-    for (int shift = 0; shift < Long.SIZE && at < end; shift += 7) {
-      byte next = in[at++];
+    for (int shift = 0; shift < Long.SIZE && position < end; shift += 7) {
+      byte next = in[position++];
       value |= (long) (next & 0x7F) << shift;
       if (next >= 0) {
         return value;
@@ -93,20 +95,16 @@ public final class ByteReader {
     throw malformed("a number has no end");
   }
 
-  /**
-   * Reads a number within the given inclusive bounds.
-   */
-  public int between(int least, int most) {
+  /** Reads a number within the given inclusive bounds. */
+  public int between(int min, int max) {
     long value = number();
-    if (value < least || value > most) {
-      throw malformed("a number is " + value + ", and has to be " + least + " to " + most);
+    if (value < min || value > max) {
+      throw malformed("a number is " + value + ", and has to be " + min + " to " + max);
     }
     return (int) value;
   }
 
-  /**
-   * Reads a non-negative number.
-   */
+  /** Reads a non-negative number. */
   public int count() {
     return between(0, Integer.MAX_VALUE);
   }
@@ -119,40 +117,36 @@ public final class ByteReader {
     return raw(count());
   }
 
-  /**
-   * Reads the given number of bytes.
-   */
+  /** Reads the given number of bytes. */
   public byte[] raw(int length) {
-    at += announced(length);
-    return length == 0 ? EMPTY : Arrays.copyOfRange(in, at - length, at);
+    position += checkLength(length);
+    return length == 0 ? EMPTY : Arrays.copyOfRange(in, position - length, position);
   }
 
-  /**
-   * Reads all remaining bytes.
-   */
+  /** Reads all remaining bytes. */
   public byte[] rest() {
     return raw(remaining());
   }
 
   public boolean hasMore() {
-    return at < end;
+    return position < end;
   }
 
   public String text() {
-    int length = announced(count());
-    at += length;
-    return length == 0 ? "" : new String(in, at - length, length, UTF_8);
+    int length = checkLength(count());
+    position += length;
+    return length == 0 ? "" : new String(in, position - length, length, UTF_8);
   }
 
   public <T> List<T> list(Function<ByteReader, T> each) {
-    int count = between(0, Math.min(remaining(), MOST_ITEMS - items));
+    int count = between(0, Math.min(remaining(), MAX_ITEMS - items));
     items += count;
     return list(count, each);
   }
 
   /** Reads {@code count} items, each of which has at least one byte. */
   public <T> List<T> list(int count, Function<ByteReader, T> each) {
-    List<T> all = new ArrayList<>(announced(count));
+    List<T> all = new ArrayList<>(checkLength(count));
     for (int i = 0; i < count; i++) {
       all.add(each.apply(this));
     }
@@ -211,11 +205,11 @@ public final class ByteReader {
   }
 
   public String modifiedUtf8() {
-    int from = at;
-    int length = announced(uint16());
-    at += length;
+    int from = position;
+    int length = checkLength(uint16());
+    position += length;
     try {
-      return new DataInputStream(new ByteArrayInputStream(in, from, at - from)).readUTF();
+      return new DataInputStream(new ByteArrayInputStream(in, from, position - from)).readUTF();
     } catch (IOException e) {
       throw malformed("invalid modified UTF-8: " + e.getMessage());
     }
@@ -225,9 +219,7 @@ public final class ByteReader {
     return list(int32(), each);
   }
 
-  /**
-   * Reads and checks the format version at the start of a row.
-   */
+  /** Reads and checks the format version at the start of a row. */
   public ByteReader version(int known) {
     long version = number();
     if (version != known) {
@@ -237,18 +229,18 @@ public final class ByteReader {
   }
 
   public int remaining() {
-    return end - at;
+    return end - position;
   }
 
   private long bigEndian(int length) {
     long value = 0;
-    for (int left = announced(length); left > 0; left--) {
-      value = (value << Byte.SIZE) | (in[at++] & 0xFF);
+    for (int left = checkLength(length); left > 0; left--) {
+      value = (value << Byte.SIZE) | (in[position++] & 0xFF);
     }
     return value;
   }
 
-  private int announced(int length) {
+  private int checkLength(int length) {
     if (length < 0 || length > remaining()) {
       throw malformed(length + " bytes are announced, and " + remaining() + " follow");
     }
@@ -257,7 +249,7 @@ public final class ByteReader {
 
   /** Returns the exception for invalid content at the current position. */
   public RuntimeException malformed(String why) {
-    String problem = "unreadable at byte " + at + ": " + why;
+    String problem = "unreadable at byte " + position + ": " + why;
     return row.isEmpty()
         ? new IllegalArgumentException(problem)
         : new IllegalStateException(row + " in the store is " + problem);

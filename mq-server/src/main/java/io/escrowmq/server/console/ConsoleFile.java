@@ -5,9 +5,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 
-/**
- * A static file of the console, in plain and gzip-compressed form.
- */
+/** A static file of the console, in plain and gzip-compressed form. */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record ConsoleFile(String type, byte[] content, byte[] zipped) {
 
@@ -20,18 +18,16 @@ record ConsoleFile(String type, byte[] content, byte[] zipped) {
           "svg", "image/svg+xml");
 
   static ConsoleFile of(String name, byte[] content) throws IOException {
-    String ending = name.substring(name.lastIndexOf('.') + 1);
+    String extension = name.substring(name.lastIndexOf('.') + 1);
     ByteArrayOutputStream zipped = new ByteArrayOutputStream();
     try (GZIPOutputStream gzip = new GZIPOutputStream(zipped)) {
       gzip.write(content);
     }
     return new ConsoleFile(
-        TYPES.getOrDefault(ending, "text/plain;charset=utf-8"), content, zipped.toByteArray());
+        TYPES.getOrDefault(extension, "text/plain;charset=utf-8"), content, zipped.toByteArray());
   }
 
-  /**
-   * Returns the content without copying it. The caller must not modify the array.
-   */
+  /** Returns the content without copying it. The caller must not modify the array. */
   byte[] content(boolean compressed) {
     return compressed ? zipped : content;
   }

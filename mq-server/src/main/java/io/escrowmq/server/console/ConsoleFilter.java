@@ -15,7 +15,8 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Serves {@code /console/} and redirects {@code /} to it, before authentication: the files are the same for all users and contain no data. All other requests are passed on to the REST API.
+ * Serves {@code /console/} and redirects {@code /} to it, before authentication: the files are the
+ * same for all users and contain no data. All other requests are passed on to the REST API.
  */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE + 5)
@@ -23,10 +24,11 @@ final class ConsoleFilter extends OncePerRequestFilter {
 
   private static final String HOME = "/console/";
   private static final String API = "/api/";
-  private static final String FOR_GOOD = "public, max-age=31536000, immutable";
+  private static final String CACHE_FOREVER = "public, max-age=31536000, immutable";
 
   /**
-   * Forbids resources from other origins, inline scripts, the conversion of text to markup, and framing.
+   * Forbids resources from other origins, inline scripts, the conversion of text to markup, and
+   * framing.
    */
   private static final String POLICY =
       "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none';"
@@ -60,13 +62,13 @@ final class ConsoleFilter extends OncePerRequestFilter {
       }
       chain.doFilter(request, response);
     } else if (path.equals(HOME)) {
-      answer(request, response, files().page(), "no-cache");
+      serveFile(request, response, files().page(), "no-cache");
     } else {
-      answer(request, response, files().file(path.substring(HOME.length())), FOR_GOOD);
+      serveFile(request, response, files().file(path.substring(HOME.length())), CACHE_FOREVER);
     }
   }
 
-  private static void answer(
+  private static void serveFile(
       HttpServletRequest request,
       HttpServletResponse response,
       Optional<ConsoleFile> found,
@@ -99,9 +101,7 @@ final class ConsoleFilter extends OncePerRequestFilter {
     }
   }
 
-  /**
-   * Loads the files on the first request. Concurrent first requests may each load them.
-   */
+  /** Loads the files on the first request. Concurrent first requests may each load them. */
   private ConsoleFiles files() throws IOException {
     ConsoleFiles known = files;
     if (known == null) {

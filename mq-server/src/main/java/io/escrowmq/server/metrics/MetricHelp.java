@@ -30,23 +30,22 @@ final class MetricHelp {
     }
   }
 
-  /**
-   * Returns Apache RocketMQ's name for the equivalent metric, or null if there is none.
-   */
+  /** Returns Apache RocketMQ's name for the equivalent metric, or null if there is none. */
   @Nullable String rocketmq(String statistic) {
     return texts.getProperty("rocketmq." + statistic);
   }
 
   /**
-   * Returns the help text of a metric such as {@code escrowmq_broker_topics}, or an empty string if there is none.
+   * Returns the help text of a metric such as {@code escrowmq_broker_topics}, or an empty string if
+   * there is none.
    */
   String of(String metric) {
     if (!metric.startsWith(PREFIX)) {
       return texts.getProperty(
           metric, "The same as Apache RocketMQ's metric of this name, for the whole server.");
     }
-    String figure = metric.substring(PREFIX.length()).replace('_', '-');
-    String ofPart = figure.substring(figure.indexOf('-') + 1);
-    return texts.getProperty(figure, texts.getProperty(ofPart, ""));
+    String statistic = metric.substring(PREFIX.length()).replace('_', '-');
+    String ofPart = statistic.substring(statistic.indexOf('-') + 1);
+    return texts.getProperty(statistic, texts.getProperty(ofPart, ""));
   }
 }

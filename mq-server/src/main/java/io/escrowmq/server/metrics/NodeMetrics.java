@@ -3,7 +3,7 @@ package io.escrowmq.server.metrics;
 import io.escrowmq.node.EscrowCluster;
 import io.escrowmq.node.EscrowNode;
 import io.escrowmq.node.RunningServer;
-import io.escrowmq.node.ShardFigures;
+import io.escrowmq.node.ShardStatsAggregator;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.tls.CertificateWatch;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -23,7 +23,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
 /**
- * Provides {@code /actuator/prometheus}. Every statistic of the node is exported as {@code escrowmq_*}, and also under the name of the equivalent Apache RocketMQ 5.x metric if there is one, so that existing dashboards keep working. The node is queried once per scrape.
+ * Provides {@code /actuator/prometheus}. Every statistic of the node is exported as {@code
+ * escrowmq_*}, and also under the name of the equivalent Apache RocketMQ 5.x metric if there is
+ * one, so that existing dashboards keep working. The node is queried once per scrape.
  */
 @Component
 final class NodeMetrics implements MultiCollector {
@@ -34,7 +36,7 @@ final class NodeMetrics implements MultiCollector {
   private final CertificateWatch certificates;
   private final MetricHelp help = new MetricHelp();
   private final TimeSource time = TimeSource.system();
-  private final ShardFigures<EscrowNode> shards = ShardFigures.ofNodes();
+  private final ShardStatsAggregator<EscrowNode> shards = ShardStatsAggregator.ofNodes();
 
   NodeMetrics(NodeLifecycle lifecycle, CertificateWatch certificates, PrometheusRegistry registry) {
     this.lifecycle = lifecycle;
@@ -52,48 +54,48 @@ final class NodeMetrics implements MultiCollector {
           values.put("escrowmq_up", node.health().canSend() ? 1L : 0L);
           statistics(node).forEach((name, value) -> add(values, name, value));
         });
-    List<FigureHistogram> histograms =
-        Arrays.stream(FigureHistogram.Kind.values())
-            .map(kind -> FigureHistogram.takenFrom(values, kind))
+    List<LatencyHistogram> histograms =
+        Arrays.stream(LatencyHistogram.Kind.values())
+            .map(kind -> LatencyHistogram.extractFrom(values, kind))
             .toList();
     MetricSnapshots.Builder snapshots = MetricSnapshots.builder();
-    Gauges gauges = new Gauges();
-    values.forEach(gauges::max);
+    GaugeCollector gaugeCollector = new GaugeCollector();
+    values.forEach(gaugeCollector::max);
     histograms.forEach(histogram -> histogram.addTo(snapshots));
     certificates
         .states()
         .forEach(it ->
-            gauges.max(
+            gaugeCollector.max(
                 "escrowmq_certificate_end_timestamp_seconds",
                 Labels.of("port", it.port(), "file", it.file()),
                 it.ends().getEpochSecond()));
     lifecycle
         .node()
         .ifPresent(node -> {
-          ReplicaLag.add(node, gauges);
+          ReplicaLagMetrics.add(node, gaugeCollector);
           groups(node).addTo(snapshots, help);
         });
-    gauges.addTo(snapshots, help);
+    gaugeCollector.addTo(snapshots, help);
     return snapshots.build();
   }
 
-  /**
-   * Returns the per-group metrics of this server's brokers; none while a store is unavailable.
-   */
-  private Gauges groups(RunningServer node) {
-    Gauges gauges = new Gauges();
-    gauges.max("escrowmq_consumer_lag_max_messages", 0); // always present, because an alert queries it on every server
+  /** Returns the per-group metrics of this server's brokers; none while a store is unavailable. */
+  private GaugeCollector groups(RunningServer node) {
+    GaugeCollector gaugeCollector = new GaugeCollector();
+    gaugeCollector.max(
+        "escrowmq_consumer_lag_max_messages",
+        0); // always present, because an alert queries it on every server
     long nowMs = time.nowMs();
     try {
       for (BrokerServices broker : NodeLifecycle.brokers(node)) {
-        ConsumerLag.add(broker, nowMs, gauges);
-        UndecidedTransactions.add(broker, nowMs, gauges);
-        StreamFigures.add(broker, nowMs, gauges);
+        ConsumerMetrics.add(broker, nowMs, gaugeCollector);
+        UndecidedTransactionMetrics.add(broker, nowMs, gaugeCollector);
+        StreamApplicationMetrics.add(broker, nowMs, gaugeCollector);
       }
-      return gauges;
+      return gaugeCollector;
     } catch (BrokerException e) {
       log.debug("per-group metrics are omitted from this scrape", e);
-      return new Gauges();
+      return new GaugeCollector();
     }
   }
 

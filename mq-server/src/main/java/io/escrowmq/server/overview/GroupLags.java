@@ -19,17 +19,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Computes the lag of a broker's consumer groups. A group is identified by its retry topic, which the broker creates when the group's first consumer connects. Not thread-safe.
+ * Computes the lag of a broker's consumer groups. A group is identified by its retry topic, which
+ * the broker creates when the group's first consumer connects. Not thread-safe.
  */
 public final class GroupLags {
 
   /**
-   * A group with members and no failing messages counts as slow if its oldest unread message is older than this.
+   * A group with members and no failing messages counts as slow if its oldest unread message is
+   * older than this.
    */
   private static final long SLOW_AFTER_MS = 60_000;
 
   /**
-   * The age of an unread message after which its group counts as abandoned. A shorter age applies if unread messages were already deleted.
+   * The age of an unread message after which its group counts as abandoned. A shorter age applies
+   * if unread messages were already deleted.
    */
   private static final long ABANDONED_AFTER_MS = Duration.ofDays(7).toMillis();
 
@@ -39,7 +42,7 @@ public final class GroupLags {
   private final Function<String, Map<QueueId, Long>> offsets;
   private final Map<String, Long> waiting;
   private final Map<QueueId, QueueBounds> readable = new HashMap<>();
-  private final Map<String, Set<String>> wanted = new HashMap<>();
+  private final Map<String, Set<String>> subscribedTopics = new HashMap<>();
 
   private GroupLags(BrokerServices broker, Function<String, Map<QueueId, Long>> offsets) {
     this.broker = broker;
@@ -47,17 +50,13 @@ public final class GroupLags {
     this.waiting = broker.operations().groups().progress().waitingForRetry();
   }
 
-  /**
-   * Creates an instance for queries about all groups. Reads all offsets immediately.
-   */
+  /** Creates an instance for queries about all groups. Reads all offsets immediately. */
   public static GroupLags ofAll(BrokerServices broker) {
     Map<String, Map<QueueId, Long>> all = broker.operations().groups().progress().all();
     return new GroupLags(broker, group -> all.getOrDefault(group, Map.of()));
   }
 
-  /**
-   * Creates an instance for queries about a few groups. Reads each group's offsets on demand.
-   */
+  /** Creates an instance for queries about a few groups. Reads each group's offsets on demand. */
   public static GroupLags ofSome(BrokerServices broker) {
     GroupProgress progress = broker.operations().groups().progress();
     Map<String, Map<QueueId, Long>> known = new HashMap<>();
@@ -65,43 +64,30 @@ public final class GroupLags {
   }
 
   /**
-   * Creates an instance for queries about all groups that read a topic. Their offsets in other topics are ignored.
+   * Creates an instance for queries about all groups that read a topic. Their offsets in other
+   * topics are ignored.
    */
   public static GroupLags inTopic(BrokerServices broker, String topic) {
     Map<String, Map<QueueId, Long>> all = broker.operations().groups().progress().ofTopic(topic);
     return new GroupLags(broker, group -> all.getOrDefault(group, Map.of()));
   }
 
-  /**
-   * A group and one topic that it reads.
-   */
-  public record Place(String group, String topic) {}
+  /** A group and one topic that it reads. */
+  public record GroupTopic(String group, String topic) {}
 
-  /**
-   * The reason why a group lags.
-   */
+  /** The reason why a group lags. */
   public enum Cause {
-    /**
-     * The group has no lag, or only recent messages are unread.
-     */
+    /** The group has no lag, or only recent messages are unread. */
     NONE,
-    /**
-     * The group has no consumer.
-     */
+    /** The group has no consumer. */
     NO_MEMBER,
-    /**
-     * Messages failed and wait for a retry.
-     */
+    /** Messages failed and wait for a retry. */
     FAILING,
-    /**
-     * The group has members, but they do not keep up.
-     */
+    /** The group has members, but they do not keep up. */
     SLOW
   }
 
-  /**
-   * Returns the names of all groups in sorted order.
-   */
+  /** Returns the names of all groups in sorted order. */
   public static List<String> names(BrokerServices broker) {
     return broker.topics().list().stream()
         .map(TopicConfig::name)
@@ -110,16 +96,12 @@ public final class GroupLags {
         .toList();
   }
 
-  /**
-   * Returns the group's lag: unread messages plus messages that wait for a retry.
-   */
-  public long behind(String group) {
+  /** Returns the group's lag: unread messages plus messages that wait for a retry. */
+  public long lag(String group) {
     return waitingForRetry(group) + unread(group);
   }
 
-  /**
-   * Returns the number of messages that the group has not received yet.
-   */
+  /** Returns the number of messages that the group has not received yet. */
   public long unread(String group) {
     long unread = 0;
     for (Map.Entry<QueueId, Long> at : offsets.apply(group).entrySet()) {
@@ -129,24 +111,24 @@ public final class GroupLags {
   }
 
   /**
-   * Whether the broker has offsets of the group. False if the group stores its offsets itself or has not started consuming.
+   * Whether the broker has offsets of the group. False if the group stores its offsets itself or
+   * has not started consuming.
    */
-  public boolean knows(String group) {
+  public boolean hasOffsets(String group) {
     return !offsets.apply(group).isEmpty();
   }
 
-  /**
-   * Returns the number of the group's failed messages that wait for a retry.
-   */
+  /** Returns the number of the group's failed messages that wait for a retry. */
   public long waitingForRetry(String group) {
     return waiting.getOrDefault(group, 0L);
   }
 
   /**
-   * Returns the reason why the group lags. Reads messages only if the reason cannot be determined otherwise.
+   * Returns the reason why the group lags. Reads messages only if the reason cannot be determined
+   * otherwise.
    */
   public Cause cause(String group, long nowMs) {
-    if (behind(group) == 0) {
+    if (lag(group) == 0) {
       return Cause.NONE;
     }
     if (broker.groups().members(group).isEmpty()) {
@@ -156,28 +138,27 @@ public final class GroupLags {
       return Cause.FAILING;
     }
     boolean old =
-        behindAt(group)
-            .filter(at -> isWanted(group, at.getKey().topic()))
+        laggingOffsets(group)
+            .filter(at -> isSubscribed(group, at.getKey().topic()))
             .flatMapToLong(at -> storedAtMs(broker, at.getKey(), at.getValue()).stream())
             .anyMatch(storedAtMs -> nowMs - storedAtMs > SLOW_AFTER_MS);
     return old ? Cause.SLOW : Cause.NONE;
   }
 
   /**
-   * Returns the number of the group's unread messages, excluding topics to which no member subscribes any more.
+   * Returns the number of the group's unread messages, excluding topics to which no member
+   * subscribes any more.
    */
-  public long behindOfWanted(String group) {
+  public long lagInSubscribedTopics(String group) {
     return offsets.apply(group).entrySet().stream()
-        .filter(at -> isWanted(group, at.getKey().topic()))
+        .filter(at -> isSubscribed(group, at.getKey().topic()))
         .mapToLong(at -> unread(at.getKey(), at.getValue()))
         .sum();
   }
 
-  /**
-   * Returns the lag of each group in each topic in which it has offsets. Blocks.
-   */
-  public Map<Place, Long> byTopic() {
-    Map<Place, Long> behind = new HashMap<>();
+  /** Returns the lag of each group in each topic in which it has offsets. Blocks. */
+  public Map<GroupTopic, Long> byTopic() {
+    Map<GroupTopic, Long> behind = new HashMap<>();
     broker
         .operations()
         .groups()
@@ -187,47 +168,52 @@ public final class GroupLags {
             places.forEach((queue, offset) -> {
               // Offsets can outlive their topics and queues.
               if (exists(queue)) {
-                behind.merge(new Place(group, queue.topic()), unread(queue, offset), Long::sum);
+                behind.merge(
+                    new GroupTopic(group, queue.topic()), unread(queue, offset), Long::sum);
               }
             }));
     return behind;
   }
 
   /**
-   * Whether the group is abandoned: it has no members, and its oldest unread message is a week old, or two days old if older unread messages were already deleted.
+   * Whether the group is abandoned: it has no members, and its oldest unread message is a week old,
+   * or two days old if older unread messages were already deleted.
    */
   public boolean isAbandoned(String group, long nowMs) {
     return broker.groups().members(group).isEmpty()
         && offsets.apply(group).keySet().stream()
-            .map(queue -> new Place(group, queue.topic()))
+            .map(queue -> new GroupTopic(group, queue.topic()))
             .distinct()
-            .anyMatch(place -> isAbandoned(place, nowMs));
+            .anyMatch(groupTopic -> isAbandoned(groupTopic, nowMs));
   }
 
   /**
-   * Whether a group has abandoned one topic: no member subscribes to the topic, and the same age limits apply as for a whole group.
+   * Whether a group has abandoned one topic: no member subscribes to the topic, and the same age
+   * limits apply as for a whole group.
    */
-  public boolean isAbandoned(Place place, long nowMs) {
-    boolean wanted =
-        !broker.groups().members(place.group()).isEmpty() && isWanted(place.group(), place.topic());
-    return !wanted
-        && behindAt(place.group())
-            .filter(at -> at.getKey().topic().equals(place.topic()))
+  public boolean isAbandoned(GroupTopic groupTopic, long nowMs) {
+    boolean subscribed =
+        !broker.groups().members(groupTopic.group()).isEmpty()
+            && isSubscribed(groupTopic.group(), groupTopic.topic());
+    return !subscribed
+        && laggingOffsets(groupTopic.group())
+            .filter(at -> at.getKey().topic().equals(groupTopic.topic()))
             .anyMatch(at -> isOld(at.getKey(), at.getValue(), nowMs));
   }
 
   private boolean isOld(QueueId queue, long offset, long nowMs) {
     boolean lost = offset < broker.offsets().bounds(queue).min();
-    long patienceMs = lost ? ABANDONED_WITH_LOSS_MS : ABANDONED_AFTER_MS;
-    return storedAtMs(broker, queue, offset).stream().anyMatch(it -> nowMs - it > patienceMs);
+    long maxAgeMs = lost ? ABANDONED_WITH_LOSS_MS : ABANDONED_AFTER_MS;
+    return storedAtMs(broker, queue, offset).stream().anyMatch(it -> nowMs - it > maxAgeMs);
   }
 
   /**
-   * Whether a member subscribes to the topic. Members that assign their own queues have no subscriptions, so a group without subscriptions may read any topic.
+   * Whether a member subscribes to the topic. Members that assign their own queues have no
+   * subscriptions, so a group without subscriptions may read any topic.
    */
-  private boolean isWanted(String group, String topic) {
+  private boolean isSubscribed(String group, String topic) {
     Set<String> topics =
-        wanted.computeIfAbsent(
+        subscribedTopics.computeIfAbsent(
             group,
             _ ->
                 broker.operations().groups().consumers(group).stream()
@@ -238,28 +224,31 @@ public final class GroupLags {
   }
 
   /**
-   * Returns the store time of the group's oldest unread message, in milliseconds since the epoch, or empty if there is none. Reads one message from each queue with lag.
+   * Returns the store time of the group's oldest unread message, in milliseconds since the epoch,
+   * or empty if there is none. Reads one message from each queue with lag.
    */
   public OptionalLong oldestUnreadMs(String group) {
-    return behindAt(group)
+    return laggingOffsets(group)
         .flatMapToLong(at -> storedAtMs(broker, at.getKey(), at.getValue()).stream())
         .min();
   }
 
-  private Stream<Map.Entry<QueueId, Long>> behindAt(String group) {
+  private Stream<Map.Entry<QueueId, Long>> laggingOffsets(String group) {
     return offsets.apply(group).entrySet().stream()
         .filter(at -> unread(at.getKey(), at.getValue()) > 0);
   }
 
   /**
-   * Returns the number of retained messages in the queue from the offset on, or zero if the queue is no longer readable.
+   * Returns the number of retained messages in the queue from the offset on, or zero if the queue
+   * is no longer readable.
    */
   public long unread(QueueId queue, long offset) {
     return readable.computeIfAbsent(queue, this::readable).sizeFrom(offset);
   }
 
   /**
-   * Returns the store time of the first message at or after the offset, in milliseconds since the epoch.
+   * Returns the store time of the first message at or after the offset, in milliseconds since the
+   * epoch.
    */
   public static OptionalLong storedAtMs(BrokerServices broker, QueueId queue, long offset) {
     long first = Math.max(offset, broker.offsets().bounds(queue).min());
@@ -268,9 +257,7 @@ public final class GroupLags {
         .findFirst();
   }
 
-  /**
-   * Returns empty bounds for a deleted topic or queue, because offsets can outlive both.
-   */
+  /** Returns empty bounds for a deleted topic or queue, because offsets can outlive both. */
   private QueueBounds readable(QueueId queue) {
     return exists(queue) ? broker.offsets().bounds(queue) : QueueBounds.EMPTY;
   }

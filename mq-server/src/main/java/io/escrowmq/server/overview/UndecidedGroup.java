@@ -11,27 +11,23 @@ import java.util.TreeMap;
 
 /**
  * A summary of a producer group's undecided transactions in one state.
+ *
  * @param state {@code HELD} or {@code PARKED}
- * @param overdue the number of transactions whose check-back is overdue because no producer is connected
+ * @param overdue the number of transactions whose check-back is overdue because no producer is
+ *     connected
  * @param oldestMs when the oldest half message arrived, in milliseconds since the epoch
  */
 public record UndecidedGroup(String name, State state, long count, long overdue, long oldestMs) {
 
-  /**
-   * The maximum number of transactions that are scanned per state.
-   */
-  private static final int MOST = 10_000;
+  /** The maximum number of transactions that are scanned per state. */
+  private static final int MAX_SCANNED = 10_000;
 
-  private static final int PAGE = 1_000;
+  private static final int PAGE_SIZE = 1_000;
 
-  /**
-   * A connected producer receives a due check-back within seconds.
-   */
+  /** A connected producer receives a due check-back within seconds. */
   private static final long OVERDUE_MS = 10_000;
 
-  /**
-   * Summarizes the first 10,000 transactions in the state by group. Blocks.
-   */
+  /** Summarizes the first 10,000 transactions in the state by group. Blocks. */
   public static Collection<UndecidedGroup> of(TransactionDesk desk, State state, long nowMs) {
     TreeMap<String, UndecidedGroup> groups = new TreeMap<>();
     Optional<String> cursor = Optional.empty();
@@ -39,17 +35,17 @@ public record UndecidedGroup(String name, State state, long count, long overdue,
     do {
       TransactionDesk.Page page = desk.list(query(state, cursor));
       for (TransactionEntry entry : page.entries()) {
-        groups.merge(entry.producerGroup(), of(entry, nowMs), UndecidedGroup::and);
+        groups.merge(entry.producerGroup(), of(entry, nowMs), UndecidedGroup::merge);
       }
       seen += page.entries().size();
       cursor = page.cursor();
-    } while (cursor.isPresent() && seen < MOST);
+    } while (cursor.isPresent() && seen < MAX_SCANNED);
     return List.copyOf(groups.values());
   }
 
   private static TransactionDesk.Query query(State state, Optional<String> cursor) {
     Optional<String> any = Optional.empty();
-    return new TransactionDesk.Query(Set.of(state), any, any, any, 0, PAGE, cursor);
+    return new TransactionDesk.Query(Set.of(state), any, any, any, 0, PAGE_SIZE, cursor);
   }
 
   private static UndecidedGroup of(TransactionEntry entry, long nowMs) {
@@ -62,7 +58,7 @@ public record UndecidedGroup(String name, State state, long count, long overdue,
         entry.producerGroup(), entry.state(), 1, overdue ? 1 : 0, entry.heldAtMs());
   }
 
-  private UndecidedGroup and(UndecidedGroup other) {
+  private UndecidedGroup merge(UndecidedGroup other) {
     return new UndecidedGroup(
         name,
         state,

@@ -6,37 +6,30 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Declares which server or broker handles a route when servers share a store. On a controller, it applies to all methods without their own annotation. The default for an unannotated route is {@link Who#ONE_BROKER}.
+ * Declares which server or broker handles a route when servers share a store. On a controller, it
+ * applies to all methods without their own annotation. The default for an unannotated route is
+ * {@link RouteTarget#ONE_BROKER}.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.METHOD})
 public @interface AnsweredBy {
 
-  Who value();
+  RouteTarget value();
 
   /**
-   * The target of a route. With every value except the first and the last, a request that names a broker goes to that broker only.
+   * The target of a route. With every value except the first and the last, a request that names a
+   * broker goes to that broker only.
    */
-  enum Who {
-    /**
-     * The receiving server: the route is about this server or about the whole cluster.
-     */
+  enum RouteTarget {
+    /** The receiving server: the route is about this server or about the whole cluster. */
     THIS_SERVER,
-    /**
-     * The receiving server, which combines the data of all brokers.
-     */
+    /** The receiving server, which combines the data of all brokers. */
     THIS_SERVER_FOR_ALL,
-    /**
-     * The broker that the request names. The name is required if there are several brokers.
-     */
+    /** The broker that the request names. The name is required if there are several brokers. */
     ONE_BROKER,
-    /**
-     * Any broker, because all have the same data.
-     */
+    /** Any broker, because all have the same data. */
     ANY_BROKER,
-    /**
-     * Every broker, so that they stay consistent.
-     */
+    /** Every broker, so that they stay consistent. */
     EACH_BROKER,
     /** The broker of the first shard. */
     FIRST_BROKER

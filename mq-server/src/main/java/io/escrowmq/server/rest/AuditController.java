@@ -19,13 +19,11 @@ import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * The audit log of operators' changes, newest first.
- */
+/** The audit log of operators' changes, newest first. */
 @RestController
-@Needs(Role.LOOK)
+@RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/audit")
-record AuditController(Doors doors, RestCaller caller) {
+record AuditController(BrokerResolver doors, RestCaller caller) {
 
   private static final int DEFAULT_LIMIT = 100;
   private static final JsonMapper JSON = new JsonMapper();
@@ -34,13 +32,14 @@ record AuditController(Doors doors, RestCaller caller) {
 
   /**
    * The filter for audit entries.
+   *
    * @param from the start time, inclusive
    * @param to the end time, exclusive
    * @param action for example {@code topic.delete}, or {@code topic.} for all actions on topics
    * @param subject a substring of the subject's name
    * @param bom true to begin the CSV with a byte-order mark, from which Excel detects UTF-8
    */
-  record Question(
+  record AuditQuery(
       @Nullable String from,
       @Nullable String to,
       @Nullable String user,
@@ -52,8 +51,8 @@ record AuditController(Doors doors, RestCaller caller) {
 
     AuditLog.Query query(int entries, Optional<String> at) {
       return new AuditLog.Query(
-          Moments.ms("from", from, 0),
-          Moments.ms("to", to, Long.MAX_VALUE),
+          TimeParameters.ms("from", from, 0),
+          TimeParameters.ms("to", to, Long.MAX_VALUE),
           Objects.requireNonNullElse(user, ""),
           Objects.requireNonNullElse(action, ""),
           Objects.requireNonNullElse(subject, ""),
@@ -64,6 +63,7 @@ record AuditController(Doors doors, RestCaller caller) {
 
   /**
    * One change in the audit log.
+   *
    * @param user the user; absent if the server does not authenticate users
    * @param from the client's address
    * @param before the subject's state before the change; empty if it did not exist
@@ -98,9 +98,7 @@ record AuditController(Doors doors, RestCaller caller) {
       return text.isEmpty() ? null : text;
     }
 
-    /**
-     * Returns the cells of a CSV row in column order.
-     */
+    /** Returns the cells of a CSV row in column order. */
     Stream<@Nullable Object> cells() {
       return Stream.of(
           at.toString(), user, from, action, subject, before.toString(), after.toString(), reason);
@@ -109,35 +107,37 @@ record AuditController(Doors doors, RestCaller caller) {
 
   /**
    * A page of changes.
-   * @param nextCursor the cursor of the next page; absent on the last page. Each page scans a bounded number of changes, so it may have fewer entries than the limit, or none, without being the last
+   *
+   * @param nextCursor the cursor of the next page; absent on the last page. Each page scans a
+   *     bounded number of changes, so it may have fewer entries than the limit, or none, without
+   *     being the last
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Entries(List<EntryView> entries, @Nullable String nextCursor) {}
 
-  /**
-   * Lists operators' changes, newest first.
-   */
+  /** Lists operators' changes, newest first. */
   @GetMapping
-  Entries list(Question question) {
+  Entries list(AuditQuery query) {
     AuditLog.Page page =
         log()
             .entries(
-                question.query(
-                    question.limit() == null ? DEFAULT_LIMIT : question.limit(),
-                    Optional.ofNullable(question.cursor())));
+                query.query(
+                    query.limit() == null ? DEFAULT_LIMIT : query.limit(),
+                    Optional.ofNullable(query.cursor())));
     return new Entries(
         page.entries().stream().map(EntryView::of).toList(), page.cursor().orElse(null));
   }
 
   /**
-   * Exports all matching changes as CSV. The response is cut off if the store fails during the export.
+   * Exports all matching changes as CSV. The response is cut off if the store fails during the
+   * export.
    */
   @GetMapping("/export")
-  void export(Question question, HttpServletResponse response) throws IOException {
+  void export(AuditQuery query, HttpServletResponse response) throws IOException {
     AuditLog log = log();
-    AuditLog.Page page = log.entries(question.query(AuditLog.MAX_LIMIT, Optional.empty()));
-    Writer out = caller.longAnswer(response, "text/csv");
-    out.write(Boolean.TRUE.equals(question.bom()) ? "\uFEFF" : "");
+    AuditLog.Page page = log.entries(query.query(AuditLog.MAX_LIMIT, Optional.empty()));
+    Writer out = caller.openStreamedResponse(response, "text/csv");
+    out.write(Boolean.TRUE.equals(query.bom()) ? "\uFEFF" : "");
     out.write(TransactionExport.row(COLUMNS.stream()));
     try {
       while (true) {
@@ -148,7 +148,7 @@ record AuditController(Doors doors, RestCaller caller) {
         if (page.cursor().isEmpty()) {
           break;
         }
-        page = log.entries(question.query(AuditLog.MAX_LIMIT, page.cursor()));
+        page = log.entries(query.query(AuditLog.MAX_LIMIT, page.cursor()));
       }
     } catch (RuntimeException e) {
       throw new IOException("the export was aborted", e);

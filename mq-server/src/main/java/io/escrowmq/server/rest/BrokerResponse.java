@@ -19,14 +19,17 @@ public record BrokerResponse(int status, String type, String body) {
     return new BrokerResponse(e.statusCode(), ApiException.TYPE, e.json());
   }
 
-  /** A successful response that keeps the {@link LeftOut} notice of the first part with one. */
+  /**
+   * A successful response that keeps the {@link OmissionNotice} notice of the first part with one.
+   */
   public static BrokerResponse merged(Record sum, Collection<BrokerResponse> parts) {
     ObjectNode json = JSON.valueToTree(sum);
     parts.stream()
         .filter(BrokerResponse::ok)
-        .flatMap(it -> it.read(JsonNode.class).path(LeftOut.MEMBER).stringValueOpt().stream())
+        .flatMap(
+            it -> it.read(JsonNode.class).path(OmissionNotice.MEMBER).stringValueOpt().stream())
         .findFirst()
-        .ifPresent(reason -> json.put(LeftOut.MEMBER, reason));
+        .ifPresent(reason -> json.put(OmissionNotice.MEMBER, reason));
     return new BrokerResponse(
         HttpStatus.OK.value(), MediaType.APPLICATION_JSON_VALUE, json.toString());
   }
@@ -47,9 +50,7 @@ public record BrokerResponse(int status, String type, String body) {
             HttpStatus.valueOf(status), text("code"), detail, text("hint") + moreHint));
   }
 
-  /**
-   * Returns a member of a problem response, or the whole body if there is no such member.
-   */
+  /** Returns a member of a problem response, or the whole body if there is no such member. */
   String text(String member) {
     try {
       return JSON.readTree(body).path(member).asString(body);
@@ -58,9 +59,7 @@ public record BrokerResponse(int status, String type, String body) {
     }
   }
 
-  /**
-   * Whether the broker is in the requested state, even if it already was before the request.
-   */
+  /** Whether the broker is in the requested state, even if it already was before the request. */
   boolean asWished(String method) {
     return ok()
         || (method.equals("POST") && status == HttpStatus.CONFLICT.value())

@@ -16,16 +16,16 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
 
 /**
- * Lets producer groups poll for their open transactions and decide them, for example batch jobs or programs without a RocketMQ client. Every authenticated user may call it, and can see and decide the transactions on topics to which that user may send.
+ * Lets producer groups poll for their open transactions and decide them, for example batch jobs or
+ * programs without a RocketMQ client. Every authenticated user may call it, and can see and decide
+ * the transactions on topics to which that user may send.
  */
 @RestController
 @ForApplications
 @RequestMapping("/api/v1/checks/{group}")
-record CheckController(Doors doors) {
+record CheckController(BrokerResolver doors) {
 
-  /**
-   * Lists the open transactions of a producer group that the caller may decide.
-   */
+  /** Lists the open transactions of a producer group that the caller may decide. */
   @GetMapping
   TransactionPage open(
       @PathVariable String group,
@@ -34,9 +34,7 @@ record CheckController(Doors doors) {
     return doors.transactions().openChecks(group, limit, cursor);
   }
 
-  /**
-   * Decides a transaction as a producer of the group.
-   */
+  /** Decides a transaction as a producer of the group. */
   @PostMapping("/{handle}")
   TransactionOutcome decide(
       @PathVariable String group,
@@ -47,6 +45,6 @@ record CheckController(Doors doors) {
 
   @ExceptionHandler(MethodArgumentTypeMismatchException.class)
   ProblemDetail invalidLimit() {
-    return ApiErrors.problem(TransactionHandlers.invalidLimit());
+    return ApiExceptionHandler.problem(TransactionHandlers.invalidLimit());
   }
 }

@@ -21,17 +21,18 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * The rules for when and how often producers receive check-backs for undecided transactions.
- */
+/** The rules for when and how often producers receive check-backs for undecided transactions. */
 @RestController
-@Needs(Role.LOOK)
+@RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/transactions/rules")
-record CheckRulesController(Doors doors, RestCaller caller) {
+record CheckRulesController(BrokerResolver doors, RestCaller caller) {
 
   /**
-   * Check-back rules. An absent value is inherited from the wider scope. Durations are written like {@code 30s}.
-   * @param operator the operator who makes the change, as name@host, if the server does not authenticate users
+   * Check-back rules. An absent value is inherited from the wider scope. Durations are written like
+   * {@code 30s}.
+   *
+   * @param operator the operator who makes the change, as name@host, if the server does not
+   *     authenticate users
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record RulesView(
@@ -54,7 +55,7 @@ record CheckRulesController(Doors doors, RestCaller caller) {
           it.jitterPercent().orElse(null),
           it.limit().orElse(null),
           it.maxAge().map(RulesView::text).orElse(null),
-          it.onGiveUp().map(wanted -> wanted.name().toLowerCase(Locale.ROOT)).orElse(null),
+          it.onGiveUp().map(requested -> requested.name().toLowerCase(Locale.ROOT)).orElse(null),
           null);
     }
 
@@ -80,7 +81,7 @@ record CheckRulesController(Doors doors, RestCaller caller) {
       try {
         return Optional.ofNullable(text).map(DurationText::parse);
       } catch (IllegalArgumentException | ArithmeticException e) {
-        throw refusal("'" + name + "' is not a duration: " + e.getMessage());
+        throw invalid("'" + name + "' is not a duration: " + e.getMessage());
       }
     }
 
@@ -88,7 +89,7 @@ record CheckRulesController(Doors doors, RestCaller caller) {
       try {
         return OnGiveUp.valueOf(text.toUpperCase(Locale.ROOT));
       } catch (IllegalArgumentException e) {
-        throw refusal("'onGiveUp' is park or rollback, not " + text);
+        throw invalid("'onGiveUp' is park or rollback, not " + text);
       }
     }
   }
@@ -96,14 +97,10 @@ record CheckRulesController(Doors doors, RestCaller caller) {
   /** The rules of a group or topic. */
   record EntryView(String scope, String name, RulesView rules) {}
 
-  /**
-   * The cluster's rules, and all groups and topics that have their own.
-   */
+  /** The cluster's rules, and all groups and topics that have their own. */
   record All(RulesView cluster, List<EntryView> entries) {}
 
-  /**
-   * Lists the check-back rules of the cluster and of all groups and topics that have their own.
-   */
+  /** Lists the check-back rules of the cluster and of all groups and topics that have their own. */
   @GetMapping
   All all() {
     return new All(
@@ -117,9 +114,7 @@ record CheckRulesController(Doors doors, RestCaller caller) {
             .toList());
   }
 
-  /**
-   * Returns the effective rules for a group's messages on a topic.
-   */
+  /** Returns the effective rules for a group's messages on a topic. */
   @GetMapping("/effective")
   RulesView effective(
       @RequestParam(defaultValue = "") String group,
@@ -128,18 +123,16 @@ record CheckRulesController(Doors doors, RestCaller caller) {
   }
 
   /** Sets the rules of a producer group or a topic. */
-  @Needs(Role.SETTLE)
+  @RequiresRole(Role.SETTLE)
   @PutMapping("/{scope}/{name}")
   RulesView put(
-      @PathVariable String scope, @PathVariable String name, @RequestBody RulesView wanted) {
-    desk().put(scope(scope), name, wanted.rules(), caller.operator(wanted.operator()));
-    return RulesView.of(wanted.rules());
+      @PathVariable String scope, @PathVariable String name, @RequestBody RulesView requested) {
+    desk().put(scope(scope), name, requested.rules(), caller.operator(requested.operator()));
+    return RulesView.of(requested.rules());
   }
 
-  /**
-   * Removes the rules of a producer group or a topic, and returns the cluster's rules.
-   */
-  @Needs(Role.SETTLE)
+  /** Removes the rules of a producer group or a topic, and returns the cluster's rules. */
+  @RequiresRole(Role.SETTLE)
   @DeleteMapping("/{scope}/{name}")
   RulesView remove(
       @PathVariable String scope,
@@ -158,11 +151,11 @@ record CheckRulesController(Doors doors, RestCaller caller) {
     return switch (text) {
       case "groups" -> Scope.GROUP;
       case "topics" -> Scope.TOPIC;
-      default -> throw refusal("rules apply to groups or topics, not to " + text);
+      default -> throw invalid("rules apply to groups or topics, not to " + text);
     };
   }
 
-  private static ApiException refusal(String text) {
+  private static ApiException invalid(String text) {
     return ApiException.invalid(
         text,
         "For example PUT .../rules/groups/billing"

@@ -8,44 +8,42 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Lists the connected clients with their software and their groups.
- */
+/** Lists the connected clients with their software and their groups. */
 @RestController
-@Needs(Role.LOOK)
+@RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/clients")
-record ClientController(Doors doors) {
+record ClientController(BrokerResolver doors) {
 
-  private static final int USUAL_LIMIT = 100;
+  private static final int DEFAULT_LIMIT = 100;
 
   /**
    * The filter for clients.
+   *
    * @param limit the maximum number of clients in a response, 1 to 500; 100 if absent
    * @param cursor the cursor from the previous response
    * @param search a case-insensitive substring of the client id
    */
-  record Question(@Nullable Integer limit, @Nullable String cursor, @Nullable String search) {}
+  record ClientQuery(@Nullable Integer limit, @Nullable String cursor, @Nullable String search) {}
 
   /**
    * A page of clients, sorted by id.
+   *
    * @param total the number of clients that match the search
    * @param nextCursor the cursor of the next page; absent on the last page
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Clients(List<ClientView> clients, int total, @Nullable String nextCursor) {}
 
-  /**
-   * Lists the connected clients that belong to a group.
-   */
+  /** Lists the connected clients that belong to a group. */
   @GetMapping
-  Clients list(Question question) {
-    int limit = question.limit() == null ? USUAL_LIMIT : question.limit();
-    Page<ClientView> page =
-        Page.of(
+  Clients list(ClientQuery query) {
+    int limit = query.limit() == null ? DEFAULT_LIMIT : query.limit();
+    ResultPage<ClientView> resultPage =
+        ResultPage.of(
             ClientView.all(doors.current().operations().groups()),
-            Page.Wish.of(limit, question.cursor(), question.search()),
+            ResultPage.PageRequest.of(limit, query.cursor(), query.search()),
             ClientView::clientId,
             client -> client.clientId() + " " + client.address());
-    return new Clients(page.entries(), page.total(), page.nextCursor());
+    return new Clients(resultPage.entries(), resultPage.total(), resultPage.nextCursor());
   }
 }

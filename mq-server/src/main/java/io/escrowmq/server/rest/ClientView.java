@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A connected client.
+ *
  * @param address the client's host and port
  * @param version the version of the client library; absent if not reported
  * @param language the language of the client library; absent if not reported
@@ -38,6 +39,7 @@ record ClientView(
 
   /**
    * A member of a consumer group.
+   *
    * @param address the member's host and port
    * @param version the version of the client library; absent if not reported
    * @param language the language of the client library; absent if not reported
@@ -52,13 +54,12 @@ record ClientView(
 
   /**
    * A consumer's subscription to a topic.
+   *
    * @param expression tags or a condition on properties; {@code *} for all messages
    */
   record SubscriptionView(String topic, String expression) {}
 
-  /**
-   * A client's address and software, taken from one of its connections.
-   */
+  /** A client's address and software, taken from one of its connections. */
   private record Origin(String clientId, ClientConnection connection) {
 
     String address() {
@@ -67,11 +68,11 @@ record ClientView(
     }
 
     @Nullable String version() {
-      return said(software().version());
+      return nullIfUnknown(software().version());
     }
 
     @Nullable String language() {
-      return said(software().language());
+      return nullIfUnknown(software().language());
     }
 
     private ClientSoftware software() {
@@ -79,14 +80,12 @@ record ClientView(
           .orElse(new ClientSoftware("", ClientSoftware.UNKNOWN, ClientSoftware.UNKNOWN));
     }
 
-    private static @Nullable String said(String text) {
+    private static @Nullable String nullIfUnknown(String text) {
       return text.equals(ClientSoftware.UNKNOWN) ? null : text;
     }
   }
 
-  /**
-   * Returns the members of a group, sorted by client id.
-   */
+  /** Returns the members of a group, sorted by client id. */
   static List<ConsumerView> consumers(Collection<Consumer> members) {
     Map<String, String> names = new LinkedHashMap<>();
     return members.stream()
@@ -100,7 +99,8 @@ record ClientView(
               origin.language(),
               it.membership().subscriptions().stream()
                   .sorted(Comparator.comparing(Subscription::topic))
-                  .map(wanted -> new SubscriptionView(wanted.topic(), wanted.expression()))
+                  .map(subscription ->
+                      new SubscriptionView(subscription.topic(), subscription.expression()))
                   .toList());
         })
         .sorted(Comparator.comparing(ConsumerView::clientId).thenComparing(ConsumerView::address))
@@ -108,7 +108,8 @@ record ClientView(
   }
 
   /**
-   * Whether the connection uses the first broker name seen for this client. A client has one connection per name of the broker, and only those of one name are listed.
+   * Whether the connection uses the first broker name seen for this client. A client has one
+   * connection per name of the broker, and only those of one name are listed.
    */
   private static boolean isFirstName(
       Map<String, String> names, String clientId, ClientConnection connection) {
@@ -116,9 +117,7 @@ record ClientView(
     return first == null || first.equals(connection.brokerName());
   }
 
-  /**
-   * Returns all connected clients that belong to a group.
-   */
+  /** Returns all connected clients that belong to a group. */
   static List<ClientView> all(GroupDirectory groups) {
     Map<Origin, ClientView> clients = new LinkedHashMap<>();
     Map<String, String> names = new LinkedHashMap<>();

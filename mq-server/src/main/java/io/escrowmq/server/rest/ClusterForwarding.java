@@ -2,8 +2,8 @@ package io.escrowmq.server.rest;
 
 import io.escrowmq.node.EscrowCluster;
 import io.escrowmq.server.NodeLifecycle;
-import io.escrowmq.server.rest.AnsweredBy.Who;
-import io.escrowmq.server.rest.Routes.Route;
+import io.escrowmq.server.rest.AnsweredBy.RouteTarget;
+import io.escrowmq.server.rest.RouteResolver.Route;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -31,30 +31,37 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Forwards requests between servers that share a store, so that any server can respond for any broker. A request with the parameter {@code broker} goes to the server of that broker; without the parameter, {@link AnsweredBy} determines the target. A topic is therefore created, changed or deleted on all brokers unless one is named. An {@link ApiException} thrown here is rendered by {@code BodyLimits}.
+ * Forwards requests between servers that share a store, so that any server can respond for any
+ * broker. A request with the parameter {@code broker} goes to the server of that broker; without
+ * the parameter, {@link AnsweredBy} determines the target. A topic is therefore created, changed or
+ * deleted on all brokers unless one is named. An {@link ApiException} thrown here is rendered by
+ * {@code BodyLimitFilter}.
  */
 @Component
 final class ClusterForwarding extends OncePerRequestFilter {
 
-  private static final List<String> HANDED_ON =
+  private static final List<String> FORWARDED_HEADERS =
       List.of(
           HttpHeaders.CONTENT_TYPE,
           HttpHeaders.CACHE_CONTROL,
           LiveController.BUFFERING,
           TransactionExport.TRAIL_COMPLETE,
-          LeftOut.HEADER);
+          OmissionNotice.HEADER);
 
   private final NodeLifecycle lifecycle;
   private final PeerConnection peers;
-  private final PassedOn passedOn;
-  private final Routes routes;
+  private final ForwardedRequestFilter forwardedRequestFilter;
+  private final RouteResolver routeResolver;
 
   ClusterForwarding(
-      NodeLifecycle lifecycle, PeerConnection peers, PassedOn passedOn, Routes routes) {
+      NodeLifecycle lifecycle,
+      PeerConnection peers,
+      ForwardedRequestFilter forwardedRequestFilter,
+      RouteResolver routeResolver) {
     this.lifecycle = lifecycle;
     this.peers = peers;
-    this.passedOn = passedOn;
-    this.routes = routes;
+    this.forwardedRequestFilter = forwardedRequestFilter;
+    this.routeResolver = routeResolver;
   }
 
   @Override
@@ -65,40 +72,47 @@ final class ClusterForwarding extends OncePerRequestFilter {
       chain.doFilter(request, response);
       return;
     }
-    Route route = routes.of(request);
+    Route route = routeResolver.of(request);
     switch (route.answeredBy()) {
       case THIS_SERVER -> chain.doFilter(request, response);
-      case FIRST_BROKER -> one(cluster, cluster.brokerOf(0), route, request, response, chain);
+      case FIRST_BROKER ->
+          routeToBroker(cluster, cluster.brokerOf(0), route, request, response, chain);
       case THIS_SERVER_FOR_ALL, ONE_BROKER, ANY_BROKER, EACH_BROKER -> {
-        String broker = request.getParameter(Doors.BROKER);
+        String broker = request.getParameter(BrokerResolver.BROKER);
         if (broker == null) {
-          unnamed(cluster, route, request, response, chain);
+          routeWithoutBroker(cluster, route, request, response, chain);
         } else {
-          one(cluster, broker, route, request, response, chain);
+          routeToBroker(cluster, broker, route, request, response, chain);
         }
       }
     }
   }
 
-  private void unnamed(
+  private void routeWithoutBroker(
       EscrowCluster cluster,
       Route route,
       HttpServletRequest request,
       HttpServletResponse response,
       FilterChain chain)
       throws ServletException, IOException {
-    if (route.answeredBy() == Who.THIS_SERVER_FOR_ALL) {
+    if (route.answeredBy() == RouteTarget.THIS_SERVER_FOR_ALL) {
       chain.doFilter(request, response);
-    } else if (route.answeredBy() == Who.EACH_BROKER) {
+    } else if (route.answeredBy() == RouteTarget.EACH_BROKER) {
       write(
           response,
           scatter(cluster, route.merge().orElse(MergeFunction.ReplicatedChange.class), request));
-    } else if (route.answeredBy() == Who.ANY_BROKER) {
+    } else if (route.answeredBy() == RouteTarget.ANY_BROKER) {
       String first = cluster.brokers().iterator().next();
-      write(response, ask(cluster, first, request, new byte[0]));
+      write(response, forward(cluster, first, request, new byte[0]));
     } else if (cluster.brokers().size() == 1) {
       String only = cluster.brokers().iterator().next();
-      one(cluster, only, route, new WithParameter(request, Doors.BROKER, only), response, chain);
+      routeToBroker(
+          cluster,
+          only,
+          route,
+          new ParameterOverrideRequest(request, BrokerResolver.BROKER, only),
+          response,
+          chain);
     } else if (route.merge().isPresent()) {
       write(response, scatter(cluster, route.merge().get(), request));
     } else {
@@ -110,7 +124,7 @@ final class ClusterForwarding extends OncePerRequestFilter {
     }
   }
 
-  private void one(
+  private void routeToBroker(
       EscrowCluster cluster,
       String broker,
       Route route,
@@ -118,19 +132,20 @@ final class ClusterForwarding extends OncePerRequestFilter {
       HttpServletResponse response,
       FilterChain chain)
       throws ServletException, IOException {
-    if (cluster.brokerHere(broker).isPresent()) {
+    if (cluster.localBroker(broker).isPresent()) {
       chain.doFilter(request, response);
-    } else if (route.open()) {
-      pass(cluster, broker, request, response);
+    } else if (route.streamed()) {
+      streamFromBroker(cluster, broker, request, response);
     } else {
-      write(response, ask(cluster, broker, request, request.getInputStream().readAllBytes()));
+      write(response, forward(cluster, broker, request, request.getInputStream().readAllBytes()));
     }
   }
 
   /**
-   * Streams a response of any length to the client. If the broker's response is cut off, so is this one.
+   * Streams a response of any length to the client. If the broker's response is cut off, so is this
+   * one.
    */
-  private void pass(
+  private void streamFromBroker(
       EscrowCluster cluster,
       String broker,
       HttpServletRequest request,
@@ -139,7 +154,7 @@ final class ClusterForwarding extends OncePerRequestFilter {
     HttpResponse<InputStream> answer =
         send(cluster, broker, request, new byte[0], BodyHandlers.ofInputStream());
     response.setStatus(answer.statusCode());
-    for (String header : HANDED_ON) {
+    for (String header : FORWARDED_HEADERS) {
       answer.headers().firstValue(header).ifPresent(value -> response.setHeader(header, value));
     }
     try (InputStream body = answer.body()) {
@@ -147,13 +162,11 @@ final class ClusterForwarding extends OncePerRequestFilter {
     }
   }
 
-  /**
-   * Copies the stream, and flushes whenever no more input is available.
-   */
+  /** Copies the stream, and flushes whenever no more input is available. */
   private static void copy(InputStream from, OutputStream to) throws IOException {
-    byte[] some = new byte[8192];
-    for (int length = from.read(some); length >= 0; length = from.read(some)) {
-      to.write(some, 0, length);
+    byte[] buffer = new byte[8192];
+    for (int length = from.read(buffer); length >= 0; length = from.read(buffer)) {
+      to.write(buffer, 0, length);
       if (from.available() == 0) {
         to.flush();
       }
@@ -175,9 +188,10 @@ final class ClusterForwarding extends OncePerRequestFilter {
         (broker, parameters, body) -> {
           HttpServletRequest changed = request;
           for (Map.Entry<String, String> parameter : parameters.entrySet()) {
-            changed = new WithParameter(changed, parameter.getKey(), parameter.getValue());
+            changed =
+                new ParameterOverrideRequest(changed, parameter.getKey(), parameter.getValue());
           }
-          return ask(cluster, broker, changed, body);
+          return forward(cluster, broker, changed, body);
         };
     ByteBuffer content = ByteBuffer.wrap(request.getInputStream().readAllBytes());
     return new ScatterGather(
@@ -185,7 +199,7 @@ final class ClusterForwarding extends OncePerRequestFilter {
         .run(function);
   }
 
-  private BrokerResponse ask(
+  private BrokerResponse forward(
       EscrowCluster cluster, String broker, HttpServletRequest request, byte[] body) {
     try {
       HttpResponse<String> answer = send(cluster, broker, request, body, BodyHandlers.ofString());
@@ -219,7 +233,8 @@ final class ClusterForwarding extends OncePerRequestFilter {
                     HttpStatus.SERVICE_UNAVAILABLE,
                     "NOT_SERVING",
                     "No server serves broker " + broker + " at the moment",
-                    "Retry in a few seconds; './mq cluster info' shows which server serves" + " each broker."));
+                    "Retry in a few seconds; './mq cluster info' shows which server serves"
+                        + " each broker."));
     try {
       return peers.http().send(forwarded(cluster, server, broker, request, body), reader);
     } catch (IOException e) {
@@ -227,7 +242,8 @@ final class ClusterForwarding extends OncePerRequestFilter {
           HttpStatus.BAD_GATEWAY,
           "NOT_SERVING",
           "Server " + server.name() + " at " + server.http() + " does not answer: " + e,
-          "Retry in a few seconds: if the server is down, another server takes over its" + " brokers.");
+          "Retry in a few seconds: if the server is down, another server takes over its"
+              + " brokers.");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new UncheckedIOException(new IOException("interrupted", e));
@@ -242,27 +258,27 @@ final class ClusterForwarding extends OncePerRequestFilter {
       byte[] body) {
     StringBuilder query = new StringBuilder();
     for (Map.Entry<String, String[]> parameter : request.getParameterMap().entrySet()) {
-      if (!parameter.getKey().equals(Doors.BROKER)) {
+      if (!parameter.getKey().equals(BrokerResolver.BROKER)) {
         for (String value : parameter.getValue()) {
           query.append(encode(parameter.getKey())).append('=').append(encode(value)).append('&');
         }
       }
     }
-    query.append(Doors.BROKER).append('=').append(encode(broker));
+    query.append(BrokerResolver.BROKER).append('=').append(encode(broker));
     URI uri =
         URI.create(peers.scheme() + "://" + server.http() + request.getRequestURI() + "?" + query);
     HttpRequest.Builder forwarded =
         HttpRequest.newBuilder(uri)
-            .timeout(PeerConnection.PATIENCE)
+            .timeout(PeerConnection.TIMEOUT)
             .header("Content-Type", "application/json")
             .method(request.getMethod(), BodyPublishers.ofByteArray(body));
     String user = request.getHeader(HttpHeaders.AUTHORIZATION);
     if (user != null) {
       forwarded.header(HttpHeaders.AUTHORIZATION, user);
     }
-    passedOn
+    forwardedRequestFilter
         .header(cluster, broker, request, uri)
-        .ifPresent(client -> forwarded.header(PassedOn.HEADER, client));
+        .ifPresent(client -> forwarded.header(ForwardedRequestFilter.HEADER, client));
     return forwarded.build();
   }
 

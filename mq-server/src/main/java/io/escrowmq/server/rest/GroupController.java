@@ -23,22 +23,21 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Consumer groups with their members and their progress.
- */
+/** Consumer groups with their members and their progress. */
 @RestController
-@Needs(Role.LOOK)
+@RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/groups")
-record GroupController(Doors doors) {
+record GroupController(BrokerResolver doors) {
 
   /**
    * The filter for groups.
+   *
    * @param limit the maximum number of groups in a response, 1 to 500; all if absent
    * @param cursor the cursor from the previous response
    * @param search a case-insensitive substring of the group's name
    * @param sort {@code name}, or {@code lag} for the largest lag first
    */
-  record Question(
+  record GroupQuery(
       @Nullable Integer limit,
       @Nullable String cursor,
       @Nullable String search,
@@ -46,9 +45,12 @@ record GroupController(Doors doors) {
 
   /**
    * A group and its connected members.
-   * @param lag the unread messages in all queues in which the group has an offset, plus the messages that wait for a retry
+   *
+   * @param lag the unread messages in all queues in which the group has an offset, plus the
+   *     messages that wait for a retry
    * @param lagMs the age of the oldest unread message; only with {@code limit}
-   * @param waitingForRetry the number of failed messages that wait for a retry; only with {@code limit}
+   * @param waitingForRetry the number of failed messages that wait for a retry; only with {@code
+   *     limit}
    * @param cause the cause of the lag; only with {@code limit}
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -62,6 +64,7 @@ record GroupController(Doors doors) {
 
   /**
    * A list of groups.
+   *
    * @param total the number of groups that match the search
    * @param nextCursor the cursor of the next page; absent on the last page
    */
@@ -70,6 +73,7 @@ record GroupController(Doors doors) {
 
   /**
    * A group's progress in one queue.
+   *
    * @param committed the offset of the next message that the group receives
    * @param maxOffset the offset of the next message that is stored
    * @param lagMs the age of the oldest unread message; absent if there is none
@@ -80,12 +84,15 @@ record GroupController(Doors doors) {
 
   /**
    * A group with its queues.
+   *
    * @param lag as in {@link GroupView}
    * @param lagMs the age of the oldest unread message
    * @param waitingForRetry the number of failed messages that wait for a retry
    * @param cause the cause of the lag
-   * @param sharedClientIds the client ids that several connected clients use; each of those clients receives all messages of the others
-   * @param streamApplication true if the group only mirrors the input positions of the stream application of this name; such a group cannot be reset or deleted
+   * @param sharedClientIds the client ids that several connected clients use; each of those clients
+   *     receives all messages of the others
+   * @param streamApplication true if the group only mirrors the input positions of the stream
+   *     application of this name; such a group cannot be reset or deleted
    */
   record GroupDetails(
       String name,
@@ -99,37 +106,35 @@ record GroupController(Doors doors) {
       List<QueueLag> queues,
       boolean streamApplication) {}
 
-  /**
-   * Lists all groups, or one page of them.
-   */
+  /** Lists all groups, or one page of them. */
   @GetMapping
-  Groups list(Question question) {
-    boolean byLag = byLag(question.sort());
+  Groups list(GroupQuery query) {
+    boolean byLag = byLag(query.sort());
     List<String> names = GroupLags.names(doors.current());
-    if (question.limit() == null) {
+    if (query.limit() == null) {
       GroupLags lags = GroupLags.ofAll(doors.current());
       return new Groups(
           names.stream()
-              .filter(name -> Page.matches(name, question.search()))
-              .map(name -> new GroupView(name, members(name), lags.behind(name), null, null, null))
+              .filter(name -> ResultPage.matches(name, query.search()))
+              .map(name -> new GroupView(name, members(name), lags.lag(name), null, null, null))
               .toList(),
           null,
           null);
     }
-    Page.Wish wish = Page.Wish.of(question.limit(), question.cursor(), question.search());
+    ResultPage.PageRequest pageRequest =
+        ResultPage.PageRequest.of(query.limit(), query.cursor(), query.search());
     GroupLags lags = byLag ? GroupLags.ofAll(doors.current()) : GroupLags.ofSome(doors.current());
-    Page<String> page =
-        Page.of(names, wish, name -> name, name -> byLag ? lagKey(lags.behind(name), name) : name);
+    ResultPage<String> resultPage =
+        ResultPage.of(
+            names, pageRequest, name -> name, name -> byLag ? lagKey(lags.lag(name), name) : name);
     long nowMs = TimeSource.system().nowMs();
     return new Groups(
-        page.entries().stream().map(name -> view(lags, name, nowMs)).toList(),
-        page.total(),
-        page.nextCursor());
+        resultPage.entries().stream().map(name -> view(lags, name, nowMs)).toList(),
+        resultPage.total(),
+        resultPage.nextCursor());
   }
 
-  /**
-   * Returns a key that sorts larger lags first.
-   */
+  /** Returns a key that sorts larger lags first. */
   private static String lagKey(long behind, String name) {
     return String.format(Locale.ROOT, "%019d %s", Long.MAX_VALUE - behind, name);
   }
@@ -148,7 +153,7 @@ record GroupController(Doors doors) {
     return new GroupView(
         name,
         members(name),
-        lags.behind(name),
+        lags.lag(name),
         ageMs(lags.oldestUnreadMs(name), nowMs),
         lags.waitingForRetry(name),
         lags.cause(name, nowMs));
@@ -158,13 +163,11 @@ record GroupController(Doors doors) {
     return sinceMs.isPresent() ? Math.max(0, nowMs - sinceMs.getAsLong()) : 0;
   }
 
-  /**
-   * Describes a group, its members, and its progress in each queue.
-   */
+  /** Describes a group, its members, and its progress in each queue. */
   @GetMapping("/{name}")
   GroupDetails describe(@PathVariable String name) {
     if (doors.current().topics().configured(TopicNames.retryOf(name)).isEmpty()) {
-      throw NotFound.group(name);
+      throw NotFoundErrors.group(name);
     }
     GroupLags lags = GroupLags.ofSome(doors.current());
     long nowMs = TimeSource.system().nowMs();
@@ -181,7 +184,7 @@ record GroupController(Doors doors) {
     return new GroupDetails(
         name,
         members(name),
-        lags.behind(name),
+        lags.lag(name),
         queues.stream().map(QueueLag::lagMs).filter(Objects::nonNull).reduce(0L, Math::max),
         lags.waitingForRetry(name),
         lags.cause(name, nowMs),

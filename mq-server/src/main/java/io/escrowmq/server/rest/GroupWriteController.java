@@ -25,20 +25,21 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Operators' changes to consumer groups.
- */
+/** Operators' changes to consumer groups. */
 @RestController
-@Needs(Role.OPERATE)
+@RequiresRole(Role.OPERATE)
 @RequestMapping("/api/v1/groups/{name}")
-record GroupWriteController(Doors doors, RestCaller caller) {
+record GroupWriteController(BrokerResolver doors, RestCaller caller) {
 
   /**
    * A request to reset a group's offsets in a topic.
-   * @param to {@code EARLIEST} to consume all retained messages, {@code LATEST} to skip them all, {@code TIME} to consume those stored at {@code at} or later
+   *
+   * @param to {@code EARLIEST} to consume all retained messages, {@code LATEST} to skip them all,
+   *     {@code TIME} to consume those stored at {@code at} or later
    * @param at a time such as {@code 2026-12-01T00:00:00Z}
    * @param preview true to report the effect without changing anything
-   * @param expected the maximum number of messages that may be skipped, as in {@code skipped} of the preview
+   * @param expected the maximum number of messages that may be skipped, as in {@code skipped} of
+   *     the preview
    * @param reason the reason, which is kept in the audit log
    */
   record Reset(
@@ -51,30 +52,30 @@ record GroupWriteController(Doors doors, RestCaller caller) {
 
   /**
    * The effect of a reset.
+   *
    * @param applied false for a preview
    * @param again the number of consumed messages that the group receives again
    * @param skipped the number of unread messages that the group will not receive
    */
   record Moved(boolean applied, long again, long skipped, List<QueueMove> queues) {}
 
-  /**
-   * The offset of the group's next message in a queue, before and after the reset.
-   */
+  /** The offset of the group's next message in a queue, before and after the reset. */
   record QueueMove(int queue, long from, long to) {}
 
   /**
-   * Resets the group's offsets in a topic. Connected members are notified and continue from the new offsets.
+   * Resets the group's offsets in a topic. Connected members are notified and continue from the new
+   * offsets.
    */
   @PostMapping("/offset-resets")
-  Moved reset(@PathVariable String name, @RequestBody Reset wish) {
-    String topic = wish.topic();
+  Moved reset(@PathVariable String name, @RequestBody Reset request) {
+    String topic = request.topic();
     if (topic == null) {
       throw invalid("The request names no topic");
     }
-    ToLongBiFunction<QueueId, QueueBounds> target = target(wish);
+    ToLongBiFunction<QueueId, QueueBounds> target = target(request);
     requireGroup(name);
     Optional<TopicConfig> known = doors.current().topics().configured(topic);
-    TopicConfig config = known.orElseThrow(() -> NotFound.topic(topic));
+    TopicConfig config = known.orElseThrow(() -> NotFoundErrors.topic(topic));
     Map<QueueId, Place> places = groups().progress().places(name, Set.of(topic));
     Map<QueueId, Long> offsets = new LinkedHashMap<>();
     List<QueueMove> queues = new ArrayList<>();
@@ -89,72 +90,82 @@ record GroupWriteController(Doors doors, RestCaller caller) {
     }
     long again = queues.stream().mapToLong(it -> Math.max(0, it.from() - it.to())).sum();
     long skipped = queues.stream().mapToLong(it -> Math.max(0, it.to() - it.from())).sum();
-    boolean applied = !Boolean.TRUE.equals(wish.preview());
+    boolean applied = !Boolean.TRUE.equals(request.preview());
     if (applied) {
-      caller.because(wish.reason());
-      Expected.require(wish.expected(), skipped, "messages that " + name + " has not received yet");
+      caller.recordReason(request.reason());
+      ExpectedLoss.require(
+          request.expected(), skipped, "messages that " + name + " has not received yet");
       groups().progress().move(name, offsets);
       groups().progress().announce(name, topic, offsets);
     }
     return new Moved(applied, again, skipped, queues);
   }
 
-  private ToLongBiFunction<QueueId, QueueBounds> target(Reset wish) {
-    return switch (wish.to() == null ? "" : wish.to().toUpperCase(Locale.ROOT)) {
+  private ToLongBiFunction<QueueId, QueueBounds> target(Reset request) {
+    return switch (request.to() == null ? "" : request.to().toUpperCase(Locale.ROOT)) {
       case "EARLIEST" -> (_, bounds) -> bounds.min();
       case "LATEST" -> (_, bounds) -> bounds.max();
       case "TIME" -> {
-        if (wish.at() == null || wish.at().isBlank()) {
+        if (request.at() == null || request.at().isBlank()) {
           throw invalid("'to' is TIME, and 'at' is missing");
         }
-        long atMs = Moments.ms("at", wish.at(), 0);
+        long atMs = TimeParameters.ms("at", request.at(), 0);
         yield (queue, _) -> doors.current().offsets().offsetAt(queue, atMs, false);
       }
-      default -> throw invalid("'to' is EARLIEST, LATEST or TIME, not " + wish.to());
+      default -> throw invalid("'to' is EARLIEST, LATEST or TIME, not " + request.to());
     };
   }
 
   /**
    * The options of a deletion.
+   *
    * @param preview true to report the effect without changing anything
-   * @param expected the maximum number of messages that may be lost, as in {@code messages} of the preview
+   * @param expected the maximum number of messages that may be lost, as in {@code messages} of the
+   *     preview
    * @param reason the reason, which is kept in the audit log
    */
   record Deletion(@Nullable Boolean preview, @Nullable Long expected, @Nullable String reason) {}
 
   /**
    * The effect of deleting a group.
-   * @param messages the number of messages that are lost: dead letters plus messages that wait for a retry
+   *
+   * @param messages the number of messages that are lost: dead letters plus messages that wait for
+   *     a retry
    * @param deadLetters the number of messages that failed permanently
    * @param waitingForRetry the number of failed messages that would be redelivered
-   * @param unread the number of messages that the group has not received yet; they stay in their topics
+   * @param unread the number of messages that the group has not received yet; they stay in their
+   *     topics
    * @param members the members that must be stopped first
    */
   record GroupLoss(
       long messages, long deadLetters, long waitingForRetry, long unread, List<String> members) {}
 
   /**
-   * Deletes a group that has no members, together with its dead letters, its pending retries and its offsets.
+   * Deletes a group that has no members, together with its dead letters, its pending retries and
+   * its offsets.
    */
   @DeleteMapping
-  ResponseEntity<GroupLoss> delete(@PathVariable String name, Deletion wish) {
+  ResponseEntity<GroupLoss> delete(@PathVariable String name, Deletion request) {
     requireGroup(name);
     GroupLags lags = GroupLags.ofSome(doors.current());
     long waiting = lags.waitingForRetry(name);
     long deadLetters = messages(TopicNames.deadLetterOf(name));
     List<String> members = doors.current().groups().members(name);
-    if (Boolean.TRUE.equals(wish.preview())) {
+    if (Boolean.TRUE.equals(request.preview())) {
       return ResponseEntity.ok(
           new GroupLoss(
-              deadLetters + waiting, deadLetters, waiting, lags.behind(name) - waiting, members));
+              deadLetters + waiting, deadLetters, waiting, lags.lag(name) - waiting, members));
     }
     if (!members.isEmpty()) {
       throw ApiException.conflict(
           "GROUP_IN_USE",
-          "Group " + name + " has members, which would create it again: " + String.join(", ", members),
+          "Group "
+              + name
+              + " has members, which would create it again: "
+              + String.join(", ", members),
           "Stop them first.");
     }
-    Expected.require(wish.expected(), deadLetters + waiting, "failed messages of " + name);
+    ExpectedLoss.require(request.expected(), deadLetters + waiting, "failed messages of " + name);
     groups().delete(name, true);
     return ResponseEntity.noContent().build();
   }
@@ -169,7 +180,8 @@ record GroupWriteController(Doors doors, RestCaller caller) {
   }
 
   /**
-   * Also runs for a preview, so that no operator is asked to confirm a change that the broker would reject.
+   * Also runs for a preview, so that no operator is asked to confirm a change that the broker would
+   * reject.
    */
   private void requireGroup(String name) {
     if (doors.isStreamApplication(name)) {
@@ -179,7 +191,7 @@ record GroupWriteController(Doors doors, RestCaller caller) {
           "To delete both: './mq streams reset " + name + "'.");
     }
     if (doors.current().topics().configured(TopicNames.retryOf(name)).isEmpty()) {
-      throw NotFound.group(name);
+      throw NotFoundErrors.group(name);
     }
   }
 

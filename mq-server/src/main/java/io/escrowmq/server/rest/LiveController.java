@@ -1,7 +1,7 @@
 package io.escrowmq.server.rest;
 
-import io.escrowmq.server.overview.History;
-import io.escrowmq.server.overview.LiveFigures;
+import io.escrowmq.server.overview.LiveMetricsSampler;
+import io.escrowmq.server.overview.LivePointHistory;
 import io.escrowmq.spi.protocol.security.Role;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -14,65 +14,63 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Streams live metrics as server-sent events.
- */
+/** Streams live metrics as server-sent events. */
 @RestController
-@Needs(Role.LOOK)
+@RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/live")
 final class LiveController {
 
-  /**
-   * Each watcher holds a connection.
-   */
-  private static final int MOST_WATCHERS = 500;
+  /** Each watcher holds a connection. */
+  private static final int MAX_WATCHERS = 500;
 
   /**
-   * After this time the stream ends. The client reconnects automatically and is authenticated again.
+   * After this time the stream ends. The client reconnects automatically and is authenticated
+   * again.
    */
-  private static final Duration LONGEST = Duration.ofMinutes(10);
+  private static final Duration MAX_STREAM_DURATION = Duration.ofMinutes(10);
+
+  /** Proxies close a connection that is idle for a minute. */
+  private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(15);
 
   /**
-   * Proxies close a connection that is idle for a minute.
-   */
-  private static final Duration LONGEST_SILENCE = Duration.ofSeconds(15);
-
-  /**
-   * With the value {@code no}, nginx forwards each event immediately instead of buffering several kilobytes (source: ngx_http_upstream.c).
+   * With the value {@code no}, nginx forwards each event immediately instead of buffering several
+   * kilobytes (source: ngx_http_upstream.c).
    */
   static final String BUFFERING = "X-Accel-Buffering";
 
-  private final Doors doors;
-  private final LiveFigures figures;
-  private final Semaphore places = new Semaphore(MOST_WATCHERS);
+  private final BrokerResolver brokerResolver;
+  private final LiveMetricsSampler figures;
+  private final Semaphore permits = new Semaphore(MAX_WATCHERS);
 
-  LiveController(Doors doors, LiveFigures figures) {
-    this.doors = doors;
+  LiveController(BrokerResolver brokerResolver, LiveMetricsSampler figures) {
+    this.brokerResolver = brokerResolver;
     this.figures = figures;
   }
 
   /**
-   * Streams an event {@code history} with the points of the last ten minutes, then an event {@code point} every two seconds.
+   * Streams an event {@code livePointHistory} with the points of the last ten minutes, then an
+   * event {@code point} every two seconds.
    */
   @GetMapping
   void live(HttpServletResponse response) throws IOException {
-    if (!places.tryAcquire()) {
+    if (!permits.tryAcquire()) {
       throw new ApiException(
           HttpStatus.TOO_MANY_REQUESTS,
           "TOO_MANY_WATCHERS",
-          MOST_WATCHERS + " other clients are already watching the live metrics",
+          MAX_WATCHERS + " other clients are already watching the live metrics",
           "Close some pages, or read /actuator/prometheus.");
     }
     try {
-      History history = figures.of(doors.current().identity().name());
+      LivePointHistory livePointHistory = figures.of(brokerResolver.current().identity().name());
       response.setContentType(MediaType.TEXT_EVENT_STREAM_VALUE);
       response.setHeader(HttpHeaders.CACHE_CONTROL, "no-store, no-transform");
       response.setHeader(BUFFERING, "no");
-      new LiveEvents(history, response.getOutputStream()).write(LONGEST, LONGEST_SILENCE);
+      new LiveEventWriter(livePointHistory, response.getOutputStream())
+          .write(MAX_STREAM_DURATION, KEEP_ALIVE_INTERVAL);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      places.release();
+      permits.release();
     }
   }
 }

@@ -45,9 +45,7 @@ public interface MergeFunction {
    * listed object gets the member {@code broker}.
    */
   final class ConcatenatedPages implements MergeFunction {
-    /**
-     * Separates a broker's name from its cursor. Broker names do not contain this character.
-     */
+    /** Separates a broker's name from its cursor. Broker names do not contain this character. */
     private static final char IN_CURSOR = '~';
 
     private static final String NEXT = "nextCursor";
@@ -75,8 +73,7 @@ public interface MergeFunction {
       int number = brokers.indexOf(broker);
       if (number < 0) {
         return BrokerResponse.of(
-            ApiException.invalid(
-                "'cursor' was not issued by this API", "Start again without it."));
+            ApiException.invalid("'cursor' was not issued by this API", "Start again without it."));
       }
       BrokerResponse response = fetch.apply(broker, text.substring(end + 1));
       if (!response.ok()) {
@@ -86,7 +83,7 @@ public interface MergeFunction {
       page.valueStream()
           .flatMap(JsonNode::valueStream)
           .filter(JsonNode::isObject)
-          .forEach(entry -> ((ObjectNode) entry).put(Doors.BROKER, broker));
+          .forEach(entry -> ((ObjectNode) entry).put(BrokerResolver.BROKER, broker));
       if (page.hasNonNull(NEXT)) {
         page.put(NEXT, broker + IN_CURSOR + page.path(NEXT).asString());
       } else if (number + 1 < brokers.size()) {
@@ -99,7 +96,8 @@ public interface MergeFunction {
   /** For a change that every broker applies. */
   final class ReplicatedChange implements MergeFunction {
     /**
-     * Merges the brokers' responses. A rejection takes precedence over a success, and a success over "already exists".
+     * Merges the brokers' responses. A rejection takes precedence over a success, and a success
+     * over "already exists".
      */
     @Override
     public BrokerResponse merge(ScatterGather request) {
@@ -124,7 +122,8 @@ public interface MergeFunction {
       return worst.explained(
           (done.isEmpty() ? "Done nowhere: " : "Done by " + String.join(", ", done) + " only: ")
               + detail,
-          " Then repeat the request: brokers that have already applied it do not apply it" + " again.");
+          " Then repeat the request: brokers that have already applied it do not apply it"
+              + " again.");
     }
   }
 }

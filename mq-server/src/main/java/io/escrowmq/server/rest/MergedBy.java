@@ -7,8 +7,9 @@ import java.lang.annotation.Target;
 
 /**
  * Declares how a route is answered if the cluster has several brokers and the request names none.
- * Without this annotation, a route for {@link AnsweredBy.Who#ONE_BROKER} refuses such a request,
- * and a route for {@link AnsweredBy.Who#EACH_BROKER} uses {@link MergeFunction.ReplicatedChange}.
+ * Without this annotation, a route for {@link AnsweredBy.RouteTarget#ONE_BROKER} refuses such a
+ * request, and a route for {@link AnsweredBy.RouteTarget#EACH_BROKER} uses {@link
+ * MergeFunction.ReplicatedChange}.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)

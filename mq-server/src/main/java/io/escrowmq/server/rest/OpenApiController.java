@@ -8,18 +8,14 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Serves the description of this API, for tools.
- */
+/** Serves the description of this API, for tools. */
 @RestController
 @ForApplications
-@AnsweredBy(AnsweredBy.Who.THIS_SERVER)
+@AnsweredBy(AnsweredBy.RouteTarget.THIS_SERVER)
 @RequestMapping("/api/v1/openapi.json")
 final class OpenApiController {
 
-  /**
-   * Returns this description (OpenAPI 3.1).
-   */
+  /** Returns this description (OpenAPI 3.1). */
   @GetMapping
   ResponseEntity<Resource> description() {
     return ResponseEntity.ok()

@@ -1,7 +1,7 @@
 package io.escrowmq.server.rest;
 
 import io.escrowmq.server.NodeLifecycle;
-import io.escrowmq.server.overview.Inspection;
+import io.escrowmq.server.overview.BrokerInspection;
 import io.escrowmq.server.overview.Overview;
 import io.escrowmq.server.tls.CertificateWatch;
 import io.escrowmq.spi.protocol.security.Role;
@@ -10,24 +10,21 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Reports the broker's condition and the actions that are needed.
- */
+/** Reports the broker's condition and the actions that are needed. */
 @RestController
-@Needs(Role.LOOK)
+@RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/overview")
-record OverviewController(Doors doors, NodeLifecycle lifecycle, CertificateWatch certificates) {
+record OverviewController(
+    BrokerResolver doors, NodeLifecycle lifecycle, CertificateWatch certificates) {
 
-  /**
-   * Lists the conditions that need an operator's attention, most urgent first.
-   */
+  /** Lists the conditions that need an operator's attention, most urgent first. */
   @GetMapping
   Overview overview() {
-    return Inspection.of(
+    return BrokerInspection.of(
         doors.current(),
         lifecycle.require().health(),
         certificates.states(),
         TimeSource.system().nowMs(),
-        doors.oneOfSeveral());
+        doors.brokerNameIfSeveral());
   }
 }

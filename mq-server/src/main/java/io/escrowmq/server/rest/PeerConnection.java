@@ -9,15 +9,16 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * Provides the HTTP client for the REST APIs of the other servers that share the store. The client uses TLS if this server's API does, because the servers of a cluster are configured alike. With TLS it trusts {@code server.ssl.trust-certificate}, or the JVM's trust store, and presents this server's certificate on request.
+ * Provides the HTTP client for the REST APIs of the other servers that share the store. The client
+ * uses TLS if this server's API does, because the servers of a cluster are configured alike. With
+ * TLS it trusts {@code server.ssl.trust-certificate}, or the JVM's trust store, and presents this
+ * server's certificate on request.
  */
 @Component
 final class PeerConnection {
 
-  /**
-   * The timeout for connecting, and for a forwarded request.
-   */
-  static final Duration PATIENCE = Duration.ofSeconds(15);
+  /** The timeout for connecting, and for a forwarded request. */
+  static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   private final HttpEndpoint own;
   private @Nullable HttpClient http;
@@ -26,16 +27,12 @@ final class PeerConnection {
     this.own = own;
   }
 
-  /**
-   * Returns {@code http} or {@code https}.
-   */
+  /** Returns {@code http} or {@code https}. */
   String scheme() {
     return own.scheme();
   }
 
-  /**
-   * Discards the client, so that the next request uses the renewed certificate.
-   */
+  /** Discards the client, so that the next request uses the renewed certificate. */
   @EventListener
   synchronized void renewed(CertificateRenewed event) {
     http = null;
@@ -47,7 +44,7 @@ final class PeerConnection {
   synchronized HttpClient http() {
     HttpClient made = http;
     if (made == null) {
-      HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(PATIENCE);
+      HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(TIMEOUT);
       own.tls().ifPresent(bundle -> client.sslContext(bundle.createSslContext()));
       made = client.build();
       http = made;

@@ -15,54 +15,45 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * The caller of the current request, as authenticated by the package {@code guard}, and the reason that the caller gave.
+ * The caller of the current request, as authenticated by the package {@code guard}, and the reason
+ * that the caller gave.
+ *
  * @param request a proxy for the current thread's request
  */
 @Component
 public record RestCaller(HttpServletRequest request) {
 
-  /**
-   * The request attribute with the authenticated user.
-   */
+  /** The request attribute with the authenticated user. */
   public static final String PRINCIPAL = "io.escrowmq.principal";
 
-  /**
-   * The request attribute with the operator name that the request supplies.
-   */
+  /** The request attribute with the operator name that the request supplies. */
   public static final String NAMED = "io.escrowmq.operator";
 
-  /**
-   * The request attribute with the reason from the request's body.
-   */
+  /** The request attribute with the reason from the request's body. */
   public static final String REASON = "io.escrowmq.reason";
 
   private static final Pattern NAME =
       Pattern.compile("[^@\\s\\p{Cntrl}]{1,60}@[^@\\s\\p{Cntrl}]{1,60}");
 
-  /**
-   * Returns the caller, which is anonymous if the server does not authenticate users.
-   */
+  /** Returns the caller, which is anonymous if the server does not authenticate users. */
   Caller current() {
     return request.getAttribute(PRINCIPAL) instanceof Principal user
-        ? Caller.of(user, address(), LeftOut.Reason.of(request)::note)
+        ? Caller.of(user, address(), OmissionNotice.Reason.of(request)::note)
         : Caller.NOBODY;
   }
 
-  /**
-   * Whether a deny entry restricts the caller's access to topics.
-   */
+  /** Whether a deny entry restricts the caller's access to topics. */
   public boolean isDeniedTopics() {
     return current().user().filter(Principal::isDeniedTopics).isPresent();
   }
 
-  /**
-   * Opens a streamed response, and announces in a header if the response may omit data.
-   */
-  Writer longAnswer(HttpServletResponse response, String type) throws IOException {
+  /** Opens a streamed response, and announces in a header if the response may omit data. */
+  Writer openStreamedResponse(HttpServletResponse response, String type) throws IOException {
     response.setContentType(type);
     response.setCharacterEncoding(StandardCharsets.UTF_8);
     if (isDeniedTopics()) {
-      response.setHeader(LeftOut.HEADER, "data of topics that an entry denies " + identity());
+      response.setHeader(
+          OmissionNotice.HEADER, "data of topics that an entry denies " + identity());
     }
     return new BufferedWriter(
         new OutputStreamWriter(response.getOutputStream(), StandardCharsets.UTF_8));
@@ -73,7 +64,8 @@ public record RestCaller(HttpServletRequest request) {
   }
 
   /**
-   * Returns the caller's identity for audit records: the authenticated user, if any, and the address.
+   * Returns the caller's identity for audit records: the authenticated user, if any, and the
+   * address.
    */
   public String identity() {
     String address = "rest@" + request.getRemoteAddr();
@@ -81,7 +73,9 @@ public record RestCaller(HttpServletRequest request) {
   }
 
   /**
-   * Returns the operator of a manual decision: the authenticated user or, without authentication, the name that the request gives.
+   * Returns the operator of a manual decision: the authenticated user or, without authentication,
+   * the name that the request gives.
+   *
    * @param named the name in the request, for example {@code ann@desk-7}
    */
   public String operator(@Nullable String named) {
@@ -95,7 +89,8 @@ public record RestCaller(HttpServletRequest request) {
     }
     if (named == null || !NAME.matcher(named).matches()) {
       throw ApiException.invalid(
-          "A manual decision must name its operator, because this server does not" + " authenticate users",
+          "A manual decision must name its operator, because this server does not"
+              + " authenticate users",
           "Send 'operator' as name@host, for example {\"operator\":\"ann@desk-7\","
               + "\"reason\":\"ticket 7\"}.");
     }
@@ -104,9 +99,10 @@ public record RestCaller(HttpServletRequest request) {
   }
 
   /**
-   * Records the reason from the request's body for the current change. A query parameter {@code reason} is recorded automatically.
+   * Records the reason from the request's body for the current change. A query parameter {@code
+   * reason} is recorded automatically.
    */
-  public void because(@Nullable String reason) {
+  public void recordReason(@Nullable String reason) {
     if (reason != null) {
       request.setAttribute(REASON, reason);
     }

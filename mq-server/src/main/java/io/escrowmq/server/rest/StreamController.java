@@ -27,20 +27,23 @@ import org.springframework.web.bind.annotation.RestController;
  * {@link StreamResponses} merges the parts.
  */
 @RestController
-@Needs(Role.LOOK)
+@RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/streams")
-record StreamController(Doors doors, RestCaller caller) {
+record StreamController(BrokerResolver doors, RestCaller caller) {
 
   /**
    * Stream applications, sorted by name.
+   *
    * @param silent the brokers that did not respond, whose parts are missing from all values
    */
   record Applications(List<StreamSummary> applications, List<SilentBroker> silent) {}
 
   /**
    * A request to resume parked tasks.
+   *
    * @param task a task such as {@code payments@3} or {@code @3}; absent for all tasks
-   * @param skip true to skip the event if it fails again, or to skip missing messages; otherwise a task that fails is parked again
+   * @param skip true to skip the event if it fails again, or to skip missing messages; otherwise a
+   *     task that fails is parked again
    * @param origin with {@code task}: resume the task only if it is still parked at this origin
    * @param preview true to list the affected tasks without changing anything
    * @param reason the reason, which is kept in the audit log
@@ -54,6 +57,7 @@ record StreamController(Doors doors, RestCaller caller) {
 
   /**
    * The resumed tasks.
+   *
    * @param applied false for a preview
    * @param tasks the tasks; empty if none was parked
    * @param silent the brokers that did not respond, whose tasks may still be parked
@@ -62,13 +66,16 @@ record StreamController(Doors doors, RestCaller caller) {
 
   /**
    * A task that was parked.
-   * @param origin the origin of the event at which the task was parked; absent if the task was parked a moment ago, or if its topic is no longer read
+   *
+   * @param origin the origin of the event at which the task was parked; absent if the task was
+   *     parked a moment ago, or if its topic is no longer read
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Freed(String name, String broker, @Nullable String origin) {}
 
   /**
    * A request to reset an application.
+   *
    * @param preview true to report the loss without changing anything
    * @param reason the reason, which is kept in the audit log
    */
@@ -76,13 +83,15 @@ record StreamController(Doors doors, RestCaller caller) {
 
   /**
    * The state that a reset deletes.
+   *
    * @param applied false for a preview
    * @param brokers the brokers that had a part of the application
    */
   record Forgotten(boolean applied, long stateRows, long stateBytes, List<String> brokers) {}
 
   /**
-   * Lists the stream applications and whether each keeps up. Without {@code broker}, the data of all brokers is combined.
+   * Lists the stream applications and whether each keeps up. Without {@code broker}, the data of
+   * all brokers is combined.
    */
   @GetMapping
   @MergedBy(StreamResponses.ListMerge.class)
@@ -92,7 +101,8 @@ record StreamController(Doors doors, RestCaller caller) {
   }
 
   /**
-   * Describes a stream application with its steps and tasks. Without {@code broker}, the data of all brokers is combined.
+   * Describes a stream application with its steps and tasks. Without {@code broker}, the data of
+   * all brokers is combined.
    */
   @GetMapping("/{name}")
   @MergedBy(StreamResponses.DetailsMerge.class)
@@ -101,25 +111,27 @@ record StreamController(Doors doors, RestCaller caller) {
   }
 
   /**
-   * Resumes parked tasks. Without {@code broker}, applies to all brokers. To skip an event of a task whose name is parked on several brokers, name one broker.
+   * Resumes parked tasks. Without {@code broker}, applies to all brokers. To skip an event of a
+   * task whose name is parked on several brokers, name one broker.
    */
-  @Needs(Role.OPERATE)
+  @RequiresRole(Role.OPERATE)
   @PostMapping("/{name}/resume")
   @MergedBy(StreamResponses.ResumeMerge.class)
-  Resumed resume(@PathVariable String name, @RequestBody Resume wish) {
+  Resumed resume(@PathVariable String name, @RequestBody Resume request) {
     StreamPart part = part(name);
-    String task = task(name, part, wish);
-    Map<TaskName, StreamTask.Parked> stops = part.stops();
+    String task = task(name, part, request);
+    Map<TaskName, StreamTask.Parked> stops = part.parkedTasks();
     List<TaskName> tasks =
         stops.entrySet().stream()
             .filter(it -> task.isEmpty() || task.equals(it.getKey().toString()))
-            .filter(it -> wish.origin() == null || wish.origin().equals(it.getValue().origin()))
+            .filter(
+                it -> request.origin() == null || request.origin().equals(it.getValue().origin()))
             .map(Map.Entry::getKey)
             .toList();
-    boolean applied = !Boolean.TRUE.equals(wish.preview());
+    boolean applied = !Boolean.TRUE.equals(request.preview());
     if (applied && !tasks.isEmpty()) {
-      caller.because(wish.reason());
-      tasks = desk().resume(name, task, Boolean.TRUE.equals(wish.skip()));
+      caller.recordReason(request.reason());
+      tasks = desk().resume(name, task, Boolean.TRUE.equals(request.skip()));
     }
     String broker = doors.current().identity().name();
     return new Resumed(
@@ -135,11 +147,12 @@ record StreamController(Doors doors, RestCaller caller) {
   }
 
   /**
-   * Returns the task's name, or an empty string for all tasks. An empty name in a request is rejected, so that a mistake cannot skip events in every task.
+   * Returns the task's name, or an empty string for all tasks. An empty name in a request is
+   * rejected, so that a mistake cannot skip events in every task.
    */
-  private static String task(String name, StreamPart part, Resume wish) {
-    String task = wish.task();
-    if (task == null && wish.origin() != null) {
+  private static String task(String name, StreamPart part, Resume request) {
+    String task = request.task();
+    if (task == null && request.origin() != null) {
       throw ApiException.invalid(
           "'origin' applies to one task, but the request names none", "Add 'task'.");
     }
@@ -156,12 +169,15 @@ record StreamController(Doors doors, RestCaller caller) {
   }
 
   /**
-   * Deletes an application's state together with its positions. Its results are kept. The request, including a preview, is rejected while an instance is running or a broker does not respond. With {@code broker}, only that broker's part is deleted, and no instance can start until the other parts are deleted too.
+   * Deletes an application's state together with its positions. Its results are kept. The request,
+   * including a preview, is rejected while an instance is running or a broker does not respond.
+   * With {@code broker}, only that broker's part is deleted, and no instance can start until the
+   * other parts are deleted too.
    */
-  @Needs(Role.OPERATE)
+  @RequiresRole(Role.OPERATE)
   @PostMapping("/{name}/reset")
   @MergedBy(StreamResponses.ResetMerge.class)
-  Forgotten reset(@PathVariable String name, @RequestBody Reset wish) {
+  Forgotten reset(@PathVariable String name, @RequestBody Reset request) {
     StreamSummary part = part(name).summary();
     if (!part.instances().isEmpty()) {
       throw ApiException.conflict(
@@ -169,8 +185,8 @@ record StreamController(Doors doors, RestCaller caller) {
           "Stream application " + name + " runs: " + String.join(", ", part.instances()),
           "Stop its instances first.");
     }
-    boolean applied = !Boolean.TRUE.equals(wish.preview());
-    caller.because(wish.reason());
+    boolean applied = !Boolean.TRUE.equals(request.preview());
+    caller.recordReason(request.reason());
     if (applied && !desk().reset(name)) {
       throw notFound(name);
     }

@@ -21,7 +21,7 @@ final class TopicChangeMerge implements MergeFunction {
       if (!loss.ok()) {
         return loss;
       }
-      Expected.require(Expected.parse(expected), loss.read(TopicLoss.class));
+      ExpectedLoss.require(ExpectedLoss.parse(expected), loss.read(TopicLoss.class));
     }
     return new MergeFunction.ReplicatedChange().merge(request);
   }

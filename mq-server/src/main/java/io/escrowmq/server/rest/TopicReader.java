@@ -12,11 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer group of a topic, with its progress in that topic. Unknown values are absent.
+ *
  * @param members the number of connected members
- * @param lag the number of the topic's messages that the group has not received yet; absent if the group stores its offsets itself or has not started consuming
+ * @param lag the number of the topic's messages that the group has not received yet; absent if the
+ *     group stores its offsets itself or has not started consuming
  * @param lagMs the age of the oldest unread message; absent if there is none
  * @param cause the cause of the group's lag, in this topic or another
- * @param outPerSecond the rate at which the group received the topic's messages over the last minute
+ * @param outPerSecond the rate at which the group received the topic's messages over the last
+ *     minute
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record TopicReader(
@@ -27,19 +30,15 @@ record TopicReader(
     Cause cause,
     @Nullable Double outPerSecond) {
 
-  /**
-   * The maximum number of groups in a response. Groups with the largest lag come first.
-   */
-  private static final int MOST = 100;
+  /** The maximum number of groups in a response. Groups with the largest lag come first. */
+  private static final int MAX_GROUPS = 100;
 
-  /**
-   * Returns the groups that subscribe to the topic or have offsets in it. Blocks.
-   */
+  /** Returns the groups that subscribe to the topic or have offsets in it. Blocks. */
   static List<TopicReader> of(BrokerServices broker, String topic, long nowMs) {
     GroupLags lags = GroupLags.inTopic(broker, topic);
     return broker.operations().groups().consuming(topic).stream()
         .sorted(Comparator.comparingLong(group -> -lags.unread(group)))
-        .limit(MOST)
+        .limit(MAX_GROUPS)
         .map(group -> of(broker, topic, group, lags, nowMs))
         .toList();
   }
@@ -50,14 +49,16 @@ record TopicReader(
     return new TopicReader(
         group,
         broker.groups().members(group).size(),
-        lags.knows(group) ? (Long) lags.unread(group) : null,
+        lags.hasOffsets(group) ? (Long) lags.unread(group) : null,
         oldestMs.isEmpty() ? null : (Long) Math.max(0, nowMs - oldestMs.getAsLong()),
         lags.cause(group, nowMs),
         perSecond(broker, Flow.Kind.PULLED, topic, group));
   }
 
   /**
-   * Returns the messages per second over the last minute, or null if this broker does not measure them.
+   * Returns the messages per second over the last minute, or null if this broker does not measure
+   * them.
+   *
    * @param group the consumer group, or an empty string for sent messages
    */
   static @Nullable Double perSecond(

@@ -29,33 +29,30 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Lists and shows transactions, and takes manual decisions.
- */
+/** Lists and shows transactions, and takes manual decisions. */
 @RestController
-@Needs(Role.LOOK)
+@RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/transactions")
-record TransactionController(Doors doors, RestCaller caller) {
+record TransactionController(BrokerResolver doors, RestCaller caller) {
 
   static final int DEFAULT_LIMIT = 100;
 
-  /**
-   * The maximum number of messages whose contents are included in one response.
-   */
-  private static final int MOST_CONTENTS = 100;
+  /** The maximum number of messages whose contents are included in one response. */
+  private static final int MAX_MESSAGES_WITH_CONTENTS = 100;
 
-  /**
-   * In lists, a transaction is identified by the keys of this many of its first messages.
-   */
-  private static final int MOST_KEYS_OF = 3;
+  /** In lists, a transaction is identified by the keys of this many of its first messages. */
+  private static final int MAX_MESSAGES_FOR_KEYS = 3;
 
   /**
    * The filter for transactions.
-   * @param state {@code held}, {@code parked}, {@code committed} or {@code rolled-back}, or several separated by commas; if absent, undecided transactions, or all states if a key is given
-   * @param key the unique key of a message, the key of a multi-message transaction or, for undecided transactions, one of the keys of their messages
+   *
+   * @param state {@code held}, {@code parked}, {@code committed} or {@code rolled-back}, or several
+   *     separated by commas; if absent, undecided transactions, or all states if a key is given
+   * @param key the unique key of a message, the key of a multi-message transaction or, for
+   *     undecided transactions, one of the keys of their messages
    * @param minAge the minimum time since the half message arrived, for example {@code 5m}
    */
-  record Question(
+  record TransactionQuery(
       @Nullable String state,
       @Nullable String group,
       @Nullable String topic,
@@ -69,10 +66,8 @@ record TransactionController(Doors doors, RestCaller caller) {
     }
   }
 
-  /**
-   * A time range of the audit trail. An absent bound is open.
-   */
-  record Stretch(
+  /** A time range of the audit trail. An absent bound is open. */
+  record TrailRange(
       @Nullable String from,
       @Nullable String to,
       @Nullable Integer limit,
@@ -80,8 +75,10 @@ record TransactionController(Doors doors, RestCaller caller) {
 
   /**
    * A transaction with its events, newest first, and any pending proposal.
+   *
    * @param messages the messages of an undecided transaction; absent for a decided one
-   * @param eventsComplete false if there are more events; the response then has the newest events and the decision
+   * @param eventsComplete false if there are more events; the response then has the newest events
+   *     and the decision
    */
   record Details(
       TransactionView transaction,
@@ -91,7 +88,9 @@ record TransactionController(Doors doors, RestCaller caller) {
       @Nullable ProposalView proposal) {}
 
   /**
-   * A message of an undecided transaction. The contents are included if the caller may read the topic; in a large transaction, only for the first messages.
+   * A message of an undecided transaction. The contents are included if the caller may read the
+   * topic; in a large transaction, only for the first messages.
+   *
    * @param sequence the producer's sequence number of the message; 0 if it is the only one
    * @param deliverAt the earliest time of visibility after a commit; absent for immediate delivery
    * @param hidden true if the caller may not read the topic
@@ -130,6 +129,7 @@ record TransactionController(Doors doors, RestCaller caller) {
 
   /**
    * Records of the audit trail.
+   *
    * @param trailComplete false if retention has deleted earlier records
    */
   record Events(
@@ -143,22 +143,20 @@ record TransactionController(Doors doors, RestCaller caller) {
 
   /**
    * An operator's request about a transaction.
+   *
    * @param decision {@code commit} or {@code rollback}
    * @param reason the reason, which is kept in the audit record
    * @param operator the operator, as name@host, if the server does not authenticate users
    */
   record Wish(@Nullable String decision, @Nullable String reason, @Nullable String operator) {}
 
-  /**
-   * Lists transactions: parked ones, then held ones, then decided ones, newest first.
-   */
+  /** Lists transactions: parked ones, then held ones, then decided ones, newest first. */
   @GetMapping
   @MergedBy(MergeFunction.ConcatenatedPages.class)
-  TransactionPage list(Question question) {
-    TransactionFilter filter = question.filter();
-    int limit = question.limit() == null ? DEFAULT_LIMIT : question.limit();
-    TransactionDesk.Page page =
-        desk().list(filter.query(filter.states(), limit, question.cursor()));
+  TransactionPage list(TransactionQuery query) {
+    TransactionFilter filter = query.filter();
+    int limit = query.limit() == null ? DEFAULT_LIMIT : query.limit();
+    TransactionDesk.Page page = desk().list(filter.query(filter.states(), limit, query.cursor()));
     return new TransactionPage(
         page.entries().stream().map(it -> TransactionView.of(it, keys(it))).toList(),
         page.cursor().isEmpty(),
@@ -166,14 +164,15 @@ record TransactionController(Doors doors, RestCaller caller) {
   }
 
   /**
-   * Returns the message keys of an undecided transaction. Returns null for a decided transaction, and if there are no keys that the caller may see.
+   * Returns the message keys of an undecided transaction. Returns null for a decided transaction,
+   * and if there are no keys that the caller may see.
    */
   private @Nullable List<String> keys(TransactionEntry entry) {
     if (entry.open().isEmpty()) {
       return null;
     }
     List<String> keys =
-        desk().contents().of(entry.handle(), 0, MOST_KEYS_OF).stream()
+        desk().contents().of(entry.handle(), 0, MAX_MESSAGES_FOR_KEYS).stream()
             .flatMap(it -> it.message().stream())
             .flatMap(it -> it.keys().stream())
             .distinct()
@@ -183,14 +182,16 @@ record TransactionController(Doors doors, RestCaller caller) {
 
   /**
    * Describes a transaction, its messages while it is open, and its events.
-   * @param from in a large transaction, the number of the first message whose contents are included. The contents of up to 100 messages are included, or fewer if they are long
+   *
+   * @param from in a large transaction, the number of the first message whose contents are
+   *     included. The contents of up to 100 messages are included, or fewer if they are long
    */
   @GetMapping("/{handle}")
   @MergedBy(MergeFunction.FirstMatch.class)
   Details show(
       @PathVariable String handle, @RequestParam(required = false) @Nullable Integer from) {
     TransactionDesk.Details found =
-        desk().find(handle).orElseThrow(() -> NotFound.transaction(handle));
+        desk().find(handle).orElseThrow(() -> NotFoundErrors.transaction(handle));
     return new Details(
         TransactionView.of(found.entry()),
         found.entry().open().isEmpty() ? null : messages(handle, from == null ? 0 : from),
@@ -200,30 +201,31 @@ record TransactionController(Doors doors, RestCaller caller) {
   }
 
   /**
-   * Returns the messages of an undecided transaction. Those of a decided transaction appear in its events.
+   * Returns the messages of an undecided transaction. Those of a decided transaction appear in its
+   * events.
    */
   private List<MessageOf> messages(String handle, int from) {
-    List<TransactionContents.Part> parts = desk().contents().of(handle, from, MOST_CONTENTS);
-    int previewBytes = parts.size() == 1 ? BodyPreview.ALONE : BodyPreview.IN_LISTS;
+    List<TransactionContents.Part> parts =
+        desk().contents().of(handle, from, MAX_MESSAGES_WITH_CONTENTS);
+    int previewBytes =
+        parts.size() == 1 ? BodyPreview.SINGLE_PREVIEW_BYTES : BodyPreview.LIST_PREVIEW_BYTES;
     return parts.stream().map(it -> MessageOf.of(it, previewBytes)).toList();
   }
 
-  /**
-   * Lists requests that contradicted the recorded decision, newest first.
-   */
+  /** Lists requests that contradicted the recorded decision, newest first. */
   @GetMapping("/conflicts")
   @MergedBy(MergeFunction.ConcatenatedPages.class)
-  Events conflicts(Stretch stretch) {
+  Events conflicts(TrailRange range) {
     TransactionDesk.Trail trail =
         desk()
             .trail(
                 new TransactionDesk.TrailQuery(
                     Set.of("CONFLICT"),
-                    Moments.ms("from", stretch.from(), 0),
-                    Moments.ms("to", stretch.to(), Long.MAX_VALUE),
+                    TimeParameters.ms("from", range.from(), 0),
+                    TimeParameters.ms("to", range.to(), Long.MAX_VALUE),
                     true,
-                    stretch.limit() == null ? DEFAULT_LIMIT : stretch.limit(),
-                    Optional.ofNullable(stretch.cursor()).filter(it -> !it.isBlank())));
+                    range.limit() == null ? DEFAULT_LIMIT : range.limit(),
+                    Optional.ofNullable(range.cursor()).filter(it -> !it.isBlank())));
     return new Events(
         trail.events().stream().map(EventView::of).toList(),
         trail.complete(),
@@ -231,9 +233,7 @@ record TransactionController(Doors doors, RestCaller caller) {
         trail.cursor().orElse(null));
   }
 
-  /**
-   * Lists the manual decisions that wait for a second operator.
-   */
+  /** Lists the manual decisions that wait for a second operator. */
   @GetMapping("/proposals")
   @MergedBy(MergeFunction.ConcatenatedPages.class)
   Proposals proposals() {
@@ -241,37 +241,35 @@ record TransactionController(Doors doors, RestCaller caller) {
   }
 
   /**
-   * Decides a transaction manually. If the four-eyes rule is enabled, proposes or confirms the decision instead.
+   * Decides a transaction manually. If the four-eyes rule is enabled, proposes or confirms the
+   * decision instead.
    */
-  @Needs(Role.SETTLE)
+  @RequiresRole(Role.SETTLE)
   @PostMapping("/{handle}/decision")
   @MergedBy(MergeFunction.FirstMatch.class)
-  ResponseEntity<TransactionOutcome> decide(@PathVariable String handle, @RequestBody Wish wish) {
-    TransactionEntry.Decision decision = DecisionByHand.decision(wish.decision());
-    TransactionOutcome outcome = byHand(wish).decide(handle, decision);
+  ResponseEntity<TransactionOutcome> decide(
+      @PathVariable String handle, @RequestBody Wish request) {
+    TransactionEntry.Decision decision = ManualDecision.decision(request.decision());
+    TransactionOutcome outcome = manualDecision(request).decide(handle, decision);
     return ResponseEntity.status(outcome.proposal() == null ? HttpStatus.OK : HttpStatus.ACCEPTED)
         .body(outcome);
   }
 
-  /**
-   * Resumes check-backs for a parked transaction.
-   */
-  @Needs(Role.SETTLE)
+  /** Resumes check-backs for a parked transaction. */
+  @RequiresRole(Role.SETTLE)
   @PostMapping("/{handle}/rearm")
   @MergedBy(MergeFunction.FirstMatch.class)
-  TransactionOutcome rearm(@PathVariable String handle, @RequestBody Wish wish) {
-    return byHand(wish).rearm(handle);
+  TransactionOutcome rearm(@PathVariable String handle, @RequestBody Wish request) {
+    return manualDecision(request).rearm(handle);
   }
 
-  /**
-   * Withdraws the proposed decision for a transaction.
-   */
-  @Needs(Role.SETTLE)
+  /** Withdraws the proposed decision for a transaction. */
+  @RequiresRole(Role.SETTLE)
   @PostMapping("/{handle}/withdraw")
   @MergedBy(MergeFunction.FirstMatch.class)
-  TransactionOutcome withdraw(@PathVariable String handle, @RequestBody Wish wish) {
-    DecisionByHand hand = byHand(wish);
-    if (!hand.desk().withdraw(handle, hand.operator(), hand.reason())) {
+  TransactionOutcome withdraw(@PathVariable String handle, @RequestBody Wish request) {
+    ManualDecision manual = manualDecision(request);
+    if (!manual.desk().withdraw(handle, manual.operator(), manual.reason())) {
       throw ApiException.notFound(
           "PROPOSAL_NOT_FOUND",
           "Nothing is proposed about transaction " + handle,
@@ -287,8 +285,8 @@ record TransactionController(Doors doors, RestCaller caller) {
             + " rolled-back, decisions commit and rollback.");
   }
 
-  private DecisionByHand byHand(Wish wish) {
-    return DecisionByHand.of(desk(), caller.operator(wish.operator()), wish.reason());
+  private ManualDecision manualDecision(Wish request) {
+    return ManualDecision.of(desk(), caller.operator(request.operator()), request.reason());
   }
 
   private TransactionDesk desk() {

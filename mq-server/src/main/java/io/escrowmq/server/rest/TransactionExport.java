@@ -27,19 +27,21 @@ import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Exports all decisions of a day or a time range, for reconciliation with other systems. The export is streamed one page at a time. If the store fails during the export, the connection is closed, so that a partial export is not mistaken for a complete one.
+ * Exports all decisions of a day or a time range, for reconciliation with other systems. The export
+ * is streamed one page at a time. If the store fails during the export, the connection is closed,
+ * so that a partial export is not mistaken for a complete one.
  */
 @RestController
-@Needs(Role.LOOK)
+@RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/transactions/export")
-record TransactionExport(Doors doors, RestCaller caller) {
+record TransactionExport(BrokerResolver doors, RestCaller caller) {
 
   /**
    * The header that says whether the trail still reaches back to the start of the requested range.
    */
   static final String TRAIL_COMPLETE = "X-EscrowMQ-Trail-Complete";
 
-  private static final int PAGE = 500;
+  private static final int PAGE_SIZE = 500;
 
   /**
    * Matches the start of a spreadsheet formula, also in full-width characters and after whitespace.
@@ -75,6 +77,7 @@ record TransactionExport(Doors doors, RestCaller caller) {
 
   /**
    * The range to export: either a day, or a start and an end.
+   *
    * @param day for example {@code 2026-11-23}
    * @param zone the time zone of the day, for example {@code Europe/Berlin}; UTC if absent
    * @param from the start time, inclusive
@@ -82,7 +85,7 @@ record TransactionExport(Doors doors, RestCaller caller) {
    * @param format {@code csv} or {@code json}
    * @param bom true to begin the CSV with a byte-order mark, from which Excel detects UTF-8
    */
-  record Wish(
+  record ExportQuery(
       @Nullable String day,
       @Nullable String zone,
       @Nullable String from,
@@ -93,17 +96,16 @@ record TransactionExport(Doors doors, RestCaller caller) {
   private record Span(long fromMs, long toMs) {
 
     TransactionDesk.TrailQuery query(Optional<String> cursor) {
-      return new TransactionDesk.TrailQuery(Set.of("DECIDED"), fromMs, toMs, false, PAGE, cursor);
+      return new TransactionDesk.TrailQuery(
+          Set.of("DECIDED"), fromMs, toMs, false, PAGE_SIZE, cursor);
     }
   }
 
-  /**
-   * Exports all decisions of a day or a time range.
-   */
+  /** Exports all decisions of a day or a time range. */
   @GetMapping
-  void export(Wish wish, HttpServletResponse response) throws IOException {
-    Span span = span(wish);
-    String format = wish.format() == null ? "csv" : wish.format();
+  void export(ExportQuery query, HttpServletResponse response) throws IOException {
+    Span span = span(query);
+    String format = query.format() == null ? "csv" : query.format();
     if (!format.equals("csv") && !format.equals("json")) {
       throw TransactionController.invalid("'format' is csv or json, not " + format);
     }
@@ -111,10 +113,11 @@ record TransactionExport(Doors doors, RestCaller caller) {
     TransactionDesk.Trail first = desk.trail(span.query(Optional.empty()));
     response.setHeader(TRAIL_COMPLETE, Boolean.toString(first.complete()));
     Writer out =
-        caller.longAnswer(response, format.equals("csv") ? "text/csv" : "application/json");
+        caller.openStreamedResponse(
+            response, format.equals("csv") ? "text/csv" : "application/json");
     try {
       if (format.equals("csv")) {
-        out.write(Boolean.TRUE.equals(wish.bom()) ? "\uFEFF" : "");
+        out.write(Boolean.TRUE.equals(query.bom()) ? "\uFEFF" : "");
         csv(desk, span, first, out);
       } else {
         json(desk, span, first, out);
@@ -128,8 +131,9 @@ record TransactionExport(Doors doors, RestCaller caller) {
   private static void csv(TransactionDesk desk, Span span, TransactionDesk.Trail first, Writer out)
       throws IOException {
     out.write(row(COLUMNS.stream().map(Column::name)));
-    Rows rows = event -> out.write(row(COLUMNS.stream().map(it -> quoted(it.field().of(event)))));
-    each(desk, span, first, rows);
+    RowWriter rowWriter =
+        event -> out.write(row(COLUMNS.stream().map(it -> quoted(it.field().of(event)))));
+    forEachEvent(desk, span, first, rowWriter);
   }
 
   private static void json(TransactionDesk desk, Span span, TransactionDesk.Trail first, Writer out)
@@ -137,7 +141,7 @@ record TransactionExport(Doors doors, RestCaller caller) {
     out.write("{\"from\":\"" + Instant.ofEpochMilli(span.fromMs()) + "\",");
     out.write("\"trailComplete\":" + first.complete() + ",\"decisions\":[");
     long[] count = {0};
-    Rows rows =
+    RowWriter rowWriter =
         event -> {
           out.write(count[0]++ == 0 ? "\n" : ",\n");
           Map<String, Object> present = new LinkedHashMap<>();
@@ -149,23 +153,22 @@ record TransactionExport(Doors doors, RestCaller caller) {
           }
           out.write(JSON.writeValueAsString(present));
         };
-    each(desk, span, first, rows);
+    forEachEvent(desk, span, first, rowWriter);
     out.write("\n],\"count\":" + count[0] + "}\n");
   }
 
-  /**
-   * Writes one record of the export.
-   */
-  private interface Rows {
+  /** Writes one record of the export. */
+  private interface RowWriter {
     void write(AuditEvent event) throws IOException;
   }
 
-  private static void each(TransactionDesk desk, Span span, TransactionDesk.Trail first, Rows rows)
+  private static void forEachEvent(
+      TransactionDesk desk, Span span, TransactionDesk.Trail first, RowWriter rowWriter)
       throws IOException {
     TransactionDesk.Trail page = first;
     while (true) {
       for (AuditEvent event : page.events()) {
-        rows.write(event);
+        rowWriter.write(event);
       }
       if (page.cursor().isEmpty()) {
         return;
@@ -174,15 +177,14 @@ record TransactionExport(Doors doors, RestCaller caller) {
     }
   }
 
-  /**
-   * Joins {@link #quoted} fields into a CSV row.
-   */
+  /** Joins {@link #quoted} fields into a CSV row. */
   static String row(Stream<String> fields) {
     return fields.collect(Collectors.joining(",", "", "\r\n"));
   }
 
   /**
-   * Formats a field according to RFC 4180. Text that a spreadsheet would treat as a formula gets a leading apostrophe, because users choose keys and reasons.
+   * Formats a field according to RFC 4180. Text that a spreadsheet would treat as a formula gets a
+   * leading apostrophe, because users choose keys and reasons.
    */
   static String quoted(@Nullable Object value) {
     String text = Objects.toString(value, "");
@@ -193,20 +195,21 @@ record TransactionExport(Doors doors, RestCaller caller) {
     return plain ? text : '"' + text.replace("\"", "\"\"") + '"';
   }
 
-  private static Span span(Wish wish) {
-    if (wish.day() == null) {
-      if (wish.from() == null || wish.from().isBlank()) {
+  private static Span span(ExportQuery query) {
+    if (query.day() == null) {
+      if (query.from() == null || query.from().isBlank()) {
         throw TransactionController.invalid("'day' or 'from' is needed");
       }
       return new Span(
-          Moments.ms("from", wish.from(), 0), Moments.ms("to", wish.to(), Long.MAX_VALUE));
+          TimeParameters.ms("from", query.from(), 0),
+          TimeParameters.ms("to", query.to(), Long.MAX_VALUE));
     }
-    if (wish.from() != null || wish.to() != null) {
+    if (query.from() != null || query.to() != null) {
       throw TransactionController.invalid("either 'day' or 'from' and 'to'");
     }
     try {
-      ZoneId zone = ZoneId.of(wish.zone() == null ? "UTC" : wish.zone());
-      LocalDate day = LocalDate.parse(wish.day());
+      ZoneId zone = ZoneId.of(query.zone() == null ? "UTC" : query.zone());
+      LocalDate day = LocalDate.parse(query.day());
       return new Span(
           day.atStartOfDay(zone).toInstant().toEpochMilli(),
           day.plusDays(1).atStartOfDay(zone).toInstant().toEpochMilli());

@@ -28,72 +28,61 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @ForApplications
 @RequestMapping("/api/v1/transactions")
-record TransactionWriteController(Doors doors) {
+record TransactionWriteController(BrokerResolver doors) {
 
-  /**
-   * Shorter than the timeout of a server that forwards the request.
-   */
-  private static final Duration PATIENCE = Duration.ofSeconds(12);
+  /** Shorter than the timeout of a server that forwards the request. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(12);
 
   /** Names the producer group. The handler refuses a request without the parameter. */
   record GroupQuery(String group) {}
 
-  /**
-   * Opens a multi-message transaction.
-   */
+  /** Opens a multi-message transaction. */
   @PostMapping
   ResponseEntity<TransactionHandlers.OpenResponse> open(
       @RequestBody TransactionHandlers.OpenRequest request) {
-    TransactionHandlers.OpenResponse opened = answer(doors.transactions().open(request));
+    TransactionHandlers.OpenResponse opened = await(doors.transactions().open(request));
     return ResponseEntity.status(opened.statusCode()).body(opened);
   }
 
-  /**
-   * Adds a message, which stays invisible until the commit.
-   */
+  /** Adds a message, which stays invisible until the commit. */
   @PostMapping("/{id}/messages")
   TransactionHandlers.AddResponse add(
       @PathVariable String id, @RequestBody AddMessageRequest request) {
-    return answer(doors.transactions().add(id, request, TimeSource.system().nowMs()));
+    return await(doors.transactions().add(id, request, TimeSource.system().nowMs()));
   }
 
-  /**
-   * Commits the transaction, which makes its messages visible.
-   */
+  /** Commits the transaction, which makes its messages visible. */
   @PostMapping("/{id}/commit")
   EndResponse commit(@PathVariable String id, @RequestBody EndRequest request) {
-    return answer(doors.transactions().commit(id, request));
+    return await(doors.transactions().commit(id, request));
   }
 
-  /**
-   * Rolls the transaction back, which discards its messages.
-   */
+  /** Rolls the transaction back, which discards its messages. */
   @PostMapping("/{id}/rollback")
   EndResponse rollback(@PathVariable String id, @RequestBody EndRequest request) {
-    return answer(doors.transactions().rollback(id, request));
+    return await(doors.transactions().rollback(id, request));
   }
 
-  /**
-   * Lists the messages of an open transaction.
-   */
+  /** Lists the messages of an open transaction. */
   @GetMapping("/{id}/messages")
   JointServices.View messages(@PathVariable String id, GroupQuery query) {
-    return answer(doors.transactions().messages(id, query.group()));
+    return await(doors.transactions().messages(id, query.group()));
   }
 
-  private static <T> T answer(CompletionStage<T> stage) {
-    return answer(stage, PATIENCE);
+  private static <T> T await(CompletionStage<T> stage) {
+    return await(stage, TIMEOUT);
   }
 
   /**
-   * Waits for the result with a timeout, so that an unresponsive store cannot block the caller indefinitely.
+   * Waits for the result with a timeout, so that an unresponsive store cannot block the caller
+   * indefinitely.
    */
-  static <T> T answer(CompletionStage<T> stage, Duration patience) {
+  static <T> T await(CompletionStage<T> stage, Duration timeout) {
     try {
       return stage
           .toCompletableFuture()
           .copy()
-          .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
+          .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
           .join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof RuntimeException refused) {
@@ -103,7 +92,7 @@ record TransactionWriteController(Doors doors) {
         throw new ApiException(
             HttpStatus.SERVICE_UNAVAILABLE,
             "OUTCOME_UNKNOWN",
-            "The store did not answer within " + patience.toSeconds() + " s",
+            "The store did not answer within " + timeout.toSeconds() + " s",
             "Repeat the request: it gets the same response as the first one would have.");
       }
       throw e;

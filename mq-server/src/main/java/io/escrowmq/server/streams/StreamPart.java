@@ -23,13 +23,9 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A snapshot of one broker's part of a stream application.
- */
+/** A snapshot of one broker's part of a stream application. */
 public final class StreamPart {
-  /**
-   * The same threshold as for consumer groups.
-   */
+  /** The same threshold as for consumer groups. */
   private static final long BEHIND_AFTER_MS = Duration.ofMinutes(1).toMillis();
 
   private final BrokerServices broker;
@@ -42,9 +38,7 @@ public final class StreamPart {
     this.nowMs = nowMs;
   }
 
-  /**
-   * Returns the broker's part of every application, sorted by name. Blocks.
-   */
+  /** Returns the broker's part of every application, sorted by name. Blocks. */
   public static List<StreamPart> all(BrokerServices broker, long nowMs) {
     return broker.operations().streamDesk().list().stream()
         .map(it -> new StreamPart(broker, it, nowMs))
@@ -52,22 +46,19 @@ public final class StreamPart {
   }
 
   /**
-   * Returns the broker's part of an application, or empty if the broker does not know the application. Blocks.
+   * Returns the broker's part of an application, or empty if the broker does not know the
+   * application. Blocks.
    */
   public static Optional<StreamPart> of(BrokerServices broker, String name, long nowMs) {
     return broker.operations().streamDesk().find(name).map(it -> new StreamPart(broker, it, nowMs));
   }
 
-  /**
-   * Returns the application's name, which is also the name of its consumer group.
-   */
+  /** Returns the application's name, which is also the name of its consumer group. */
   public String name() {
     return application.name();
   }
 
-  /**
-   * Returns the summary of this part.
-   */
+  /** Returns the summary of this part. */
   public StreamSummary summary() {
     Layout layout = application.row().layout();
     StateSize size = application.size();
@@ -76,7 +67,7 @@ public final class StreamPart {
             .map(it -> ageMs(it.oldestMs()))
             .max(Long::compare)
             .orElse(null);
-    long parked = stops().size();
+    long parked = parkedTasks().size();
     return new StreamSummary(
         application.name(),
         state(parked, lagMs),
@@ -119,8 +110,8 @@ public final class StreamPart {
     return lagMs != null && lagMs > BEHIND_AFTER_MS ? StreamState.BEHIND : StreamState.RUNNING;
   }
 
-  private long count(ToLongFunction<TaskRow.Counts> figure) {
-    return application.tasks().stream().map(it -> it.row().counts()).mapToLong(figure).sum();
+  private long count(ToLongFunction<TaskRow.Counts> counter) {
+    return application.tasks().stream().map(it -> it.row().counts()).mapToLong(counter).sum();
   }
 
   private long retentionUsedPercent() {
@@ -138,10 +129,8 @@ public final class StreamPart {
         .reduce(0L, Math::max);
   }
 
-  /**
-   * Returns the parked tasks with their causes, sorted by task name.
-   */
-  public Map<TaskName, StreamTask.Parked> stops() {
+  /** Returns the parked tasks with their causes, sorted by task name. */
+  public Map<TaskName, StreamTask.Parked> parkedTasks() {
     Map<TaskName, StreamTask.Parked> stops = new TreeMap<>();
     for (StreamApplication.Task task : application.tasks()) {
       task.row().stop().ifPresent(it -> stops.put(task.row().name(), parked(it)));
@@ -154,16 +143,12 @@ public final class StreamPart {
         it.step(), it.origin(), it.cause(), Instant.ofEpochMilli(it.atMs()));
   }
 
-  /**
-   * Whether this broker is the home of the task.
-   */
+  /** Whether this broker is the home of the task. */
   public boolean has(String task) {
     return application.tasks().stream().anyMatch(it -> it.row().name().toString().equals(task));
   }
 
-  /**
-   * Returns the size of the application's state together with its limits.
-   */
+  /** Returns the size of the application's state together with its limits. */
   public StreamDetails.Share share() {
     StateSize size = application.size();
     return new StreamDetails.Share(
@@ -176,7 +161,8 @@ public final class StreamPart {
   }
 
   /**
-   * Returns the details, including the partitions of other brokers for which events wait on this broker.
+   * Returns the details, including the partitions of other brokers for which events wait on this
+   * broker.
    */
   public StreamDetails details() {
     Map<TaskName, StreamTask> tasks = new TreeMap<>();

@@ -10,13 +10,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The metrics of a stream application.
+ *
  * @param name the application's name, which is also the name of its consumer group
  * @param instances the connected instances
- * @param lag the number of pending events, in the inputs and on the way to the partition of their key
+ * @param lag the number of pending events, in the inputs and on the way to the partition of their
+ *     key
  * @param lagMs how long the oldest pending event has waited; absent if there is none
- * @param retentionUsedPercent the largest percentage of its retention time that a pending event has used
- * @param watermarkAgeMs how far event time is behind the clock: in the slowest input queue with pending events or, if there is none, in the most advanced queue; absent if no event has set the time
- * @param events the number of events processed since the first start, counted once for each task that they pass
+ * @param retentionUsedPercent the largest percentage of its retention time that a pending event has
+ *     used
+ * @param watermarkAgeMs how far event time is behind the clock: in the slowest input queue with
+ *     pending events or, if there is none, in the most advanced queue; absent if no event has set
+ *     the time
+ * @param events the number of events processed since the first start, counted once for each task
+ *     that they pass
  * @param late the number of events that arrived after their window had closed
  * @param failed the number of events that were skipped or became dead letters
  * @param brokers the brokers that have a part of the application
@@ -42,6 +48,7 @@ public record StreamSummary(
 
   /**
    * Combines the parts of several brokers.
+   *
    * @param answered the brokers that responded, including those that do not know the application
    */
   public static StreamSummary of(List<StreamSummary> parts, List<String> answered) {
@@ -72,15 +79,16 @@ public record StreamSummary(
         homes);
   }
 
-  private static long sum(List<StreamSummary> parts, ToLongFunction<StreamSummary> figure) {
-    return parts.stream().mapToLong(figure).sum();
+  private static long sum(List<StreamSummary> parts, ToLongFunction<StreamSummary> metric) {
+    return parts.stream().mapToLong(metric).sum();
   }
 
   /** The event time of a queue, or of all queues of a broker. */
   record Clock(boolean eventsWait, @Nullable Long ageMs) {}
 
   /**
-   * Returns the watermark age. Queues with pending events take precedence, because a fully read queue does not keep a window open for long, however old its event time is.
+   * Returns the watermark age. Queues with pending events take precedence, because a fully read
+   * queue does not keep a window open for long, however old its event time is.
    */
   static @Nullable Long watermarkAgeMs(List<Clock> clocks) {
     return clocks.stream()

@@ -1,6 +1,6 @@
 package io.escrowmq.server.testing;
 
-import io.escrowmq.broker.runtime.Scheduler;
+import io.escrowmq.broker.runtime.DelayScheduler;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.Comparator;
@@ -11,9 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A scheduler whose clock can jump forward. The code that advances the clock must call {@link #look}. Thread-safe.
+ * A scheduler whose clock can jump forward. The code that advances the clock must call {@link
+ * #runDueTasks}. Thread-safe.
  */
-final class MovableTimer implements Scheduler {
+final class MovableTimer implements DelayScheduler {
 
   private static final Logger LOG = LoggerFactory.getLogger(MovableTimer.class);
 
@@ -21,7 +22,7 @@ final class MovableTimer implements Scheduler {
 
   private final TimeSource time;
   private final PriorityQueue<Task> tasks;
-  private long orders;
+  private long nextSequence;
   private boolean closed;
 
   MovableTimer(TimeSource time) {
@@ -37,16 +38,14 @@ final class MovableTimer implements Scheduler {
   @Override
   public synchronized Registration after(long delayMs, Runnable action) {
     long due = time.nanos() + TimeUnit.MILLISECONDS.toNanos(Math.max(0, delayMs));
-    Task task = new Task(due, orders++, action);
+    Task task = new Task(due, nextSequence++, action);
     tasks.add(task);
     notifyAll();
     return () -> cancel(task);
   }
 
-  /**
-   * Wakes the timer thread to run the tasks that became due when the clock was advanced.
-   */
-  synchronized void look() {
+  /** Wakes the timer thread to run the tasks that became due when the clock was advanced. */
+  synchronized void runDueTasks() {
     notifyAll();
   }
 
@@ -79,9 +78,7 @@ final class MovableTimer implements Scheduler {
     }
   }
 
-  /**
-   * Waits until the next task is due and returns it. Returns null once the timer is closed.
-   */
+  /** Waits until the next task is due and returns it. Returns null once the timer is closed. */
   private synchronized @Nullable Task next() throws InterruptedException {
     while (!closed) {
       Task first = tasks.peek();

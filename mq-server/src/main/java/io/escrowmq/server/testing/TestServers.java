@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The process in which tests run servers. It reads one command per line from standard input and
- * responds on standard output. It exits when the input ends, that is, with the test that started it.
- * Fields are separated by spaces and URL-encoded.
+ * responds on standard output. It exits when the input ends, that is, with the test that started
+ * it. Fields are separated by spaces and URL-encoded.
  *
  * <pre>
  * start LOG ARGUMENT...     starts a server that prints to LOG; the process exits if that fails
@@ -38,44 +38,42 @@ public final class TestServers {
   private static final String DONE = "escrowmq.";
   private static final String ERROR = "escrowmq! ";
 
-  private final PrintStream answers;
+  private final PrintStream responses;
   private @Nullable TestedServer server;
 
-  private TestServers(PrintStream answers) {
-    this.answers = answers;
+  private TestServers(PrintStream responses) {
+    this.responses = responses;
   }
 
-  /**
-   * Executes commands until the input ends.
-   */
+  /** Executes commands until the input ends. */
   public static void main(String[] args) throws IOException {
     TestServers servers = new TestServers(System.out);
     BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     for (String line = commands.readLine(); line != null; line = commands.readLine()) {
-      servers.obey(line);
+      servers.handleLine(line);
     }
     System.exit(0);
   }
 
-  private void obey(String line) throws IOException {
+  private void handleLine(String line) throws IOException {
     List<String> words =
         Stream.of(line.split(" ", -1)).map(word -> URLDecoder.decode(word, UTF_8)).toList();
     try {
-      for (String answer : answer(words.getFirst(), words.subList(1, words.size()))) {
-        answers.println(LINE + answer);
+      for (String answer : execute(words.getFirst(), words.subList(1, words.size()))) {
+        responses.println(LINE + answer);
       }
-      answers.println(DONE);
+      responses.println(DONE);
     } catch (IllegalArgumentException | IllegalStateException e) {
-      answers.println(ERROR + e.getMessage());
+      responses.println(ERROR + e.getMessage());
     }
-    answers.flush();
+    responses.flush();
   }
 
-  private List<String> answer(String command, List<String> arguments) throws IOException {
+  private List<String> execute(String command, List<String> arguments) throws IOException {
     switch (command) {
       case "start" -> start(arguments, TestedServer::startOrdinary);
       case "rule" -> start(arguments, TestedServer::start);
-      case "rehearse" -> running().rehearse();
+      case "rehearse" -> running().warmUp();
       case "stop" -> stop();
       case "advance" -> running().advance(Long.parseLong(arguments.getFirst()));
       case "fail" -> running().fail(arguments.getFirst(), Integer.parseInt(arguments.getLast()));
@@ -110,14 +108,15 @@ public final class TestServers {
   }
 
   /**
-   * Stops the server. Off-heap memory, such as mapped files, is released only by a garbage collection.
+   * Stops the server. Off-heap memory, such as mapped files, is released only by a garbage
+   * collection.
    */
   private void stop() {
     running().close();
     server = null;
     System.out.close();
-    System.setOut(answers);
-    System.setErr(answers);
+    System.setOut(responses);
+    System.setErr(responses);
     System.gc();
   }
 }

@@ -1,9 +1,9 @@
 package io.escrowmq.server.testing;
 
-import io.escrowmq.node.Surroundings;
+import io.escrowmq.node.NodeEnvironment;
 import io.escrowmq.server.EscrowServer;
 import io.escrowmq.server.NodeLifecycle;
-import io.escrowmq.server.Rehearsal;
+import io.escrowmq.server.WarmUp;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.Disk;
@@ -20,97 +20,92 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/**
- * A server whose clock and failures a test controls. Not thread-safe.
- */
-record TestedServer(ConfigurableApplicationContext context, World world) implements AutoCloseable {
+/** A server whose clock and failures a test controls. Not thread-safe. */
+record TestedServer(ConfigurableApplicationContext context, TestEnvironment environment)
+    implements AutoCloseable {
 
-  /**
-   * Shorter than the timeout after which the server considers a client without heartbeats dead.
-   */
+  /** Shorter than the timeout after which the server considers a client without heartbeats dead. */
   private static final Duration STEP = Duration.ofSeconds(20);
 
-  private static final int MOST_MESSAGES = 10_000;
+  private static final int MAX_MESSAGES = 10_000;
 
-  /**
-   * The test doubles that the server runs with.
-   */
-  private record World(
-      MovableTimeSource time, WatchedBroker door, AtomicReference<MovableTimer> timer) {
+  /** The test doubles that the server runs with. */
+  private record TestEnvironment(
+      MovableTimeSource time, BrokerInterceptor interceptor, AtomicReference<MovableTimer> timer) {
 
-    static World create() {
+    static TestEnvironment create() {
       MovableTimeSource time = new MovableTimeSource();
-      return new World(
+      return new TestEnvironment(
           time,
-          new WatchedBroker(new TimeLine(time), new PlannedFailures(), new SignsOfLife()),
+          new BrokerInterceptor(new TimeLine(time), new PlannedFailures(), new KeepAliveReplayer()),
           new AtomicReference<>());
     }
 
-    Surroundings surroundings() {
-      return new Surroundings(
+    NodeEnvironment surroundings() {
+      return new NodeEnvironment(
           new StorageContext(time, Disk.real()),
           () -> {
             MovableTimer made = new MovableTimer(time);
             timer.set(made);
             return made;
           },
-          door::around);
+          interceptor::around);
     }
   }
 
   static TestedServer start(List<String> arguments) {
-    World world = World.create();
+    TestEnvironment environment = TestEnvironment.create();
     return new TestedServer(
-        EscrowServer.run(world.surroundings(), arguments.toArray(String[]::new)), world);
+        EscrowServer.run(environment.surroundings(), arguments.toArray(String[]::new)),
+        environment);
   }
 
-  /**
-   * Starts an ordinary server, which the test does not control.
-   */
+  /** Starts an ordinary server, which the test does not control. */
   static TestedServer startOrdinary(List<String> arguments) {
     return new TestedServer(
-        EscrowServer.run(Surroundings.ofMachine(), arguments.toArray(String[]::new)),
-        World.create());
+        EscrowServer.run(NodeEnvironment.ofMachine(), arguments.toArray(String[]::new)),
+        TestEnvironment.create());
   }
 
-  void rehearse() throws IOException {
-    Rehearsal.on(context.getBean(NodeLifecycle.class).require());
+  void warmUp() throws IOException {
+    WarmUp.runOn(context.getBean(NodeLifecycle.class).require());
   }
 
   /**
-   * Advances the clock in steps. Connected clients stay connected, because their heartbeats are replayed after each step.
+   * Advances the clock in steps. Connected clients stay connected, because their heartbeats are
+   * replayed after each step.
    */
   void advance(long ms) {
     Duration left = Duration.ofMillis(ms);
     while (left.isPositive()) {
       Duration step = left.compareTo(STEP) < 0 ? left : STEP;
-      world.time().advance(step);
-      world.door().clients().repeat();
-      @Nullable MovableTimer timer = world.timer().get();
+      environment.time().advance(step);
+      environment.interceptor().clients().replay();
+      @Nullable MovableTimer timer = environment.timer().get();
       if (timer != null) {
-        timer.look();
+        timer.runDueTasks();
       }
       left = left.minus(step);
     }
-    world.door().timeLine().add(Duration.ofMillis(ms) + " passed at once");
+    environment.interceptor().timeLine().add(Duration.ofMillis(ms) + " passed at once");
   }
 
   void fail(String request, int times) {
-    world.door().failures().plan(request, times);
+    environment.interceptor().failures().plan(request, times);
   }
 
   List<String> events() {
-    return world.door().timeLine().lines();
+    return environment.interceptor().timeLine().lines();
   }
 
   List<String> messages(String topic) {
-    BrokerServices door = context.getBean(NodeLifecycle.class).require().door();
+    BrokerServices broker = context.getBean(NodeLifecycle.class).require().services();
     List<String> all = new ArrayList<>();
-    int queues = door.topics().configured(topic).map(TopicConfig::readQueues).orElse(0);
+    int queues = broker.topics().configured(topic).map(TopicConfig::readQueues).orElse(0);
     for (int queue = 0; queue < queues; queue++) {
       QueueId id = new QueueId(topic, queue);
-      long from = door.offsets().bounds(id).min();
-      for (Message message : door.offsets().look(id, from, MOST_MESSAGES)) {
+      long from = broker.offsets().bounds(id).min();
+      for (Message message : broker.offsets().look(id, from, MAX_MESSAGES)) {
         all.add(line(message));
       }
     }

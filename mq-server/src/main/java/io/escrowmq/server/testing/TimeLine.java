@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TimeLine {
 
-  private static final int MOST_LINES = 1_000;
+  private static final int MAX_LINES = 1_000;
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -40,19 +40,18 @@ final class TimeLine {
     this.time = time;
   }
 
-  /**
-   * Adds a line if the call concerned messages or a transaction.
-   */
-  void add(String call, Object request, @Nullable Object answer, @Nullable Throwable failure) {
-    Optional<String> what =
-        answer instanceof PullAnswer || answer instanceof PopAnswer
-            ? delivery(request, answer)
+  /** Adds a line if the call concerned messages or a transaction. */
+  void add(String call, Object request, @Nullable Object response, @Nullable Throwable failure) {
+    Optional<String> description =
+        response instanceof PullAnswer || response instanceof PopAnswer
+            ? delivery(request, response)
             : text(call, request);
-    what.ifPresent(line -> add(failure == null ? line : line + ": refused, " + reason(failure)));
+    description.ifPresent(
+        line -> add(failure == null ? line : line + ": refused, " + reason(failure)));
   }
 
   synchronized void add(String line) {
-    if (lines.size() == MOST_LINES) {
+    if (lines.size() == MAX_LINES) {
       lines.removeFirst();
     }
     lines.addLast(TIME.format(Instant.ofEpochMilli(time.nowMs())) + "  " + line);
@@ -106,9 +105,9 @@ final class TimeLine {
     return (half ? "half message " : "message ") + id + " sent to " + request.topic() + keys;
   }
 
-  private static Optional<String> delivery(Object request, Object answer) {
+  private static Optional<String> delivery(Object request, Object response) {
     List<Message> messages =
-        answer instanceof PullAnswer pull ? pull.messages() : ((PopAnswer) answer).messages();
+        response instanceof PullAnswer pull ? pull.messages() : ((PopAnswer) response).messages();
     if (messages.isEmpty()) {
       return Optional.empty();
     }

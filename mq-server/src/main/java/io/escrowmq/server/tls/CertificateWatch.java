@@ -1,10 +1,10 @@
 package io.escrowmq.server.tls;
 
 import io.escrowmq.certificates.CertificateState;
-import io.escrowmq.certificates.Identity;
+import io.escrowmq.certificates.MutualTlsIdentity;
 import io.escrowmq.certificates.RenewedFiles;
-import io.escrowmq.certificates.RenewedFiles.Use;
-import io.escrowmq.certificates.Vouched;
+import io.escrowmq.certificates.RenewedFiles.Loader;
+import io.escrowmq.certificates.TlsIdentity;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.server.settings.EscrowSettings;
 import io.escrowmq.server.settings.NodeSettingsFactory;
@@ -43,14 +43,17 @@ import org.springframework.core.env.Environment;
 import org.springframework.stereotype.Component;
 
 /**
- * Checks the certificates of all ports every few seconds. Installs renewed certificates for the REST API and the management port; the other ports reload their own. A certificate that expires soon or cannot be used is logged once, and is reported to health, the overview and the metrics. Thread-safe.
+ * Checks the certificates of all ports every few seconds. Installs renewed certificates for the
+ * REST API and the management port; the other ports reload their own. A certificate that expires
+ * soon or cannot be used is logged once, and is reported to health, the overview and the metrics.
+ * Thread-safe.
  */
 @Component
 public final class CertificateWatch implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(CertificateWatch.class);
 
-  private static final long EVERY_SECONDS = 5;
+  private static final long CHECK_INTERVAL_SECONDS = 5;
   private static final String API = "server.ssl";
   private static final String MANAGEMENT = "management.server.ssl";
 
@@ -58,28 +61,27 @@ public final class CertificateWatch implements AutoCloseable {
   private final ApplicationEventPublisher events;
   private final SslBundleRegistry bundles;
   private final TimeSource time = TimeSource.system();
-  private final List<Watched<?>> watched = new CopyOnWriteArrayList<>();
-  private final Map<String, String> told = new HashMap<>();
+  private final List<WatchedCertificate<?>> watchedCertificate = new CopyOnWriteArrayList<>();
+  private final Map<String, String> lastWarnings = new HashMap<>();
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("certificates").factory());
 
   /**
    * The certificate of a port.
+   *
    * @param file the certificate's file
-   * @param shown extracts the certificate from the loaded files
+   * @param certificateOf extracts the certificate from the loaded files
    * @param renewal installs a renewed certificate
    */
-  private record Watched<T>(
+  private record WatchedCertificate<T>(
       String port,
       String file,
       RenewedFiles<T> files,
-      Function<T, X509Certificate> shown,
+      Function<T, X509Certificate> certificateOf,
       Consumer<T> renewal) {
 
-    /**
-     * Reloads the files, and returns true if they were renewed.
-     */
+    /** Reloads the files, and returns true if they were renewed. */
     boolean refresh() {
       boolean renewed = files.refresh() == RenewedFiles.Outcome.RENEWED;
       if (renewed) {
@@ -89,7 +91,8 @@ public final class CertificateWatch implements AutoCloseable {
     }
 
     CertificateState state(Instant now) {
-      return CertificateState.of(port, file, shown.apply(files.current()), files.problem(), now);
+      return CertificateState.of(
+          port, file, certificateOf.apply(files.current()), files.problem(), now);
     }
   }
 
@@ -105,7 +108,7 @@ public final class CertificateWatch implements AutoCloseable {
     Map<String, String> storage = NodeSettingsFactory.storage(settings).options();
     String authority = storage.getOrDefault("tls-authority", "");
     if (!authority.isEmpty()) {
-      Vouched.Reader members = new Vouched.Reader();
+      MutualTlsIdentity.Reader members = new MutualTlsIdentity.Reader();
       watch(
           "the port for members",
           contents -> members.of(contents).identity(),
@@ -113,11 +116,13 @@ public final class CertificateWatch implements AutoCloseable {
           Path.of(storage.getOrDefault("tls-key", "")),
           Path.of(authority));
     }
-    var _ = timer.scheduleWithFixedDelay(this::look, 0, EVERY_SECONDS, TimeUnit.SECONDS);
+    var _ =
+        timer.scheduleWithFixedDelay(this::checkAll, 0, CHECK_INTERVAL_SECONDS, TimeUnit.SECONDS);
   }
 
   /**
-   * Watches each certificate under the protocol for which it is configured. Other protocols may present it too.
+   * Watches each certificate under the protocol for which it is configured. Other protocols may
+   * present it too.
    */
   private void watchClients(EscrowSettings settings) {
     Set<String> shown =
@@ -133,7 +138,7 @@ public final class CertificateWatch implements AutoCloseable {
           if (certificate != null && key != null && shown.contains(certificate)) {
             watch(
                 portOf(protocol),
-                contents -> Identity.of(contents.get(0), contents.get(1)),
+                contents -> TlsIdentity.of(contents.get(0), contents.get(1)),
                 Path.of(certificate),
                 Path.of(key));
           }
@@ -141,7 +146,8 @@ public final class CertificateWatch implements AutoCloseable {
   }
 
   /**
-   * Returns the port's name. These names must not change, because operators' alerts use them as labels.
+   * Returns the port's name. These names must not change, because operators' alerts use them as
+   * labels.
    */
   private static String portOf(String protocol) {
     return switch (protocol) {
@@ -151,21 +157,25 @@ public final class CertificateWatch implements AutoCloseable {
     };
   }
 
-  /**
-   * Watches the certificate of a port that installs renewed certificates itself.
-   */
-  private void watch(String port, Use<Identity> reader, Path... files) {
+  /** Watches the certificate of a port that installs renewed certificates itself. */
+  private void watch(String port, Loader<TlsIdentity> reader, Path... files) {
     try {
-      RenewedFiles<Identity> renewed = new RenewedFiles<>(List.of(files), reader);
-      watched.add(
-          new Watched<>(port, files[0].toString(), renewed, it -> it.chain().getFirst(), _ -> {}));
+      RenewedFiles<TlsIdentity> renewed = new RenewedFiles<>(List.of(files), reader);
+      watchedCertificate.add(
+          new WatchedCertificate<>(
+              port, files[0].toString(), renewed, it -> it.chain().getFirst(), _ -> {}));
     } catch (IOException | GeneralSecurityException e) {
-      log.debug("the certificate of {} cannot be loaded; the port reports this itself when it fails" + " to start", port, e);
+      log.debug(
+          "the certificate of {} cannot be loaded; the port reports this itself when it fails"
+              + " to start",
+          port,
+          e);
     }
   }
 
   /**
-   * Starts watching when a port of the web server opens: the REST API, or the port for health and metrics.
+   * Starts watching when a port of the web server opens: the REST API, or the port for health and
+   * metrics.
    */
   @EventListener
   void opened(WebServerInitializedEvent event) {
@@ -181,13 +191,13 @@ public final class CertificateWatch implements AutoCloseable {
   private void watch(String port, String prefix, Ssl ssl, WebBundle bundle, TomcatWebServer web) {
     String file = bundle.files().getFirst().toString();
     try {
-      watched.add(
-          new Watched<>(
+      watchedCertificate.add(
+          new WatchedCertificate<>(
               port,
               file,
               bundle.open(),
-              WebBundle::shown,
-              renewed -> show(renewed, bundle, web, ssl)));
+              WebBundle::certificateOf,
+              renewed -> install(renewed, bundle, web, ssl)));
     } catch (IOException | GeneralSecurityException e) {
       throw new NodeStartException(
           "The certificate of " + port + " cannot be used",
@@ -198,10 +208,8 @@ public final class CertificateWatch implements AutoCloseable {
     }
   }
 
-  /**
-   * Installs a renewed certificate. Open connections keep the previous one.
-   */
-  private void show(SslBundle renewed, WebBundle bundle, TomcatWebServer web, Ssl ssl) {
+  /** Installs a renewed certificate. Open connections keep the previous one. */
+  private void install(SslBundle renewed, WebBundle bundle, TomcatWebServer web, Ssl ssl) {
     if (bundle.name().isEmpty()) {
       for (Connector connector : web.getTomcat().getService().findConnectors()) {
         new SslConnectorCustomizer(
@@ -214,25 +222,23 @@ public final class CertificateWatch implements AutoCloseable {
     events.publishEvent(new CertificateRenewed());
   }
 
-  private void look() {
-    for (Watched<?> one : watched) {
+  private void checkAll() {
+    for (WatchedCertificate<?> one : watchedCertificate) {
       try {
         if (one.refresh()) {
           log.info("{} shows the renewed certificate {}", one.port(), one.file());
         }
-        tell(one.state(now()));
+        logWarning(one.state(now()));
       } catch (RuntimeException e) { // the next check may succeed
         log.warn("{}: the certificate {} was not renewed", one.port(), one.file(), e);
       }
     }
   }
 
-  /**
-   * Logs a warning only if it differs from the previous one.
-   */
-  private void tell(CertificateState state) {
+  /** Logs a warning only if it differs from the previous one. */
+  private void logWarning(CertificateState state) {
     String warning = state.warning().orElse("");
-    String before = told.put(state.port() + state.file(), warning);
+    String before = lastWarnings.put(state.port() + state.file(), warning);
     if (!warning.isEmpty() && !warning.equals(before)) {
       log.warn("{}. {}", warning, CertificateState.REMEDY);
     }
@@ -242,12 +248,10 @@ public final class CertificateWatch implements AutoCloseable {
     return Instant.ofEpochMilli(time.nowMs());
   }
 
-  /**
-   * Returns the current state of each port's certificate.
-   */
+  /** Returns the current state of each port's certificate. */
   public List<CertificateState> states() {
     Instant now = now();
-    return watched.stream().map(one -> one.state(now)).toList();
+    return watchedCertificate.stream().map(one -> one.state(now)).toList();
   }
 
   @Override

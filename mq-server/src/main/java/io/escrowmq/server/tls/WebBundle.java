@@ -1,7 +1,7 @@
 package io.escrowmq.server.tls;
 
-import io.escrowmq.certificates.Identity;
 import io.escrowmq.certificates.RenewedFiles;
+import io.escrowmq.certificates.TlsIdentity;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,17 +28,18 @@ import org.springframework.boot.web.server.WebServerSslBundle;
 import org.springframework.util.ResourceUtils;
 
 /**
- * The files with a web server's certificate and key: PEM files or a key store, configured directly or as an SSL bundle.
+ * The files with a web server's certificate and key: PEM files or a key store, configured directly
+ * or as an SSL bundle.
+ *
  * @param name the name of the bundle; empty if the settings name the files directly
- * @param files the files in the file system; class path resources are omitted because they never change
+ * @param files the files in the file system; class path resources are omitted because they never
+ *     change
  */
 public record WebBundle(String name, List<Path> files, Supplier<SslBundle> loading) {
 
   private static final String BUNDLES = "spring.ssl.bundle.";
 
-  /**
-   * Returns the bundles that a web server presents, each for different host names.
-   */
+  /** Returns the bundles that a web server presents, each for different host names. */
   static List<WebBundle> of(Ssl ssl, Binder binder) {
     List<String> names = new ArrayList<>();
     Stream.of(ssl.getBundle()).filter(WebBundle::isSet).forEach(names::add);
@@ -94,9 +95,7 @@ public record WebBundle(String name, List<Path> files, Supplier<SslBundle> loadi
         .toList();
   }
 
-  /**
-   * Returns the file of a location; empty for inline PEM text and for resources inside a jar.
-   */
+  /** Returns the file of a location; empty for inline PEM text and for resources inside a jar. */
   private static Optional<Path> file(String location) {
     try {
       return location.contains("-----BEGIN")
@@ -107,9 +106,7 @@ public record WebBundle(String name, List<Path> files, Supplier<SslBundle> loadi
     }
   }
 
-  /**
-   * Loads the files, and returns a holder that reloads them when they change.
-   */
+  /** Loads the files, and returns a holder that reloads them when they change. */
   RenewedFiles<SslBundle> open() throws IOException, GeneralSecurityException {
     return new RenewedFiles<>(
         files,
@@ -125,7 +122,8 @@ public record WebBundle(String name, List<Path> files, Supplier<SslBundle> loadi
   }
 
   /**
-   * Checks that each key matches its certificate. The framework accepts a mismatch, after which every connection fails.
+   * Checks that each key matches its certificate. The framework accepts a mismatch, after which
+   * every connection fails.
    */
   private static void requirePairs(SslBundle bundle) throws GeneralSecurityException {
     KeyStore keys = keys(bundle);
@@ -134,7 +132,7 @@ public record WebBundle(String name, List<Path> files, Supplier<SslBundle> loadi
         for (String alias : Collections.list(keys.aliases())) {
           @Nullable PrivateKey key = known.getPrivateKey(alias);
           if (key != null && keys.getCertificate(alias) != null) {
-            Identity.requirePair(key, keys.getCertificate(alias).getPublicKey());
+            TlsIdentity.requirePair(key, keys.getCertificate(alias).getPublicKey());
           }
         }
       }
@@ -149,7 +147,7 @@ public record WebBundle(String name, List<Path> files, Supplier<SslBundle> loadi
     return keys;
   }
 
-  public static X509Certificate shown(SslBundle bundle) {
+  public static X509Certificate certificateOf(SslBundle bundle) {
     try {
       KeyStore keys = keys(bundle);
       @Nullable String named = bundle.getKey().getAlias();

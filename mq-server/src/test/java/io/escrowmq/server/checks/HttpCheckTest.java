@@ -10,9 +10,9 @@ import io.escrowmq.spi.storage.MessageBuilder;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.tx.requests.CheckChannel.Question;
+import io.escrowmq.tx.requests.CheckChannel.CheckRequest;
 import io.escrowmq.tx.requests.ExternalCheck.Answer;
-import io.escrowmq.tx.requests.Handle;
+import io.escrowmq.tx.requests.TxHandle;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -132,10 +132,10 @@ final class HttpCheckTest {
         TimeSource.system());
   }
 
-  private static Question question() {
+  private static CheckRequest question() {
     QueueId queue = new QueueId("t", 0);
-    return new Question(
-        new Handle(1, 2),
+    return new CheckRequest(
+        new TxHandle(1, 2),
         "g",
         new MessageBuilder()
             .queue(queue)

@@ -21,10 +21,10 @@ final class MetricHelpTest {
   @ValueSource(
       strings = {
         "storage-commitlog/src/main/java/io/escrowmq/storage/commitlog/CommitLogMaintenance.java",
-        "storage-commitlog/src/main/java/io/escrowmq/storage/commitlog/views/Views.java",
+        "storage-commitlog/src/main/java/io/escrowmq/storage/commitlog/views/LogViews.java",
         "storage-jdbc/src/main/java/io/escrowmq/storage/jdbc/JdbcMaintenance.java",
         "storage-rocksdb/src/main/java/io/escrowmq/storage/rocksdb/RocksDbMaintenance.java",
-        "storage-rocksdb/src/main/java/io/escrowmq/storage/rocksdb/Database.java"
+        "storage-rocksdb/src/main/java/io/escrowmq/storage/rocksdb/RocksDbDatabase.java"
       })
   void eachFigureOfAnEngineSaysWhatItIs(String source) throws IOException {
     String code = Files.readString(Path.of("..", source));

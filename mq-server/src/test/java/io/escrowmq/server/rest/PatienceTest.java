@@ -17,7 +17,7 @@ final class PatienceTest {
     CompletableFuture<String> late = new CompletableFuture<>();
 
     assertThatExceptionOfType(ApiException.class)
-        .isThrownBy(() -> TransactionWriteController.answer(late, Duration.ofMillis(1)))
+        .isThrownBy(() -> TransactionWriteController.await(late, Duration.ofMillis(1)))
         .satisfies(e -> {
           assertThat(e.status()).isEqualTo(HttpStatus.SERVICE_UNAVAILABLE);
           assertThat(e.code()).isEqualTo("OUTCOME_UNKNOWN");
@@ -26,7 +26,7 @@ final class PatienceTest {
 
     assertThat(late).as("what the store does is not broken off").isNotDone();
     late.complete("done");
-    assertThat(TransactionWriteController.answer(late, Duration.ofMillis(1))).isEqualTo("done");
+    assertThat(TransactionWriteController.await(late, Duration.ofMillis(1))).isEqualTo("done");
   }
 
   @Test
@@ -34,7 +34,7 @@ final class PatienceTest {
     BrokerException refused = new BrokerException(ErrorCode.OVERLOADED, "full", "wait");
     assertThatExceptionOfType(BrokerException.class)
         .isThrownBy(() ->
-            TransactionWriteController.answer(
+            TransactionWriteController.await(
                 CompletableFuture.failedFuture(refused), Duration.ofSeconds(1)))
         .isSameAs(refused);
   }

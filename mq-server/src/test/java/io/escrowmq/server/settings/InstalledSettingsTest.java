@@ -2,7 +2,7 @@ package io.escrowmq.server.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.server.files.Problems;
+import io.escrowmq.server.files.SettingsProblems;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,8 +72,8 @@ final class InstalledSettingsTest {
             .map(line -> line.matches("#[a-z.-]+: .+") ? line.substring(1) : line)
             .collect(Collectors.joining("\n"));
     assertThat(all).contains("\nescrowmq.storage.type: commitlog\n");
-    assertThat(read(all).withParts(Map.of(), Map.of()))
-        .isEqualTo(read("").withParts(Map.of(), Map.of()));
+    assertThat(read(all).withPluginOptions(Map.of(), Map.of()))
+        .isEqualTo(read("").withPluginOptions(Map.of(), Map.of()));
   }
 
   private EscrowSettings read(String text) throws IOException {
@@ -88,27 +88,29 @@ final class InstalledSettingsTest {
         .addFirst(new MapPropertySource("test", Map.of("spring.config.location", "file:" + file)));
     ConfigDataEnvironmentPostProcessor.applyTo(environment);
     ConfigurationPropertySources.attach(environment);
-    Problems problems = new Problems();
-    new UnknownKeys(SettingsCatalog.instance()).check(environment, problems);
-    problems.refuse();
+    SettingsProblems settingsProblems = new SettingsProblems();
+    new UnknownKeyCheck(SettingsCatalog.instance()).check(environment, settingsProblems);
+    settingsProblems.throwIfAny();
     return SettingsBinder.bind(environment);
   }
 
   private static String text() {
     StringBuilder text = new StringBuilder(INTRODUCTION);
     String part = "";
-    for (Setting setting : SettingsCatalog.instance().settings()) {
-      String next = part(setting.key());
+    for (SettingDescriptor settingDescriptor : SettingsCatalog.instance().settings()) {
+      String next = part(settingDescriptor.key());
       if (!next.equals(part)) {
         text.append("\n# ---- ").append(next).append(" ----\n\n");
         part = next;
       }
-      boolean literal = setting.defaultText().matches("`[^`]*`");
-      String sentence = literal ? "" : " Default: " + setting.defaultText() + ".";
-      text.append("# ").append((setting.description() + sentence).replace("`", "")).append('\n');
-      text.append('#').append(setting.key().replace("<name>", "bank")).append(':');
+      boolean literal = settingDescriptor.defaultText().matches("`[^`]*`");
+      String sentence = literal ? "" : " Default: " + settingDescriptor.defaultText() + ".";
+      text.append("# ")
+          .append((settingDescriptor.description() + sentence).replace("`", ""))
+          .append('\n');
+      text.append('#').append(settingDescriptor.key().replace("<name>", "bank")).append(':');
       if (literal) {
-        text.append(' ').append(scalar(setting.defaultText().replace("`", "")));
+        text.append(' ').append(scalar(settingDescriptor.defaultText().replace("`", "")));
       }
       text.append('\n');
     }

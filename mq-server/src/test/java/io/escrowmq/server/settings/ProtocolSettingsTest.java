@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.escrowmq.node.NodeStartException;
-import io.escrowmq.server.files.Problems;
+import io.escrowmq.server.files.SettingsProblems;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,9 +19,9 @@ final class ProtocolSettingsTest {
 
   private static Map<String, String> remoting(StandardEnvironment environment) {
     ConfigurationPropertySources.attach(environment);
-    Problems problems = new Problems();
-    EscrowSettings settings = SettingsBinder.bind(environment, problems);
-    problems.refuse();
+    SettingsProblems settingsProblems = new SettingsProblems();
+    EscrowSettings settings = SettingsBinder.bind(environment, settingsProblems);
+    settingsProblems.throwIfAny();
     return settings.protocols().get("remoting");
   }
 

@@ -85,11 +85,12 @@ final class SettingsCatalogTest {
   @Test
   void readsDefaultsFromTheRecords() {
     assertThat(catalog.settings())
-        .filteredOn(setting -> setting.key().equals("escrowmq.transactions.check-first"))
+        .filteredOn(settingDescriptor ->
+            settingDescriptor.key().equals("escrowmq.transactions.check-first"))
         .singleElement()
-        .satisfies(setting -> {
-          assertThat(setting.defaultText()).isEqualTo("`6s`");
-          assertThat(setting.type()).isEqualTo("duration");
+        .satisfies(settingDescriptor -> {
+          assertThat(settingDescriptor.defaultText()).isEqualTo("`6s`");
+          assertThat(settingDescriptor.type()).isEqualTo("duration");
         });
   }
 }

@@ -84,14 +84,14 @@ final class SettingsFilesTest {
   @Test
   void aDirectoryWithAMisreadNameIsNotPassedOver() throws IOException {
     Path meant = directory.resolve("größe");
-    MisreadDirectory.check(meant + " ", meant);
+    MisreadDirectoryCheck.check(meant + " ", meant);
     Path misread =
         Files.createDirectory(directory.resolve(new String("größe".getBytes(UTF_8), ISO_8859_1)));
     assertThatExceptionOfType(NodeStartException.class)
-        .isThrownBy(() -> MisreadDirectory.check(meant.toString(), meant))
+        .isThrownBy(() -> MisreadDirectoryCheck.check(meant.toString(), meant))
         .satisfies(e -> assertThat(e.remedy()).contains("mv '" + misread + "' '" + meant + "'"));
     Files.createDirectory(meant);
-    MisreadDirectory.check(meant.toString(), meant);
+    MisreadDirectoryCheck.check(meant.toString(), meant);
   }
 
   @Test

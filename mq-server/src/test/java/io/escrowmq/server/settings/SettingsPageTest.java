@@ -61,11 +61,11 @@ final class SettingsPageTest {
 
   private static String page() {
     StringBuilder page = new StringBuilder(INTRODUCTION);
-    for (Setting setting : SettingsCatalog.instance().settings()) {
-      page.append("| `").append(setting.key()).append("` | ");
-      page.append(setting.type()).append(" | ");
-      page.append(setting.defaultText()).append(" | ");
-      page.append(setting.description()).append(" |\n");
+    for (SettingDescriptor settingDescriptor : SettingsCatalog.instance().settings()) {
+      page.append("| `").append(settingDescriptor.key()).append("` | ");
+      page.append(settingDescriptor.type()).append(" | ");
+      page.append(settingDescriptor.defaultText()).append(" | ");
+      page.append(settingDescriptor.description()).append(" |\n");
     }
     return page.append(FRAMEWORK).toString();
   }

@@ -13,22 +13,25 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Resolves the address that is advertised to clients. The host name is kept as the operator wrote it, because a name may resolve differently on other machines: on many machines, {@code /etc/hosts} maps the machine's own name to a loopback address.
+ * Resolves the address that is advertised to clients. The host name is kept as the operator wrote
+ * it, because a name may resolve differently on other machines: on many machines, {@code
+ * /etc/hosts} maps the machine's own name to a loopback address.
  */
 public final class AdvertisedAddress {
 
   private AdvertisedAddress() {}
 
-  /**
-   * Resolves a host name to its addresses.
-   */
+  /** Resolves a host name to its addresses. */
   @FunctionalInterface
-  interface Names {
+  interface HostResolver {
     InetAddress[] of(String host) throws UnknownHostException;
   }
 
   /**
-   * Returns an address that keeps the host name as written. The IP address, which message ids contain, is a loopback address only if the operator configured one or the machine has no other. Blocks.
+   * Returns an address that keeps the host name as written. The IP address, which message ids
+   * contain, is a loopback address only if the operator configured one or the machine has no other.
+   * Blocks.
+   *
    * @return an unresolved address if the name cannot be resolved
    */
   public static InetSocketAddress of(String host, int port) {
@@ -37,6 +40,7 @@ public final class AdvertisedAddress {
 
   /**
    * Like {@link #of(String, int)}, for a listener, which requires a resolved address.
+   *
    * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} if the name cannot be resolved
    */
   public static InetSocketAddress ofListener(String host, int port) {
@@ -50,10 +54,11 @@ public final class AdvertisedAddress {
     return address;
   }
 
-  static InetSocketAddress of(String host, int port, Names names, Supplier<List<InetAddress>> own) {
+  static InetSocketAddress of(
+      String host, int port, HostResolver hostResolver, Supplier<List<InetAddress>> own) {
     InetAddress[] known;
     try {
-      known = names.of(host);
+      known = hostResolver.of(host);
     } catch (UnknownHostException e) {
       return InetSocketAddress.createUnresolved(host, port);
     }
@@ -61,7 +66,9 @@ public final class AdvertisedAddress {
       return new InetSocketAddress(known[0], port);
     }
     InetAddress reachable =
-        firstOpen(Stream.of(known)).or(() -> firstOpen(own.get().stream())).orElse(known[0]);
+        firstNonLoopback(Stream.of(known))
+            .or(() -> firstNonLoopback(own.get().stream()))
+            .orElse(known[0]);
     try {
       return new InetSocketAddress(InetAddress.getByAddress(host, reachable.getAddress()), port);
     } catch (UnknownHostException e) {
@@ -79,17 +86,13 @@ public final class AdvertisedAddress {
         : address.getHostString();
   }
 
-  /**
-   * Whether the host is {@code localhost} or a loopback IP literal.
-   */
+  /** Whether the host is {@code localhost} or a loopback IP literal. */
   public static boolean isWrittenAsLocal(String host) {
     return host.equalsIgnoreCase("localhost")
         || literal(host).filter(InetAddress::isLoopbackAddress).isPresent();
   }
 
-  /**
-   * Parses an IP literal. Returns empty for a host name.
-   */
+  /** Parses an IP literal. Returns empty for a host name. */
   public static Optional<InetAddress> literal(String host) {
     try {
       return Optional.of(InetAddress.ofLiteral(host));
@@ -114,7 +117,7 @@ public final class AdvertisedAddress {
     }
   }
 
-  private static Optional<InetAddress> firstOpen(Stream<InetAddress> addresses) {
+  private static Optional<InetAddress> firstNonLoopback(Stream<InetAddress> addresses) {
     return addresses.filter(it -> !it.isLoopbackAddress()).findFirst();
   }
 }

@@ -12,48 +12,52 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Maps the paths that devices use to topics and tags. The first level of {@code plant/7/temp} is the topic, and the rest is the tag. In filters, {@code +} matches one level and {@code #} matches all remaining levels (source: OASIS MQTT 5.0, section 4.7). Stateless.
+ * Maps the paths that devices use to topics and tags. The first level of {@code plant/7/temp} is
+ * the topic, and the rest is the tag. In filters, {@code +} matches one level and {@code #} matches
+ * all remaining levels (source: OASIS MQTT 5.0, section 4.7). Stateless.
  */
 public final class DevicePaths {
 
-  /**
-   * The maximum length of a path or filter, in UTF-8 bytes.
-   */
-  public static final int MOST_BYTES = 1_000;
+  /** The maximum length of a path or filter, in UTF-8 bytes. */
+  public static final int MAX_BYTES = 1_000;
 
   /**
-   * The maximum number of levels in a path or filter.
+   * @deprecated Use {@link #MAX_BYTES}.
    */
-  public static final int MOST_LEVELS = 16;
+  @Deprecated public static final int MOST_BYTES = MAX_BYTES;
+
+  /** The maximum number of levels in a path or filter. */
+  public static final int MAX_LEVELS = 16;
 
   /**
-   * The {@link Subscription#expressionType} whose expression is a path filter.
+   * @deprecated Use {@link #MAX_LEVELS}.
    */
+  @Deprecated public static final int MOST_LEVELS = MAX_LEVELS;
+
+  /** The {@link Subscription#expressionType} whose expression is a path filter. */
   public static final String FILTER_TYPE = "MQTT";
 
-  /**
-   * The wildcard for a single level.
-   */
+  /** The wildcard for a single level. */
   public static final String ONE = "+";
 
-  /**
-   * The wildcard for zero or more levels, at the end of a filter.
-   */
+  /** The wildcard for zero or more levels, at the end of a filter. */
   public static final String ALL = "#";
 
   /**
-   * Topics and tags cannot be empty. These placeholders for an empty level cannot result from any other path.
+   * Topics and tags cannot be empty. These placeholders for an empty level cannot result from any
+   * other path.
    */
   private static final String EMPTY_TOPIC = "%00";
 
   private static final String EMPTY_TAG = "+";
-  private static final int LONGEST_TOPIC = 127;
+  private static final int MAX_TOPIC_LENGTH = 127;
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
   private DevicePaths() {}
 
   /**
    * Validates a path.
+   *
    * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} if the path is invalid
    */
   public static void checkPath(String path) {
@@ -65,6 +69,7 @@ public final class DevicePaths {
 
   /**
    * Validates a filter.
+   *
    * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} if the filter is invalid
    */
   public static void checkFilter(String filter) {
@@ -83,23 +88,23 @@ public final class DevicePaths {
 
   private static void check(String what, String text) {
     int bytes = text.getBytes(UTF_8).length;
-    if (bytes == 0 || bytes > MOST_BYTES) {
+    if (bytes == 0 || bytes > MAX_BYTES) {
       throw invalid(
-          "the " + what + " has " + bytes + " bytes", "Use 1 to " + MOST_BYTES + " bytes.");
+          "the " + what + " has " + bytes + " bytes", "Use 1 to " + MAX_BYTES + " bytes.");
     }
     if (!text.codePoints().allMatch(DevicePaths::isPrintable)) {
       throw invalid("the " + what + " has a control character", "Use printable characters.");
     }
     List<String> levels = levels(text);
-    if (levels.size() > MOST_LEVELS) {
+    if (levels.size() > MAX_LEVELS) {
       throw invalid(
           "the " + what + " '" + text + "' has " + levels.size() + " levels",
-          "Use at most " + MOST_LEVELS + ".");
+          "Use at most " + MAX_LEVELS + ".");
     }
-    if (topicOf(text).length() > LONGEST_TOPIC) {
+    if (topicOf(text).length() > MAX_TOPIC_LENGTH) {
       throw invalid(
           "the first level of the " + what + " '" + text + "' is too long for a topic",
-          "Use at most " + LONGEST_TOPIC + " letters and digits; other bytes count threefold.");
+          "Use at most " + MAX_TOPIC_LENGTH + " letters and digits; other bytes count threefold.");
     }
   }
 
@@ -112,23 +117,20 @@ public final class DevicePaths {
     return !Character.isISOControl(codePoint) && !noCharacter;
   }
 
-  /**
-   * Splits a path or filter into levels. There is at least one level, and a level may be empty.
-   */
+  /** Splits a path or filter into levels. There is at least one level, and a level may be empty. */
   public static List<String> levels(String path) {
     return Arrays.asList(path.split("/", -1));
   }
 
-  /**
-   * Returns the topic of a path, or of a filter whose first level is not a wildcard.
-   */
+  /** Returns the topic of a path, or of a filter whose first level is not a wildcard. */
   public static String topicOf(String path) {
     int slash = path.indexOf('/');
     return name(slash < 0 ? path : path.substring(0, slash));
   }
 
   /**
-   * Converts a level to a topic or group name. Characters that names do not allow are percent-encoded, for example as {@code %2E}.
+   * Converts a level to a topic or group name. Characters that names do not allow are
+   * percent-encoded, for example as {@code %2E}.
    */
   public static String name(String level) {
     if (level.isEmpty()) {
@@ -145,9 +147,7 @@ public final class DevicePaths {
     return name.toString();
   }
 
-  /**
-   * Returns the tag of a path, which is empty if the path has only one level.
-   */
+  /** Returns the tag of a path, which is empty if the path has only one level. */
   public static String tagOf(String path) {
     int slash = path.indexOf('/');
     if (slash < 0) {
@@ -157,7 +157,8 @@ public final class DevicePaths {
   }
 
   /**
-   * Returns the first path level that maps to a topic, or empty if there is none, as for retry topics.
+   * Returns the first path level that maps to a topic, or empty if there is none, as for retry
+   * topics.
    */
   public static Optional<String> levelOf(String topic) {
     if (topic.equals(EMPTY_TOPIC)) {
@@ -173,7 +174,9 @@ public final class DevicePaths {
   }
 
   /**
-   * Builds the path of a message. Characters that other protocols allow in a tag but paths do not are percent-encoded, for example as {@code %2B}.
+   * Builds the path of a message. Characters that other protocols allow in a tag but paths do not
+   * are percent-encoded, for example as {@code %2B}.
+   *
    * @param level the result of {@link #levelOf}
    * @param tag empty for none
    */
@@ -194,9 +197,7 @@ public final class DevicePaths {
     return path.toString();
   }
 
-  /**
-   * Returns the path of a stored message, or empty if no path maps to the message's topic.
-   */
+  /** Returns the path of a stored message, or empty if no path maps to the message's topic. */
   public static Optional<String> pathOf(Message message) {
     return levelOf(message.topic()).map(level -> pathOf(level, message.tags().orElse("")));
   }
@@ -205,9 +206,7 @@ public final class DevicePaths {
     return codePoint != '+' && codePoint != '#' && isPrintable(codePoint);
   }
 
-  /**
-   * Whether a filter matches a path. A leading wildcard does not match paths that start with $.
-   */
+  /** Whether a filter matches a path. A leading wildcard does not match paths that start with $. */
   public static boolean matches(String filter, String path) {
     if (path.startsWith("$") && isAboutAllTopics(filter)) {
       return false;
@@ -231,9 +230,7 @@ public final class DevicePaths {
     return filter.startsWith(ONE) || filter.startsWith(ALL);
   }
 
-  /**
-   * Returns the part of a filter before the first wildcard, including the slash.
-   */
+  /** Returns the part of a filter before the first wildcard, including the slash. */
   public static String literalOf(String filter) {
     int one = filter.indexOf(ONE);
     int wildcard = one >= 0 ? one : filter.indexOf(ALL);
@@ -241,7 +238,8 @@ public final class DevicePaths {
   }
 
   /**
-   * Returns the resource on which permissions for a path are checked: the topic, followed by the other levels.
+   * Returns the resource on which permissions for a path are checked: the topic, followed by the
+   * other levels.
    */
   public static Resource resourceOf(String path) {
     int slash = path.indexOf('/');

@@ -1,29 +1,31 @@
 package io.escrowmq.spi.protocol;
 
 /**
- * Identifies one of a protocol's listeners. If a server appears to clients as several brokers, each broker has its own listener.
- * @param number the index of the listener within the protocol; the first listener answers route lookups
- * @param broker the index of the broker that the listener serves; negative if the listener only answers route lookups
+ * Identifies one of a protocol's listeners. If a server appears to clients as several brokers, each
+ * broker has its own listener.
+ *
+ * @param number the index of the listener within the protocol; the first listener answers route
+ *     lookups
+ * @param broker the index of the broker that the listener serves; negative if the listener only
+ *     answers route lookups
  * @param anyPort whether the listener's regular port was found to be in use
  */
 public record ListenerPlace(int number, int broker, boolean anyPort) {
 
-  /**
-   * The only listener, or the listener of the first broker.
-   */
+  /** The only listener, or the listener of the first broker. */
   public static final ListenerPlace FIRST = new ListenerPlace(0, 0, false);
 
-  /**
-   * The listener that only answers route lookups.
-   */
+  /** The listener that only answers route lookups. */
   public static final ListenerPlace FRONT = new ListenerPlace(0, -1, false);
 
   /**
    * Returns the port for this listener.
-   * @param set the port configured for the first listener; 0 for any free port
-   * @param taken the number of ports, starting at the configured one, that belong to other listeners
+   *
+   * @param configured the port configured for the first listener; 0 for any free port
+   * @param taken the number of ports, starting at the configured one, that belong to other
+   *     listeners
    */
-  public int port(int set, int taken) {
-    return anyPort || set == 0 ? 0 : set + taken;
+  public int port(int configured, int taken) {
+    return anyPort || configured == 0 ? 0 : configured + taken;
   }
 }

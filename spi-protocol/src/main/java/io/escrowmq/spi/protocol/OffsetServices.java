@@ -8,46 +8,44 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/**
- * Consumer offsets, queue bounds and message lookups. Blocking.
- */
+/** Consumer offsets, queue bounds and message lookups. Blocking. */
 public interface OffsetServices {
 
   /**
-   * Returns the group's committed offset for a queue. Returns empty if there is none and the client should apply its own starting rule. For a queue from which no message was ever deleted, a group without an offset gets 0, so that no message is skipped between this call and the first read.
-   * @param zeroIfYoung whether the client accepts that 0
+   * Returns the group's committed offset for a queue. Returns empty if there is none and the client
+   * should apply its own starting rule. For a queue from which no message was ever deleted, a group
+   * without an offset gets 0, so that no message is skipped between this call and the first read.
+   *
+   * @param zeroIfUntrimmed whether the client accepts that 0
    */
-  OptionalLong committed(String consumerGroup, QueueId queue, boolean zeroIfYoung);
+  OptionalLong committed(String consumerGroup, QueueId queue, boolean zeroIfUntrimmed);
 
-  /**
-   * Stores the group's offset, with the store's configured durability.
-   */
+  /** Stores the group's offset, with the store's configured durability. */
   void commit(String consumerGroup, QueueId queue, long offset);
 
-  /**
-   * Returns the first offset and the next offset of a queue.
-   */
+  /** Returns the first offset and the next offset of a queue. */
   QueueBounds bounds(QueueId queue);
 
   /**
    * Returns the offset for a time.
-   * @param upper if false, the first message stored at or after the time; if true, the last message stored at or before the time
+   *
+   * @param upper if false, the first message stored at or after the time; if true, the last message
+   *     stored at or before the time
    */
   long offsetAt(QueueId queue, long timeMs, boolean upper);
 
   /**
-   * Reads up to 1 MiB of consecutive messages as owned copies, for browsing. A message that the caller may not see is returned without its contents; see {@link io.escrowmq.spi.protocol.messages.Withheld}.
+   * Reads up to 1 MiB of consecutive messages as owned copies, for browsing. A message that the
+   * caller may not see is returned without its contents; see {@link
+   * io.escrowmq.spi.protocol.messages.Withheld}.
+   *
    * @param limit the maximum number of messages, at least 1
    */
   List<Message> look(QueueId queue, long fromOffset, int limit);
 
-  /**
-   * Returns the visible message at a position.
-   */
+  /** Returns the visible message at a position. */
   Optional<Message> at(long position);
 
-  /**
-   * Finds messages by key or unique id.
-   */
+  /** Finds messages by key or unique id. */
   MessageIndex.Answer find(MessageIndex.Query query);
 }

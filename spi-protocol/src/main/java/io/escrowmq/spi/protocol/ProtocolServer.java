@@ -4,9 +4,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 
-/**
- * A running protocol. Thread-safe.
- */
+/** A running protocol. Thread-safe. */
 public interface ProtocolServer extends AutoCloseable {
 
   /** Listening addresses by role, for example {@code nameServer} and {@code remoting}. */
@@ -16,9 +14,10 @@ public interface ProtocolServer extends AutoCloseable {
   Map<String, Long> statistics();
 
   /**
-   * Stops accepting connections and requests, and waits until the accepted requests are answered or the timeout expires.
+   * Stops accepting connections and requests, and waits until the accepted requests are answered or
+   * the timeout expires.
    */
-  void drain(Duration atMost);
+  void drain(Duration timeout);
 
   /** Closes every connection and listener. Idempotent. */
   @Override

@@ -3,57 +3,56 @@ package io.escrowmq.spi.protocol;
 import io.escrowmq.spi.protocol.security.Caller;
 import java.util.List;
 
-/**
- * The topic routes that a name server provides. Thread-safe; may block.
- */
+/** The topic routes that a name server provides. Thread-safe; may block. */
 public interface Routes {
 
   /**
-   * Returns the brokers that host the topic, in name order. A broker that is moving to another server is included with its last address. Empty only if the topic does not exist.
+   * Returns the brokers that host the topic, in name order. A broker that is moving to another
+   * server is included with its last address. Empty only if the topic does not exist.
+   *
    * @throws BrokerException if the route cannot be determined
    */
   List<Route> of(String topic);
 
-  /**
-   * Returns all brokers in name order, each with its current or last address.
-   */
+  /** Returns all brokers in name order, each with its current or last address. */
   List<BrokerIdentity> brokers();
 
-  /**
-   * Returns every topic that is configured on any broker, one entry per name, in name order.
-   */
+  /** Returns every topic that is configured on any broker, one entry per name, in name order. */
   List<TopicConfig> topics();
 
   /**
-   * Removes a broker from the producers' routes, or restores it. The routes of a removed broker show its topics without the write permission. Consumers are not affected, and a producer with a cached route is not rejected. The setting persists until it is changed.
-   * @return the number of topics whose route changed; 0 if the broker does not exist or the setting was already in effect
-   * @throws BrokerException with {@link ErrorCode#ILLEGAL_OPERATION} if the operation is not supported
+   * Removes a broker from the producers' routes, or restores it. The routes of a removed broker
+   * show its topics without the write permission. Consumers are not affected, and a producer with a
+   * cached route is not rejected. The setting persists until it is changed.
+   *
+   * @return the number of topics whose route changed; 0 if the broker does not exist or the setting
+   *     was already in effect
+   * @throws BrokerException with {@link ErrorCode#ILLEGAL_OPERATION} if the operation is not
+   *     supported
    */
   int sending(String brokerName, boolean allowed);
 
   /**
-   * Whether this server has lost contact with the other servers, so that its routes may be stale. Clients should then try another name server. Cheap.
+   * Whether this server has lost contact with the other servers, so that its routes may be stale.
+   * Clients should then try another name server. Cheap.
    */
   default boolean isCutOff() {
     return false;
   }
 
-  /**
-   * Returns these routes for one caller; see {@link BrokerServices#as}.
-   */
+  /** Returns these routes for one caller; see {@link BrokerServices#as}. */
   default Routes as(Caller caller) {
     return this;
   }
 
-  /**
-   * Returns the routes of a standalone broker.
-   */
+  /** Returns the routes of a standalone broker. */
   static Routes ofOne(BrokerServices broker) {
-    return new SoloRoutes(broker);
+    return new StandaloneRoutes(broker);
   }
 
   /**
    * A broker that hosts a topic.
+   *
    * @param topic the topic's configuration on that broker
    */
   record Route(BrokerIdentity broker, TopicConfig topic) {}

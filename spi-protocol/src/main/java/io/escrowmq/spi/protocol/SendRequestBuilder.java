@@ -6,17 +6,18 @@ import java.nio.ByteBuffer;
 import java.util.OptionalInt;
 
 /**
- * Builds a {@link SendRequest}. By default the broker chooses the queue, by the ordering key if there is one, and an auto-created topic gets the default configuration. Not thread-safe.
+ * Builds a {@link SendRequest}. By default the broker chooses the queue, by the ordering key if
+ * there is one, and an auto-created topic gets the default configuration. Not thread-safe.
  */
 public final class SendRequestBuilder {
 
   private static final int ANY_QUEUE = -1;
   private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
-  private static final Sender NOBODY =
+  private static final Sender UNKNOWN_SENDER =
       new Sender("", "", new InetSocketAddress(InetAddress.ofLiteral("0.0.0.0"), 0), 0);
 
   private final String topic;
-  private Sender sender = NOBODY;
+  private Sender sender = UNKNOWN_SENDER;
   private String defaultTopic = "";
   private int defaultTopicQueues;
   private int queue = ANY_QUEUE;
@@ -27,9 +28,7 @@ public final class SendRequestBuilder {
   private int reconsumeTimes;
   private OptionalInt maxReconsumeTimes = OptionalInt.empty();
 
-  /**
-   * Starts with an empty message for a topic.
-   */
+  /** Starts with an empty message for a topic. */
   public SendRequestBuilder(String topic) {
     this.topic = topic;
   }
@@ -39,6 +38,7 @@ public final class SendRequestBuilder {
 
   /**
    * Sets the sender.
+   *
    * @param clientId the client id, or empty
    * @param bornTimeMs the send time, in milliseconds since the epoch
    */
@@ -50,6 +50,7 @@ public final class SendRequestBuilder {
 
   /**
    * Sets the configuration to use if the topic has to be created.
+   *
    * @param template the name of the template topic; empty for the default
    * @param queues the number of queues; 0 to use the template's number
    */
@@ -59,9 +60,7 @@ public final class SendRequestBuilder {
     return this;
   }
 
-  /**
-   * Sets the queue. A negative number lets the broker choose.
-   */
+  /** Sets the queue. A negative number lets the broker choose. */
   public SendRequestBuilder queue(int number) {
     this.queue = number;
     return this;
@@ -69,6 +68,7 @@ public final class SendRequestBuilder {
 
   /**
    * Sets the flags.
+   *
    * @param application the application's flag
    * @param system see {@link io.escrowmq.spi.storage.MessageFormat}
    */
@@ -80,6 +80,7 @@ public final class SendRequestBuilder {
 
   /**
    * Sets the properties and the body.
+   *
    * @param properties the text form; see {@link io.escrowmq.spi.storage.MessageProperties}
    * @param body the remaining bytes are the body; not copied by this method
    */
@@ -89,18 +90,14 @@ public final class SendRequestBuilder {
     return this;
   }
 
-  /**
-   * For retry topics, sets the reconsume count and the client's own limit.
-   */
-  public SendRequestBuilder reconsumed(int times, OptionalInt atMost) {
+  /** For retry topics, sets the reconsume count and the client's own limit. */
+  public SendRequestBuilder reconsumed(int times, OptionalInt maxTimes) {
     this.reconsumeTimes = times;
-    this.maxReconsumeTimes = atMost;
+    this.maxReconsumeTimes = maxTimes;
     return this;
   }
 
-  /**
-   * Builds the request.
-   */
+  /** Builds the request. */
   public SendRequest build() {
     return new SendRequest(
         sender.producerGroup(),

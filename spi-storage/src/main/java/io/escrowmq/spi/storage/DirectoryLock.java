@@ -13,52 +13,57 @@ import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An exclusive lock on a directory, for engines that own files. Other processes are excluded by a lock on the file {@code LOCK}, which is released when this process exits. <p>A file lock belongs to the process, and Unix releases the lock when the process closes any descriptor of the file (fcntl(2); see the warning in {@link FileLock}). A second attempt in the same process must therefore be rejected before it opens the file. A system property is used for that, because all class loaders of a process share the system properties.
+ * An exclusive lock on a directory, for engines that own files. Other processes are excluded by a
+ * lock on the file {@code LOCK}, which is released when this process exits.
+ *
+ * <p>A file lock belongs to the process, and Unix releases the lock when the process closes any
+ * descriptor of the file (fcntl(2); see the warning in {@link FileLock}). A second attempt in the
+ * same process must therefore be rejected before it opens the file. A system property is used for
+ * that, because all class loaders of a process share the system properties.
  */
 public final class DirectoryLock implements AutoCloseable {
 
-  private static final String TAKEN = "io.escrowmq.directory-lock ";
+  private static final String PROPERTY_PREFIX = "io.escrowmq.directory-lock ";
   private static final int MAX_OWNER_BYTES = 64;
 
-  private final String note;
+  private final String propertyName;
   private final FileChannel channel;
 
-  private DirectoryLock(String note, FileChannel channel) {
-    this.note = note;
+  private DirectoryLock(String propertyName, FileChannel channel) {
+    this.propertyName = propertyName;
     this.channel = channel;
   }
 
   /**
    * Locks the directory, creating it if necessary.
+   *
    * @throws StorageException.Unavailable if this or another process already holds the lock
    */
   public static DirectoryLock take(Path directory) throws IOException {
     Files.createDirectories(directory);
     String pid = Long.toString(ProcessHandle.current().pid());
-    String note = TAKEN + identity(directory);
-    if (System.getProperties().putIfAbsent(note, pid) != null) {
-      throw taken(directory, pid);
+    String propertyName = PROPERTY_PREFIX + identity(directory);
+    if (System.getProperties().putIfAbsent(propertyName, pid) != null) {
+      throw lockedException(directory, pid);
     }
     boolean locked = false;
     try {
-      DirectoryLock lock = new DirectoryLock(note, lock(directory, pid));
+      DirectoryLock lock = new DirectoryLock(propertyName, lock(directory, pid));
       locked = true;
       return lock;
     } finally {
       if (!locked) {
-        System.getProperties().remove(note);
+        System.getProperties().remove(propertyName);
       }
     }
   }
 
-  /**
-   * Releases the lock.
-   */
+  /** Releases the lock. */
   @Override
   public void close() throws IOException {
     if (channel.isOpen()) {
       channel.close();
-      System.getProperties().remove(note);
+      System.getProperties().remove(propertyName);
     }
   }
 
@@ -72,7 +77,7 @@ public final class DirectoryLock implements AutoCloseable {
     boolean locked = false;
     try {
       if (tryLock(channel) == null) {
-        throw taken(directory, owner(channel));
+        throw lockedException(directory, owner(channel));
       }
       channel.truncate(0);
       channel.write(ByteBuffer.wrap(pid.getBytes(StandardCharsets.US_ASCII)), 0);
@@ -85,9 +90,7 @@ public final class DirectoryLock implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns a key that is the same for every path to the directory.
-   */
+  /** Returns a key that is the same for every path to the directory. */
   private static String identity(Path directory) throws IOException {
     Object key = Files.readAttributes(directory, BasicFileAttributes.class).fileKey();
     return key == null ? directory.toRealPath().toString() : key.toString();
@@ -107,7 +110,7 @@ public final class DirectoryLock implements AutoCloseable {
     return new String(text.array(), 0, text.position(), StandardCharsets.US_ASCII);
   }
 
-  private static StorageException.Unavailable taken(Path directory, String pid) {
+  private static StorageException.Unavailable lockedException(Path directory, String pid) {
     return StorageException.fatal(
         "the store in " + directory.toAbsolutePath() + " is open in process " + pid,
         "Stop that process, or choose another data directory.");

@@ -5,23 +5,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/**
- * Read access to held messages. Thread-safe. Reads may block for I/O.
- */
+/** Read access to held messages. Thread-safe. Reads may block for I/O. */
 public interface Escrow {
 
-  /**
-   * Returns the held message with its body, or empty if the id is not currently held.
-   */
+  /** Returns the held message with its body, or empty if the id is not currently held. */
   Optional<HeldMessage> get(HoldId id);
 
-  /**
-   * Returns the status of an id: held, decided (within the decision retention), or unknown.
-   */
+  /** Returns the status of an id: held, decided (within the decision retention), or unknown. */
   HoldStatus status(HoldId id);
 
   /**
-   * Returns the holds of the kind whose wake-up time is before the given time, ordered by wake-up time and id, starting after the cursor.
+   * Returns the holds of the kind whose wake-up time is before the given time, ordered by wake-up
+   * time and id, starting after the cursor.
+   *
    * @param after the last entry of the previous page; empty for the first page
    * @param beforeMs exclusive, in milliseconds since the epoch
    */
@@ -31,20 +27,24 @@ public interface Escrow {
   List<HoldEntry> scan(HoldKind kind, Optional<HoldId> after, int limit);
 
   /**
-   * Returns the holds of the kind whose message has the key, in id order. Scans a bounded number of holds, so an empty result is not necessarily the last. An engine that can match keys without reading each message should override this method.
+   * Returns the holds of the kind whose message has the key, in id order. Scans a bounded number of
+   * holds, so an empty result is not necessarily the last. An engine that can match keys without
+   * reading each message should override this method.
+   *
    * @param key one of the space-separated words of the KEYS property
    * @param after the hold after which to start; empty to start at the beginning
-   * @param look the maximum number of holds to scan, at least 1
+   * @param scanLimit the maximum number of holds to scan, at least 1
    */
-  default Matches withKey(HoldKind kind, String key, Optional<HoldId> after, int look) {
+  default Matches withKey(HoldKind kind, String key, Optional<HoldId> after, int scanLimit) {
     return Matches.among(
-        scan(kind, after, look),
-        look,
+        scan(kind, after, scanLimit),
+        scanLimit,
         entry -> get(entry.id()).filter(held -> held.message().keys().contains(key)).isPresent());
   }
 
   /**
    * The matches among the scanned holds.
+   *
    * @param next the last hold scanned, after which to continue; empty if there are no more holds
    */
   record Matches(List<HoldEntry> holds, Optional<HoldId> next) {
@@ -55,6 +55,7 @@ public interface Escrow {
 
     /**
      * Filters a page of holds.
+     *
      * @param limit the page size; a shorter page is the last
      */
     public static Matches among(List<HoldEntry> page, int limit, Predicate<HoldEntry> wanted) {
@@ -65,7 +66,9 @@ public interface Escrow {
   }
 
   /**
-   * Returns the released and discarded holds within the decision retention, in id order, starting after the id.
+   * Returns the released and discarded holds within the decision retention, in id order, starting
+   * after the id.
+   *
    * @param after the last id of the previous page; empty for the first page
    */
   List<DecidedHold> decided(Optional<HoldId> after, int limit);
@@ -73,8 +76,6 @@ public interface Escrow {
   /** Number of live holds by kind and target topic; pairs with no holds are absent. */
   Map<HoldGroup, Long> counts();
 
-  /**
-   * The grouping key of {@link #counts()}.
-   */
+  /** The grouping key of {@link #counts()}. */
   record HoldGroup(HoldKind kind, String topic) {}
 }

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 /** Encodes a message in the canonical layout. Not thread-safe. */
 public final class MessageBuilder {
 
-  private static final InetSocketAddress NOWHERE =
+  private static final InetSocketAddress UNSPECIFIED_HOST =
       new InetSocketAddress(InetAddress.ofLiteral("0.0.0.0"), 0);
   private static final int MAX_V1_TOPIC_BYTES = Byte.MAX_VALUE;
 
@@ -18,8 +18,8 @@ public final class MessageBuilder {
   private int flag;
   private int systemFlag;
   private long bornTimeMs;
-  private InetSocketAddress bornHost = NOWHERE;
-  private InetSocketAddress storeHost = NOWHERE;
+  private InetSocketAddress bornHost = UNSPECIFIED_HOST;
+  private InetSocketAddress storeHost = UNSPECIFIED_HOST;
   private int reconsumeTimes;
   private long preparedTransactionOffset;
   private ByteBuffer body = ByteBuffer.allocate(0);
@@ -61,9 +61,7 @@ public final class MessageBuilder {
     return this;
   }
 
-  /**
-   * The number of times that consumers have sent this message back.
-   */
+  /** The number of times that consumers have sent this message back. */
   public MessageBuilder reconsumeTimes(int reconsumeTimes) {
     this.reconsumeTimes = reconsumeTimes;
     return this;
@@ -103,6 +101,7 @@ public final class MessageBuilder {
 
   /**
    * Like {@link #build()}, for a transaction whose handle is not known yet.
+   *
    * @throws StorageException.TooLarge if the properties do not fit
    */
   public MessageDraft draft() {

@@ -3,14 +3,15 @@ package io.escrowmq.spi.storage;
 import java.nio.ByteBuffer;
 
 /**
- * An encoded transactional message that lacks only the transaction's handle, so that the message is encoded once even if several handles are tried. For use by one thread at a time.
+ * An encoded transactional message that lacks only the transaction's handle, so that the message is
+ * encoded once even if several handles are tried. For use by one thread at a time.
  */
 public final class MessageDraft {
 
   private final ByteBuffer record;
   private final String properties;
   private final int bodyChecksum;
-  private boolean given;
+  private boolean recordShared;
 
   MessageDraft(ByteBuffer record, String properties, int bodyChecksum) {
     this.record = record;
@@ -29,14 +30,15 @@ public final class MessageDraft {
   }
 
   /**
-   * Returns the message with this {@link Message#preparedTransactionOffset}. The first result shares the bytes of this draft; later results are copies.
+   * Returns the message with this {@link Message#preparedTransactionOffset}. The first result
+   * shares the bytes of this draft; later results are copies.
    */
   public Message withPreparedTransactionOffset(long offset) {
     ByteBuffer bytes = record;
-    if (given) {
+    if (recordShared) {
       bytes = ByteBuffer.allocate(record.limit()).put(record.duplicate()).flip();
     }
-    given = true;
+    recordShared = true;
     int flags = bytes.getInt(MessageFormat.SYSTEM_FLAG);
     bytes.putLong(MessageFormat.preparedOffsetAt(flags), offset);
     return Message.built(bytes, properties);

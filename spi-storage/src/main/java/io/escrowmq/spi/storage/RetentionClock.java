@@ -14,25 +14,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Determines the age of stored data from the time observed to pass while the store was open. The wall clock alone never ages data, because it may be wrong at any start. <p>Elapsed time is measured with the monotonic clock and persisted in the store, so it survives restarts and changes of server. Each mark records the store time at a given elapsed time; all data with an earlier timestamp existed by then. Between two marks, timestamps are trusted only if both clocks agree on the length of the interval. Time during which the store was closed does not count. Thread-safe; blocks for reads and writes of the store.
+ * Determines the age of stored data from the time observed to pass while the store was open. The
+ * wall clock alone never ages data, because it may be wrong at any start.
+ *
+ * <p>Elapsed time is measured with the monotonic clock and persisted in the store, so it survives
+ * restarts and changes of server. Each mark records the store time at a given elapsed time; all
+ * data with an earlier timestamp existed by then. Between two marks, timestamps are trusted only if
+ * both clocks agree on the length of the interval. Time during which the store was closed does not
+ * count. Thread-safe; blocks for reads and writes of the store.
  */
 public final class RetentionClock {
 
-  /**
-   * The table in which the clock is persisted.
-   */
+  /** The table in which the clock is persisted. */
   public static final String TABLE = "retention-clock";
 
   private static final Logger LOG = LoggerFactory.getLogger(RetentionClock.class);
   private static final Bytes SEEN = Bytes.utf8("seen");
 
-  /**
-   * The tolerated difference between the two clocks, from drift or a restart.
-   */
+  /** The tolerated difference between the two clocks, from drift or a restart. */
   private static final long TOLERANCE_MS = 10_000;
 
-  private static final Duration WORTH_SAYING = Duration.ofMinutes(10);
-  private static final int MOST_MARKS = 256;
+  private static final Duration SKEW_WARNING_THRESHOLD = Duration.ofMinutes(10);
+  private static final int MAX_MARKS = 256;
   private static final long UNREAD = -1;
 
   private final TimeSource time;
@@ -40,24 +43,23 @@ public final class RetentionClock {
   private final Function<WriteBatch, CompletionStage<WriteReceipt>> writer;
   private final long openedMs;
   private volatile long reachedMs;
-  private List<Mark> marks;
+  private List<TimeMark> timeMarks;
   private long seenMs;
   private long seenAtNanos;
   private long version = UNREAD;
 
-  /**
-   * True until the time since this instance was created has been added to the persisted value.
-   */
-  private boolean unnoted = true;
+  /** True until the time since this instance was created has been added to the persisted value. */
+  private boolean startupTimeUnrecorded = true;
 
   /**
    * A pair of elapsed time and store time.
+   *
    * @param seenMs the observed elapsed time
    * @param storeMs a lower bound for the store time of later writes
    */
-  private record Mark(long seenMs, long storeMs) {
+  private record TimeMark(long seenMs, long storeMs) {
 
-    boolean agreesWith(Mark later) {
+    boolean agreesWith(TimeMark later) {
       long difference = later.storeMs - storeMs - (later.seenMs - seenMs);
       return Math.abs(difference) <= TOLERANCE_MS;
     }
@@ -65,6 +67,7 @@ public final class RetentionClock {
 
   /**
    * Creates the clock of a newly opened store.
+   *
    * @param storeMs the store time of the last write; 0 if there was none
    * @param writer writes to the store, like {@link Storage#write}
    */
@@ -78,17 +81,18 @@ public final class RetentionClock {
     this.writer = writer;
     this.openedMs = storeMs > 0 ? storeMs : time.nowMs();
     this.reachedMs = openedMs;
-    this.marks = List.of(new Mark(0, openedMs));
+    this.timeMarks = List.of(new TimeMark(0, openedMs));
     this.seenAtNanos = time.nanos();
   }
 
   /**
-   * Persists the elapsed time. Must be called before each retention run. If the store rejects the write, the elapsed time is lost only if the store closes before the next call.
+   * Persists the elapsed time. Must be called before each retention run. If the store rejects the
+   * write, the elapsed time is lost only if the store closes before the next call.
    */
   public synchronized void look() {
     read();
-    Mark now = now();
-    Mark last = marks.getLast();
+    TimeMark now = now();
+    TimeMark last = timeMarks.getLast();
     if (version != UNREAD && now.seenMs == last.seenMs && now.storeMs == last.storeMs) {
       return;
     }
@@ -98,127 +102,125 @@ public final class RetentionClock {
               .apply(WriteBatch.of(new Mutation.Put(TABLE, SEEN, encode(now.seenMs))))
               .toCompletableFuture()
               .join();
-      unnoted = false;
-      sayIfAhead(new Mark(now.seenMs, receipt.storeTimeMs()));
+      startupTimeUnrecorded = false;
+      warnIfAhead(new TimeMark(now.seenMs, receipt.storeTimeMs()));
       version = tables.get(TABLE, SEEN).map(TableRow::version).orElse(UNREAD);
-      add(new Mark(now.seenMs, receipt.storeTimeMs()));
+      add(new TimeMark(now.seenMs, receipt.storeTimeMs()));
     } catch (CompletionException | StorageException e) {
       LOG.debug("could not persist the retention clock; will retry later", e);
     }
   }
 
-  private void sayIfAhead(Mark now) {
-    Mark last = marks.getLast();
+  private void warnIfAhead(TimeMark now) {
+    TimeMark last = timeMarks.getLast();
     Duration unseen = Duration.ofMillis(now.storeMs - last.storeMs - (now.seenMs - last.seenMs));
-    if (unseen.compareTo(WORTH_SAYING) > 0) {
+    if (unseen.compareTo(SKEW_WARNING_THRESHOLD) > 0) {
       LOG.warn(
-          "the clock is {} further than the time that this store has seen pass. Correct the" + " clock if it is wrong. No messages are deleted early: they are kept that much" + " longer",
+          "the clock is {} further than the time that this store has seen pass. Correct the"
+              + " clock if it is wrong. No messages are deleted early: they are kept that much"
+              + " longer",
           unseen.truncatedTo(ChronoUnit.MINUTES));
     }
   }
 
   /**
-   * Stops counting because another server owns the store. The time until the next call of another method is not counted.
+   * Stops counting because another server owns the store. The time until the next call of another
+   * method is not counted.
    */
   public synchronized void pause() {
     seenAtNanos = time.nanos();
-    unnoted = false;
+    startupTimeUnrecorded = false;
     version = UNREAD;
   }
 
   /**
-   * Returns a store time, in milliseconds since the epoch, such that everything written before it has at least the given age.
+   * Returns a store time, in milliseconds since the epoch, such that everything written before it
+   * has at least the given age.
    */
   public synchronized long storedBefore(Duration age) {
     read();
-    Mark now = now();
+    TimeMark now = now();
     long wantedMs = now.seenMs - age.toMillis();
-    Mark before = marks.getFirst();
+    TimeMark before = timeMarks.getFirst();
     if (wantedMs < before.seenMs) {
       // Before the first mark, only the timestamps are available.
       return before.storeMs - (before.seenMs - wantedMs);
     }
-    Mark after = now;
-    for (Mark mark : marks) {
-      if (mark.seenMs > wantedMs) {
-        after = mark;
+    TimeMark after = now;
+    for (TimeMark timeMark : timeMarks) {
+      if (timeMark.seenMs > wantedMs) {
+        after = timeMark;
         break;
       }
-      before = mark;
+      before = timeMark;
     }
     return before.agreesWith(after)
         ? Math.min(after.storeMs, before.storeMs + wantedMs - before.seenMs)
         : before.storeMs;
   }
 
-  /**
-   * Returns a lower bound for the store time of new writes. Never blocks.
-   */
+  /** Returns a lower bound for the store time of new writes. Never blocks. */
   public long reachedMs() {
     return reachedMs;
   }
 
-  /**
-   * Estimates the current mark without a write.
-   */
-  private Mark now() {
+  /** Estimates the current mark without a write. */
+  private TimeMark now() {
     long passedMs = TimeUnit.NANOSECONDS.toMillis(time.nanos() - seenAtNanos);
-    return new Mark(seenMs + passedMs, Math.max(marks.getLast().storeMs, time.nowMs()));
+    return new TimeMark(seenMs + passedMs, Math.max(timeMarks.getLast().storeMs, time.nowMs()));
   }
 
-  /**
-   * Loads the state persisted by another server, or by this server before the store was closed.
-   */
+  /** Loads the state persisted by another server, or by this server before the store was closed. */
   private void read() {
     Optional<TableRow> row = tables.get(TABLE, SEEN);
     if (row.isEmpty() || row.get().version() == version) {
       return;
     }
-    if (!unnoted) {
+    if (!startupTimeUnrecorded) {
       // Another server has counted the time in between.
       seenAtNanos = time.nanos();
     }
-    unnoted = false;
+    startupTimeUnrecorded = false;
     version = row.get().version();
     ByteBuffer value = ByteBuffer.wrap(row.get().value().toArray());
     seenMs = value.getLong();
-    marks = new ArrayList<>();
+    timeMarks = new ArrayList<>();
     while (value.hasRemaining()) {
-      marks.add(new Mark(value.getLong(), value.getLong()));
+      timeMarks.add(new TimeMark(value.getLong(), value.getLong()));
     }
-    add(new Mark(seenMs, Math.max(openedMs, marks.getLast().storeMs)));
+    add(new TimeMark(seenMs, Math.max(openedMs, timeMarks.getLast().storeMs)));
   }
 
   private Bytes encode(long untilMs) {
-    ByteBuffer value = ByteBuffer.allocate(Long.BYTES * (1 + 2 * marks.size())).putLong(untilMs);
-    marks.forEach(mark -> value.putLong(mark.seenMs).putLong(mark.storeMs));
+    ByteBuffer value =
+        ByteBuffer.allocate(Long.BYTES * (1 + 2 * timeMarks.size())).putLong(untilMs);
+    timeMarks.forEach(timeMark -> value.putLong(timeMark.seenMs).putLong(timeMark.storeMs));
     return Bytes.wrap(value.array());
   }
 
-  private void add(Mark mark) {
-    List<Mark> kept = new ArrayList<>(marks);
+  private void add(TimeMark timeMark) {
+    List<TimeMark> kept = new ArrayList<>(timeMarks);
     // Drop marks from a clock that was set back before anything was written.
-    kept.removeIf(earlier -> earlier.storeMs > mark.storeMs);
-    while (kept.size() > 1 && isBetween(kept.get(kept.size() - 2), kept.getLast(), mark)) {
+    kept.removeIf(earlier -> earlier.storeMs > timeMark.storeMs);
+    while (kept.size() > 1 && isRedundant(kept.get(kept.size() - 2), kept.getLast(), timeMark)) {
       kept.removeLast();
     }
-    kept.add(mark);
-    if (kept.size() > MOST_MARKS) {
+    kept.add(timeMark);
+    if (kept.size() > MAX_MARKS) {
       // Drop every second mark of the older half. Data between the remaining marks may then count
       // as younger than it is.
-      for (int i = MOST_MARKS / 2; i > 0; i -= 2) {
+      for (int i = MAX_MARKS / 2; i > 0; i -= 2) {
         kept.remove(i);
       }
     }
-    marks = kept;
-    reachedMs = mark.storeMs;
+    timeMarks = kept;
+    reachedMs = timeMark.storeMs;
   }
 
-  /**
-   * Whether the middle mark adds no information to the other two.
-   */
-  private static boolean isBetween(Mark first, Mark middle, Mark last) {
-    boolean stood = first.storeMs == last.storeMs;
-    return stood || first.agreesWith(middle) && middle.agreesWith(last) && first.agreesWith(last);
+  /** Whether the middle mark adds no information to the other two. */
+  private static boolean isRedundant(TimeMark first, TimeMark middle, TimeMark last) {
+    boolean unchanged = first.storeMs == last.storeMs;
+    return unchanged
+        || first.agreesWith(middle) && middle.agreesWith(last) && first.agreesWith(last);
   }
 }

@@ -5,26 +5,23 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
-/**
- * Holds the {@link QueueReaders} registered with an engine. For use by engines. Thread-safe.
- */
+/** Holds the {@link QueueReaders} registered with an engine. For use by engines. Thread-safe. */
 public final class ToldReaders implements QueueReaders {
 
-  private final AtomicReference<QueueReaders> told = new AtomicReference<>(QueueReaders.UNKNOWN);
+  private final AtomicReference<QueueReaders> delegate =
+      new AtomicReference<>(QueueReaders.UNKNOWN);
 
   /**
    * Delegates to these readers until the registration is closed or other readers are registered.
    */
   public Registration tell(QueueReaders readers) {
-    told.set(readers);
+    delegate.set(readers);
     return () -> {
-      boolean _ = told.compareAndSet(readers, QueueReaders.UNKNOWN);
+      boolean _ = delegate.compareAndSet(readers, QueueReaders.UNKNOWN);
     };
   }
 
-  /**
-   * Whether all readers have read these queues at least up to these offsets.
-   */
+  /** Whether all readers have read these queues at least up to these offsets. */
   public boolean haveRead(Map<QueueId, Long> offsets) {
     Map<QueueId, Long> read = readUntil(offsets.keySet());
     return offsets.entrySet().stream()
@@ -33,7 +30,7 @@ public final class ToldReaders implements QueueReaders {
 
   @Override
   public Map<QueueId, Long> readUntil(Set<QueueId> queues) {
-    return told.get().readUntil(queues);
+    return delegate.get().readUntil(queues);
   }
 
   @Override
@@ -41,7 +38,7 @@ public final class ToldReaders implements QueueReaders {
     Map<QueueId, QueueBounds> gone = new HashMap<>(messages);
     gone.values().removeIf(offsets -> offsets.size() <= 0);
     if (!gone.isEmpty()) {
-      told.get().forgotten(gone);
+      delegate.get().forgotten(gone);
     }
   }
 }

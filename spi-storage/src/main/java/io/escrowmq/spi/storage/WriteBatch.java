@@ -6,31 +6,26 @@ import java.util.Optional;
 
 /**
  * A list of mutations that are applied atomically.
+ *
  * @param durability overrides the store's setting; only {@link Durability#WRITTEN} may be weaker
- * @param patient true if no client waits for the receipt. An engine may then delay the batch for a millisecond to share the sync of a batch that a client waits for; the guarantees are the same
- * @param large true if the batch may have up to {@link #MAX_LARGE_MUTATIONS} mutations; only for an engine with {@link Capability#LARGE_BATCHES}
+ * @param patient true if no client waits for the receipt. An engine may then delay the batch for a
+ *     millisecond to share the sync of a batch that a client waits for; the guarantees are the same
+ * @param large true if the batch may have up to {@link #MAX_LARGE_MUTATIONS} mutations; only for an
+ *     engine with {@link Capability#LARGE_BATCHES}
  */
 public record WriteBatch(
     List<Mutation> mutations, Optional<Durability> durability, boolean patient, boolean large) {
 
-  /**
-   * The maximum number of mutations in one batch.
-   */
+  /** The maximum number of mutations in one batch. */
   public static final int MAX_MUTATIONS = 4096;
 
-  /**
-   * The maximum number of mutations in a large batch.
-   */
+  /** The maximum number of mutations in a large batch. */
   public static final int MAX_LARGE_MUTATIONS = 32_000;
 
-  /**
-   * The maximum total size of the messages, keys and values in one batch, in bytes.
-   */
+  /** The maximum total size of the messages, keys and values in one batch, in bytes. */
   public static final int MAX_BYTES = 16 * 1024 * 1024;
 
-  /**
-   * The table for stream state, which can grow like message data.
-   */
+  /** The table for stream state, which can grow like message data. */
   public static final String STATE_TABLE = "stream-state";
 
   public WriteBatch {
@@ -40,16 +35,12 @@ public record WriteBatch(
     }
   }
 
-  /**
-   * Creates a batch that is not large, which every engine accepts.
-   */
+  /** Creates a batch that is not large, which every engine accepts. */
   public WriteBatch(List<Mutation> mutations, Optional<Durability> durability, boolean patient) {
     this(mutations, durability, patient, false);
   }
 
-  /**
-   * Creates a batch that the engine must not delay.
-   */
+  /** Creates a batch that the engine must not delay. */
   public WriteBatch(List<Mutation> mutations, Optional<Durability> durability) {
     this(mutations, durability, false);
   }
@@ -65,7 +56,9 @@ public record WriteBatch(
   }
 
   /**
-   * Whether the batch stores messages or rows of {@link #STATE_TABLE}. Other batches (decisions, other rows) are small, so an engine that is {@link StorageHealth.State#FULL} accepts them for as long as possible.
+   * Whether the batch stores messages or rows of {@link #STATE_TABLE}. Other batches (decisions,
+   * other rows) are small, so an engine that is {@link StorageHealth.State#FULL} accepts them for
+   * as long as possible.
    */
   public boolean carriesMessages() {
     for (Mutation mutation : mutations) {
@@ -109,14 +102,12 @@ public record WriteBatch(
     /**
      * Sets whether the engine may delay the batch briefly because no client waits for the receipt.
      */
-    public Builder patient(boolean nobodyWaits) {
-      patient = nobodyWaits;
+    public Builder patient(boolean deferrable) {
+      patient = deferrable;
       return this;
     }
 
-    /**
-     * Builds the batch.
-     */
+    /** Builds the batch. */
     public WriteBatch build() {
       return new WriteBatch(mutations, durability, patient);
     }

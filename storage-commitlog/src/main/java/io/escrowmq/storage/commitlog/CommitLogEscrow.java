@@ -1,6 +1,6 @@
 package io.escrowmq.storage.commitlog;
 
-import io.escrowmq.rocksdb.files.Decision;
+import io.escrowmq.rocksdb.files.HoldDecision;
 import io.escrowmq.spi.storage.DecidedHold;
 import io.escrowmq.spi.storage.Escrow;
 import io.escrowmq.spi.storage.HeldMessage;
@@ -14,25 +14,23 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.storage.commitlog.log.IndexKeys;
 import io.escrowmq.storage.commitlog.log.RecordReader;
 import io.escrowmq.storage.commitlog.views.HoldRow;
-import io.escrowmq.storage.commitlog.views.Holds;
+import io.escrowmq.storage.commitlog.views.HoldsView;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Reads held messages. Thread-safe.
- */
-record CommitLogEscrow(Holds holds, RecordReader records, AdmissionControl admission)
+/** Reads held messages. Thread-safe. */
+record CommitLogEscrow(HoldsView holdsView, RecordReader records, WriteAdmissionControl admission)
     implements Escrow {
 
-  private static final int TRIES = 3;
+  private static final int MAX_ATTEMPTS = 3;
 
   @Override
   public Optional<HeldMessage> get(HoldId id) {
-    for (int i = 0; i < TRIES; i++) {
-      Optional<HoldRow> row = holds.find(id);
+    for (int i = 0; i < MAX_ATTEMPTS; i++) {
+      Optional<HoldRow> row = holdsView.find(id);
       if (row.isEmpty()) {
         return Optional.empty();
       }
@@ -52,12 +50,14 @@ record CommitLogEscrow(Holds holds, RecordReader records, AdmissionControl admis
     // Tries twice, because between the two lookups the hold may be decided, or its id may be held
     // again.
     for (int i = 0; i < 2; i++) {
-      if (holds.find(id).isPresent()) {
+      if (holdsView.find(id).isPresent()) {
         return HoldStatus.HELD;
       }
-      Optional<Decision> decision = holds.decision(id);
-      if (decision.isPresent()) {
-        return holds.isExpired(decision.get()) ? HoldStatus.UNKNOWN : decision.get().status();
+      Optional<HoldDecision> holdDecision = holdsView.decision(id);
+      if (holdDecision.isPresent()) {
+        return holdsView.isExpired(holdDecision.get())
+            ? HoldStatus.UNKNOWN
+            : holdDecision.get().status();
       }
     }
     return HoldStatus.UNKNOWN;
@@ -65,40 +65,41 @@ record CommitLogEscrow(Holds holds, RecordReader records, AdmissionControl admis
 
   @Override
   public List<HoldEntry> due(HoldKind kind, Optional<HoldEntry> after, long beforeMs, int limit) {
-    return holds.due(kind, after, beforeMs, limit);
+    return holdsView.due(kind, after, beforeMs, limit);
   }
 
   @Override
   public List<HoldEntry> scan(HoldKind kind, Optional<HoldId> after, int limit) {
-    return holds.scan(kind, after, limit);
+    return holdsView.scan(kind, after, limit);
   }
 
   /**
-   * The views store a hash of each key, so only messages with a matching hash are read from the log.
+   * The views store a hash of each key, so only messages with a matching hash are read from the
+   * log.
    */
   @Override
-  public Matches withKey(HoldKind kind, String key, Optional<HoldId> after, int look) {
+  public Matches withKey(HoldKind kind, String key, Optional<HoldId> after, int scanLimit) {
     Map<String, Long> hashes = new HashMap<>();
     return Matches.among(
-        scan(kind, after, look),
-        look,
+        scan(kind, after, scanLimit),
+        scanLimit,
         entry -> {
           long hash =
               hashes.computeIfAbsent(
                   entry.queue().topic(), topic -> IndexKeys.hash(topic, Field.KEY, key));
-          return holds.find(entry.id()).filter(row -> row.keys().has(hash)).isPresent()
+          return holdsView.find(entry.id()).filter(row -> row.keys().has(hash)).isPresent()
               && get(entry.id()).filter(held -> held.message().keys().contains(key)).isPresent();
         });
   }
 
   @Override
   public List<DecidedHold> decided(Optional<HoldId> after, int limit) {
-    return holds.decided(after, limit);
+    return holdsView.decided(after, limit);
   }
 
   @Override
   public Map<HoldGroup, Long> counts() {
     admission.checkOpen();
-    return holds.counts();
+    return holdsView.counts();
   }
 }

@@ -5,8 +5,8 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.storage.commitlog.log.IndexKeys;
+import io.escrowmq.storage.commitlog.log.MessageSeries;
 import io.escrowmq.storage.commitlog.log.RecordReader;
-import io.escrowmq.storage.commitlog.log.Series;
 import io.escrowmq.storage.commitlog.views.KeyIndex;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,28 +24,29 @@ record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) imple
   @Override
   public Answer find(Query query) {
     long hash = IndexKeys.hash(query.topic(), query.field(), query.value());
-    NavigableMap<KeyIndex.Place, Message> found = search(query, hash, List::of);
+    NavigableMap<KeyIndex.SearchPosition, Message> found = search(query, hash, List::of);
     OptionalLong series =
         query.field() == Field.UNIQUE_ID
-            ? Series.hash(query.topic(), query.value())
+            ? MessageSeries.hash(query.topic(), query.value())
             : OptionalLong.empty();
     series.ifPresent(it -> found.putAll(search(query, it, first -> inSeries(query, first))));
     List<Message> page = found.values().stream().limit(query.limit()).toList();
     Optional<Bytes> continuation =
         found.size() > page.size()
-            ? Optional.of(KeyIndex.Place.of(page.getLast()).cursor(hash))
+            ? Optional.of(KeyIndex.SearchPosition.of(page.getLast()).cursor(hash))
             : Optional.empty();
     return new Answer(page, continuation);
   }
 
   /**
    * Collects matches until there is at least one more than the page limit, or none is left.
+   *
    * @param candidates maps the position in an index row to the positions that the row covers
    */
-  private NavigableMap<KeyIndex.Place, Message> search(
+  private NavigableMap<KeyIndex.SearchPosition, Message> search(
       Query query, long hash, LongFunction<List<Long>> candidates) {
-    NavigableMap<KeyIndex.Place, Message> found = new TreeMap<>();
-    Optional<KeyIndex.Place> after = query.continuation().map(KeyIndex.Place::of);
+    NavigableMap<KeyIndex.SearchPosition, Message> found = new TreeMap<>();
+    Optional<KeyIndex.SearchPosition> after = query.continuation().map(KeyIndex.SearchPosition::of);
     keys.find(
         hash,
         query.fromMs(),
@@ -55,7 +56,7 @@ record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) imple
           for (long position : candidates.apply(row)) {
             log.at(position)
                 .filter(query::matches)
-                .ifPresent(message -> found.put(KeyIndex.Place.of(message), message));
+                .ifPresent(message -> found.put(KeyIndex.SearchPosition.of(message), message));
           }
           after.ifPresent(last -> found.headMap(last, true).clear());
           return found.size() <= query.limit();
@@ -64,18 +65,20 @@ record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) imple
   }
 
   /**
-   * Reads log records rather than queues, because the first messages of a series may already be trimmed from their queues.
+   * Reads log records rather than queues, because the first messages of a series may already be
+   * trimmed from their queues.
    */
   private List<Long> inSeries(Query query, long first) {
     List<Long> positions = new ArrayList<>();
-    Optional<Message> leader = Optional.empty();
+    Optional<Message> firstOfSeries = Optional.empty();
     long position = first;
-    for (int i = 0; i < Series.MOST; i++) {
-      OptionalLong next = records.behindAppend(position);
+    for (int i = 0; i < MessageSeries.MAX_MESSAGES; i++) {
+      OptionalLong next = records.positionAfterAppend(position);
       // Empty if the record is damaged; that must not hide the following records.
       Optional<Message> one = next.isPresent() ? appended(position) : Optional.empty();
-      leader = leader.isPresent() ? leader : one;
-      if (next.isEmpty() || (one.isPresent() && !belongs(one.get(), leader.orElseThrow(), query))) {
+      firstOfSeries = firstOfSeries.isPresent() ? firstOfSeries : one;
+      if (next.isEmpty()
+          || (one.isPresent() && !belongs(one.get(), firstOfSeries.orElseThrow(), query))) {
         break;
       }
       one.filter(query::matches).ifPresent(it -> positions.add(it.position()));
@@ -84,9 +87,9 @@ record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) imple
     return positions;
   }
 
-  private static boolean belongs(Message message, Message leader, Query query) {
-    return message.storeTimeMs() == leader.storeTimeMs()
-        && Series.haveOneStem(query.value(), message.uniqueKey().orElse(""));
+  private static boolean belongs(Message message, Message firstOfSeries, Query query) {
+    return message.storeTimeMs() == firstOfSeries.storeTimeMs()
+        && MessageSeries.haveSamePrefix(query.value(), message.uniqueKey().orElse(""));
   }
 
   private Optional<Message> appended(long position) {

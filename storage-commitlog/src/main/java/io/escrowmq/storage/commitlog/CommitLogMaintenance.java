@@ -7,10 +7,10 @@ import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.storage.commitlog.log.FrameRingBuffer;
 import io.escrowmq.storage.commitlog.log.LogScanner;
-import io.escrowmq.storage.commitlog.log.Ring;
-import io.escrowmq.storage.commitlog.log.Segment;
-import io.escrowmq.storage.commitlog.log.Segments;
+import io.escrowmq.storage.commitlog.log.LogSegment;
+import io.escrowmq.storage.commitlog.log.LogSegments;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,15 +18,13 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The maintenance operations of an open store. Thread-safe.
- */
+/** The maintenance operations of an open store. Thread-safe. */
 record CommitLogMaintenance(
     RecoveredLog files,
     EngineThread thread,
-    Ring<Submission> ring,
-    AdmissionControl admission,
-    Retention retention)
+    FrameRingBuffer<SubmittedBatch> frameRingBuffer,
+    WriteAdmissionControl admission,
+    SegmentRetention segmentRetention)
     implements Maintenance {
 
   private static final Logger LOG = LoggerFactory.getLogger(CommitLogMaintenance.class);
@@ -40,7 +38,7 @@ record CommitLogMaintenance(
   public void retain() {
     admission.checkOpen();
     try {
-      retention.run();
+      segmentRetention.run();
     } catch (IOException e) {
       throw unreadable("expiring old segments", e);
     }
@@ -48,27 +46,23 @@ record CommitLogMaintenance(
 
   @Override
   public Registration readBy(QueueReaders readers) {
-    return retention.readers().tell(readers);
+    return segmentRetention.readers().tell(readers);
   }
 
   @Override
   public Optional<RetentionClock> clock() {
-    return Optional.of(retention.clock());
+    return Optional.of(segmentRetention.clock());
   }
 
-  /**
-   * Runs the work while no segment can be deleted.
-   */
+  /** Runs the work while no segment can be deleted. */
   <T> T withoutRetention(FileWork<T> work) throws IOException {
     admission.checkOpen();
-    synchronized (retention) {
+    synchronized (segmentRetention) {
       return work.run();
     }
   }
 
-  /**
-   * Runs {@link #retain()} as a background task: a failure is logged, and the next run retries.
-   */
+  /** Runs {@link #retain()} as a background task: a failure is logged, and the next run retries. */
   void retainQuietly() {
     try {
       if (thread.device().failure().isEmpty()) {
@@ -90,19 +84,19 @@ record CommitLogMaintenance(
   @Override
   public Verification verify() {
     admission.checkOpen();
-    synchronized (retention) {
+    synchronized (segmentRetention) {
       return readBack();
     }
   }
 
   private Verification readBack() {
     long[] records = new long[1];
-    long first = files.segments().firstPosition();
-    long from = files.segments().at(first).map(Segment::firstFrame).orElse(first);
-    long end = thread.committer().applied();
-    LogScanner scanner = new LogScanner(files.segments(), from);
+    long first = files.logSegments().firstPosition();
+    long from = files.logSegments().at(first).map(LogSegment::firstFrame).orElse(first);
+    long end = thread.batchCommitter().applied();
+    LogScanner scanner = new LogScanner(files.logSegments(), from);
     try {
-      if (!scanner.scan(end, frame -> records[0] += frame.ops().size())) {
+      if (!scanner.scan(end, logFrame -> records[0] += logFrame.logOps().size())) {
         throw scanner.damage();
       }
     } catch (IOException e) {
@@ -114,18 +108,18 @@ record CommitLogMaintenance(
   @Override
   public Map<String, Long> statistics() {
     admission.checkOpen();
-    Map<String, Long> figures = new HashMap<>(files.views().statistics());
-    Segments segments = files.segments();
-    long logBytes = segments.sizeBytes();
+    Map<String, Long> figures = new HashMap<>(files.logViews().statistics());
+    LogSegments logSegments = files.logSegments();
+    long logBytes = logSegments.sizeBytes();
     figures.put("log-bytes", logBytes);
     figures.put("used-bytes", logBytes + figures.getOrDefault("views-file-bytes", 0L));
-    figures.put("segments", (long) segments.all().size());
+    figures.put("segments", (long) logSegments.all().size());
     figures.put("durable-position", thread.device().durable());
-    figures.put("applied-position", thread.committer().applied());
+    figures.put("applied-position", thread.batchCommitter().applied());
     figures.put("checkpoint-position", thread.checkpointed());
     figures.put("syncs", thread.device().syncs());
-    figures.put("batches", thread.committer().batches());
-    figures.put("ring-used-bytes", ring.usedBytes());
+    figures.put("batches", thread.batchCommitter().batches());
+    figures.put("ring-used-bytes", frameRingBuffer.usedBytes());
     DiskUse disk = files.pressure().use();
     figures.put("disk-used-percent", (long) disk.percent());
     if (disk.totalBytes() > 0) {

@@ -14,25 +14,26 @@ import io.escrowmq.storage.commitlog.log.RecordReader;
 import io.escrowmq.storage.commitlog.views.BodyRef;
 import io.escrowmq.storage.commitlog.views.IndexEntry;
 import io.escrowmq.storage.commitlog.views.QueueState;
-import io.escrowmq.storage.commitlog.views.Queues;
+import io.escrowmq.storage.commitlog.views.QueuesView;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Reads visible messages. Thread-safe. Blocks for I/O, including page faults.
- */
+/** Reads visible messages. Thread-safe. Blocks for I/O, including page faults. */
 record CommitLogReader(
-    Queues queues, RecordReader records, AppendListeners listeners, AdmissionControl admission)
+    QueuesView queuesView,
+    RecordReader records,
+    AppendListeners listeners,
+    WriteAdmissionControl admission)
     implements MessageLog {
 
-  private static final int TRIES = 3;
+  private static final int MAX_ATTEMPTS = 3;
 
   @Override
   public MessageBatch read(QueueId id, long fromOffset, ReadLimits limits) {
     admission.checkOpen();
-    Optional<QueueState> queue = queues.find(id);
+    Optional<QueueState> queue = queuesView.find(id);
     if (queue.isEmpty()) {
       return MessageBatch.owned(List.of(), QueueBounds.EMPTY);
     }
@@ -47,13 +48,13 @@ record CommitLogReader(
   @Override
   public QueueBounds bounds(QueueId id) {
     admission.checkOpen();
-    return queues.find(id).map(QueueState::bounds).orElse(QueueBounds.EMPTY);
+    return queuesView.find(id).map(QueueState::bounds).orElse(QueueBounds.EMPTY);
   }
 
   @Override
   public long offsetAt(QueueId id, long timeMs) {
     admission.checkOpen();
-    return queues.find(id).map(queue -> queues.offsetAt(queue, timeMs)).orElse(0L);
+    return queuesView.find(id).map(queue -> queuesView.offsetAt(queue, timeMs)).orElse(0L);
   }
 
   @Override
@@ -66,12 +67,12 @@ record CommitLogReader(
     return switch (found.get()) {
       case RecordReader.Found.Appended appended -> {
         Message message = appended.message();
-        yield queues
+        yield queuesView
             .find(message.queueId())
             .flatMap(queue -> visible(queue, message.queueOffset(), position));
       }
       case RecordReader.Found.Released released ->
-          queues
+          queuesView
               .find(released.queueUid())
               .flatMap(queue -> visible(queue, released.queueOffset(), position));
     };
@@ -80,7 +81,7 @@ record CommitLogReader(
   @Override
   public List<QueueId> queues(Optional<QueueId> after, int limit) {
     admission.checkOpen();
-    return queues.names(after, limit);
+    return queuesView.names(after, limit);
   }
 
   @Override
@@ -93,7 +94,7 @@ record CommitLogReader(
     if (offset < bounds.min() || offset >= bounds.max()) {
       return Optional.empty();
     }
-    return queues
+    return queuesView
         .entry(queue, offset)
         .filter(entry -> entry.position() == position)
         .flatMap(entry -> message(queue, offset, entry));
@@ -106,7 +107,7 @@ record CommitLogReader(
     boolean more = true;
     while (more && from + messages.size() < end) {
       long offset = from + messages.size();
-      List<IndexEntry> entries = queues.entries(queue, offset, end);
+      List<IndexEntry> entries = queuesView.entries(queue, offset, end);
       if (entries.isEmpty()) {
         throw new StorageException.Corrupt(
             "the index of " + queue.id() + " has no entry for offset " + offset);
@@ -122,7 +123,8 @@ record CommitLogReader(
   }
 
   /**
-   * Adds the messages from the offset on, and stops at a message that retention has deleted meanwhile.
+   * Adds the messages from the offset on, and stops at a message that retention has deleted
+   * meanwhile.
    */
   private void add(QueueState queue, long offset, List<IndexEntry> entries, List<Message> to) {
     long[] positions = new long[entries.size()];
@@ -152,12 +154,10 @@ record CommitLogReader(
     return Message.wrap(record);
   }
 
-  /**
-   * Returns the stamped message, or empty if retention has deleted it meanwhile.
-   */
+  /** Returns the stamped message, or empty if retention has deleted it meanwhile. */
   private Optional<Message> message(QueueState queue, long offset, IndexEntry found) {
     IndexEntry entry = found;
-    for (int i = 0; i < TRIES; i++) {
+    for (int i = 0; i < MAX_ATTEMPTS; i++) {
       Optional<ByteBuffer> bytes =
           records.message(entry.body().position(), entry.body().offset(), entry.body().size());
       if (bytes.isPresent()) {
@@ -167,7 +167,8 @@ record CommitLogReader(
         return Optional.empty();
       }
       // Looks the queue up again, because its cached state may have been evicted.
-      entry = queues.find(queue.id()).flatMap(now -> queues.entry(now, offset)).orElse(entry);
+      entry =
+          queuesView.find(queue.id()).flatMap(now -> queuesView.entry(now, offset)).orElse(entry);
     }
     admission.checkOpen();
     throw new StorageException.Corrupt(

@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.util.Set;
 
 /**
- * Takes snapshots of an open store: the views as of their last checkpoint, and the log up to the last acknowledged batch. Opening a snapshot replays the difference, as after a crash. A snapshot blocks only retention, and no engine thread.
+ * Takes snapshots of an open store: the views as of their last checkpoint, and the log up to the
+ * last acknowledged batch. Opening a snapshot replays the difference, as after a crash. A snapshot
+ * blocks only retention, and no engine thread.
  */
 record CommitLogSnapshots(RecoveredLog files, EngineThread thread, CommitLogMaintenance maintenance)
     implements Snapshots.OfFiles {
@@ -19,17 +21,18 @@ record CommitLogSnapshots(RecoveredLog files, EngineThread thread, CommitLogMain
     return maintenance.withoutRetention(() -> {
       // The views are copied first: a log that extends beyond them is replayed, whereas a shorter
       // log is corruption.
-      files.views().store().linkFiles(directory.resolve(RecoveredLog.VIEWS));
-      long end = thread.committer().applied();
+      files.logViews().store().linkFiles(directory.resolve(RecoveredLog.VIEWS));
+      long end = thread.batchCommitter().applied();
       sync(end);
-      DurableMark.create(directory.resolve(RecoveredLog.MARK), files.segments().storeId(), end);
-      return new LogCopy(files.segments(), files.pressure())
+      DurableMark.create(directory.resolve(RecoveredLog.MARK), files.logSegments().storeId(), end);
+      return new LogCopy(files.logSegments(), files.pressure())
           .write(end, directory.resolve(RecoveredLog.LOG));
     });
   }
 
   /**
-   * Syncs the log up to the position, because writes with weaker durability are acknowledged before their sync.
+   * Syncs the log up to the position, because writes with weaker durability are acknowledged before
+   * their sync.
    */
   private void sync(long end) {
     LogDevice device = thread.device();

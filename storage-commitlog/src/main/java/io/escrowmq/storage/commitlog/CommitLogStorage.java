@@ -12,19 +12,18 @@ import java.util.concurrent.CompletionStage;
 /** An open commitlog store. Thread-safe. */
 final class CommitLogStorage extends AssembledStorage {
 
-  private final Engine engine;
+  private final CommitLogRuntime commitLogRuntime;
 
-  CommitLogStorage(Engine engine, StorageContext context) {
-    super(engine.parts(), context.time());
-    this.engine = engine;
+  CommitLogStorage(CommitLogRuntime commitLogRuntime, StorageContext context) {
+    super(commitLogRuntime.parts(), context.time());
+    this.commitLogRuntime = commitLogRuntime;
   }
 
-  /**
-   * Opens a store as specified by {@link io.escrowmq.spi.storage.StorageProvider#open}.
-   */
+  /** Opens a store as specified by {@link io.escrowmq.spi.storage.StorageProvider#open}. */
   static CommitLogStorage open(StorageSettings settings, StorageContext context) {
     requireLocal("commitlog", settings.durability());
-    return new CommitLogStorage(Engine.open(settings, context, Engine.Kind.SINGLE), context);
+    return new CommitLogStorage(
+        CommitLogRuntime.open(settings, context, CommitLogRuntime.Kind.SINGLE), context);
   }
 
   @Override
@@ -34,16 +33,16 @@ final class CommitLogStorage extends AssembledStorage {
 
   @Override
   public CompletionStage<WriteReceipt> write(WriteBatch batch) {
-    return engine.intake().write(batch);
+    return commitLogRuntime.batchSubmitter().write(batch);
   }
 
-  /** See {@link Intake#write(WriteBatch, long)}. */
+  /** See {@link BatchSubmitter#write(WriteBatch, long)}. */
   CompletionStage<WriteReceipt> write(WriteBatch batch, long epoch) {
-    return engine.intake().write(batch, epoch);
+    return commitLogRuntime.batchSubmitter().write(batch, epoch);
   }
 
   @Override
   public void close() {
-    engine.close();
+    commitLogRuntime.close();
   }
 }

@@ -5,7 +5,7 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.engine.Signal;
 import io.escrowmq.spi.storage.engine.Threads;
 import io.escrowmq.storage.commitlog.log.LogDevice;
-import io.escrowmq.storage.commitlog.views.Views;
+import io.escrowmq.storage.commitlog.views.LogViews;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,31 +19,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The single thread that owns all sequenced and applied state. It sequences and commits batches, writes checkpoints, and runs short tasks for other threads.
+ * The single thread that owns all sequenced and applied state. It sequences and commits batches,
+ * writes checkpoints, and runs short tasks for other threads.
  */
 final class EngineThread implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(EngineThread.class);
 
-  /**
-   * The maximum time that the thread sleeps while nothing is in flight.
-   */
+  /** The maximum time that the thread sleeps while nothing is in flight. */
   static final long IDLE_NANOS = 20_000_000;
 
   private static final long ALIVE_CHECK_MS = 20;
   private static final long NANOS_PER_MS = 1_000_000;
 
   /**
-   * The first checkpoint after opening comes after the interval divided by this number. Otherwise a server that is killed repeatedly would have ever more to replay.
+   * The first checkpoint after opening comes after the interval divided by this number. Otherwise a
+   * server that is killed repeatedly would have ever more to replay.
    */
-  private static final int SOONER = 6;
+  private static final int FIRST_CHECKPOINT_DIVISOR = 6;
 
   private final RecoveredLog files;
-  private final Views views;
-  private final Sequencer sequencer;
-  private final Committer committer;
+  private final LogViews logViews;
+  private final BatchSequencer batchSequencer;
+  private final BatchCommitter batchCommitter;
   private final LogDevice device;
-  private final AdmissionControl admission;
+  private final WriteAdmissionControl admission;
   private final TimeSource time;
   private final Signal signal;
   private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
@@ -53,22 +53,22 @@ final class EngineThread implements AutoCloseable {
 
   EngineThread(
       RecoveredLog files,
-      Sequencer sequencer,
+      BatchSequencer batchSequencer,
       LogDevice device,
-      AdmissionControl admission,
+      WriteAdmissionControl admission,
       TimeSource time,
       Signal signal) {
     this.files = files;
-    this.views = files.views();
-    this.sequencer = sequencer;
-    this.committer = sequencer.committer();
+    this.logViews = files.logViews();
+    this.batchSequencer = batchSequencer;
+    this.batchCommitter = batchSequencer.batchCommitter();
     this.device = device;
     this.admission = admission;
     this.time = time;
     this.signal = signal;
-    this.checkpointed = views.lastCheckpoint().position();
+    this.checkpointed = logViews.lastCheckpoint().position();
     long intervalNanos = files.options().checkpointIntervalMs() * NANOS_PER_MS;
-    this.checkpointNanos = time.nanos() - intervalNanos + intervalNanos / SOONER;
+    this.checkpointNanos = time.nanos() - intervalNanos + intervalNanos / FIRST_CHECKPOINT_DIVISOR;
     this.thread = Thread.ofPlatform().name("commitlog-sequencer").unstarted(this::run);
   }
 
@@ -76,36 +76,30 @@ final class EngineThread implements AutoCloseable {
     thread.start();
   }
 
-  Committer committer() {
-    return committer;
+  BatchCommitter batchCommitter() {
+    return batchCommitter;
   }
 
   LogDevice device() {
     return device;
   }
 
-  Sequencer sequencer() {
-    return sequencer;
+  BatchSequencer batchSequencer() {
+    return batchSequencer;
   }
 
-  /**
-   * Runs a task asynchronously on the engine thread.
-   */
+  /** Runs a task asynchronously on the engine thread. */
   void post(Runnable task) {
     tasks.add(task);
     signal.raise();
   }
 
-  /**
-   * Returns the log position of the last checkpoint that was started.
-   */
+  /** Returns the log position of the last checkpoint that was started. */
   long checkpointed() {
     return checkpointed;
   }
 
-  /**
-   * Runs an action on the engine thread and waits for its result.
-   */
+  /** Runs an action on the engine thread and waits for its result. */
   <T> T call(Supplier<T> action) {
     CompletableFuture<T> done = new CompletableFuture<>();
     post(() -> {
@@ -126,11 +120,13 @@ final class EngineThread implements AutoCloseable {
 
   /**
    * Writes a checkpoint of all applied batches. Engine thread only.
-   * @return false if nothing needs a checkpoint, if the log has failed, or if the disk lacks space: running out of space during a checkpoint would fail the store until it is reopened
+   *
+   * @return false if nothing needs a checkpoint, if the log has failed, or if the disk lacks space:
+   *     running out of space during a checkpoint would fail the store until it is reopened
    */
   boolean checkpointNow(boolean wait) {
-    long position = committer.applied();
-    boolean changed = position != checkpointed || views.isChanged() || wait;
+    long position = batchCommitter.applied();
+    boolean changed = position != checkpointed || logViews.isChanged() || wait;
     if (!changed || position == 0) {
       return false;
     }
@@ -144,9 +140,12 @@ final class EngineThread implements AutoCloseable {
     if (device.failure().isPresent()) {
       return false;
     }
-    views.checkpoint(
-        new Views.Checkpoint(
-            files.segments().storeId(), position, sequencer.storeTimeMs(), committer.agreed()),
+    logViews.checkpoint(
+        new LogViews.Checkpoint(
+            files.logSegments().storeId(),
+            position,
+            batchSequencer.storeTimeMs(),
+            batchCommitter.appliedEntry()),
         wait);
     checkpointed = position;
     checkpointNanos = time.nanos();
@@ -154,7 +153,9 @@ final class EngineThread implements AutoCloseable {
   }
 
   /**
-   * Starts a checkpoint once it can be done quickly, and leaves its files to be written in the background. Engine thread only.
+   * Starts a checkpoint once it can be done quickly, and leaves its files to be written in the
+   * background. Engine thread only.
+   *
    * @return false if the checkpoint cannot start yet; retry shortly
    * @throws StorageException if the log has failed or the disk lacks space
    */
@@ -164,19 +165,17 @@ final class EngineThread implements AutoCloseable {
       // Otherwise the caller would wait forever for files that could not be written.
       throw failure.get();
     }
-    if (views.store().isFlushing() || !views.isReadyForCheckpoint()) {
+    if (logViews.store().isFlushing() || !logViews.isReadyForCheckpoint()) {
       return false;
     }
-    boolean needed = committer.applied() != checkpointed || views.isChanged();
+    boolean needed = batchCommitter.applied() != checkpointed || logViews.isChanged();
     if (needed && !checkpointNow(false)) {
       throw device.failure().orElseGet(files.pressure()::noCheckpoint);
     }
     return true;
   }
 
-  /**
-   * Waits until all batches taken from the ring are completed, and stops the thread.
-   */
+  /** Waits until all batches taken from the ring are completed, and stops the thread. */
   @Override
   public void close() {
     signal.raise();
@@ -186,14 +185,14 @@ final class EngineThread implements AutoCloseable {
   private void run() {
     try {
       while (!isFinished()) {
-        boolean worked = sequencer.takeReady();
-        worked |= committer.commitReady();
+        boolean worked = batchSequencer.takeReady();
+        worked |= batchCommitter.commitReady();
         worked |= runTasks();
         checkpointIfDue();
         if (!worked) {
-          signal.await(this::hasWork, sequencer.idleNanos());
+          signal.await(this::hasWork, batchSequencer.idleNanos());
           if (!hasWork()) {
-            sequencer.nothingCame();
+            batchSequencer.onIdle();
           }
           admission.retry();
         }
@@ -206,20 +205,18 @@ final class EngineThread implements AutoCloseable {
   }
 
   private boolean isFinished() {
-    return sequencer.isDrained() && committer.isIdle() && tasks.isEmpty();
+    return batchSequencer.isDrained() && batchCommitter.isIdle() && tasks.isEmpty();
   }
 
   private boolean hasWork() {
-    return sequencer.hasWork() || committer.hasWork() || !tasks.isEmpty() || isFinished();
+    return batchSequencer.hasWork() || batchCommitter.hasWork() || !tasks.isEmpty() || isFinished();
   }
 
-  /**
-   * After a failure no batch is sequenced any more: fails all pending and future batches.
-   */
+  /** After a failure no batch is sequenced any more: fails all pending and future batches. */
   private void failAll() {
     while (!isFinished()) {
-      boolean worked = sequencer.takeReady();
-      worked |= committer.failAll();
+      boolean worked = batchSequencer.takeReady();
+      worked |= batchCommitter.failAll();
       worked |= runTasks();
       if (!worked) {
         signal.await(this::hasWork, IDLE_NANOS);
@@ -236,38 +233,36 @@ final class EngineThread implements AutoCloseable {
     return true;
   }
 
-  /**
-   * Samples the disk again, because another process may have just filled it.
-   */
+  /** Samples the disk again, because another process may have just filled it. */
   private boolean hasRoom() {
     try {
       files.pressure().sample();
-      views.store().noteRoom(files.pressure().use().usableBytes());
+      logViews.store().setUsableBytes(files.pressure().use().usableBytes());
     } catch (IOException e) {
       LOG.warn("cannot determine the free space of the file system: {}", e.toString());
     }
-    return views.store().hasRoomForFlush();
+    return logViews.store().hasRoomForFlush();
   }
 
   private void checkpointIfDue() {
     boolean overdue =
-        committer.applied() - checkpointed >= files.options().checkpointLogBytes()
-            || views.isCrowded();
-    if (!overdue && !isOld() || device.failure().isPresent() || views.store().isFlushing()) {
+        batchCommitter.applied() - checkpointed >= files.options().checkpointLogBytes()
+            || logViews.needsCheckpoint();
+    if (!overdue && !isIntervalElapsed()
+        || device.failure().isPresent()
+        || logViews.store().isFlushing()) {
       return;
     }
-    boolean room = views.store().hasRoomForFlush();
+    boolean room = logViews.store().hasRoomForFlush();
     admission.noteCheckpoint(room || !overdue);
-    if (room && views.isReadyForCheckpoint()) {
+    if (room && logViews.isReadyForCheckpoint()) {
       checkpointNow(false);
     }
   }
 
-  /**
-   * Returns whether the checkpoint interval has elapsed and the store has changed.
-   */
-  private boolean isOld() {
-    boolean changed = committer.applied() > checkpointed || views.isChanged();
+  /** Returns whether the checkpoint interval has elapsed and the store has changed. */
+  private boolean isIntervalElapsed() {
+    boolean changed = batchCommitter.applied() > checkpointed || logViews.isChanged();
     return changed
         && time.nanos() - checkpointNanos >= files.options().checkpointIntervalMs() * NANOS_PER_MS;
   }
@@ -297,6 +292,7 @@ final class EngineThread implements AutoCloseable {
   }
 
   private static StorageException interrupted() {
-    return StorageException.retriable("interrupted while waiting for the engine", "Retry the call.");
+    return StorageException.retriable(
+        "interrupted while waiting for the engine", "Retry the call.");
   }
 }

@@ -1,21 +1,22 @@
 package io.escrowmq.storage.commitlog;
 
+import io.escrowmq.storage.commitlog.log.FrameRingBuffer;
 import io.escrowmq.storage.commitlog.log.LogDevice;
 import io.escrowmq.storage.commitlog.log.LogOutput;
-import io.escrowmq.storage.commitlog.log.Ring;
 
-/**
- * Creates the output that receives an engine's frames.
- */
+/** Creates the output that receives an engine's frames. */
 @FunctionalInterface
 public interface OutputFactory {
 
   /**
    * Returns a running output.
-   * @param ring holds most frames; the output releases their space once it has written or copied them
+   *
+   * @param frameRingBuffer holds most frames; the output releases their space once it has written
+   *     or copied them
    * @param device the engine's local log
    * @param groupBytes the maximum number of bytes in one group
-   * @param wake wakes the engine thread
+   * @param wakeEngine wakes the engine thread
    */
-  LogOutput open(Ring<?> ring, LogDevice device, int groupBytes, Runnable wake);
+  LogOutput open(
+      FrameRingBuffer<?> frameRingBuffer, LogDevice device, int groupBytes, Runnable wakeEngine);
 }

@@ -8,24 +8,22 @@ import io.escrowmq.spi.storage.engine.Signal;
 import io.escrowmq.storage.commitlog.log.DiskPressure;
 import io.escrowmq.storage.commitlog.log.DurableMark;
 import io.escrowmq.storage.commitlog.log.LogKind;
-import io.escrowmq.storage.commitlog.log.SegmentSupply;
-import io.escrowmq.storage.commitlog.log.Segments;
-import io.escrowmq.storage.commitlog.views.Views;
+import io.escrowmq.storage.commitlog.log.LogSegments;
+import io.escrowmq.storage.commitlog.log.SegmentPreallocator;
+import io.escrowmq.storage.commitlog.views.LogViews;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/**
- * The opened and recovered files of a store: all components that the threads work on.
- */
+/** The opened and recovered files of a store: all components that the threads work on. */
 record RecoveredLog(
     CommitLogOptions options,
-    Segments segments,
-    SegmentSupply supply,
+    LogSegments logSegments,
+    SegmentPreallocator supply,
     DiskPressure pressure,
-    Views views,
+    LogViews logViews,
     MutationRules rules,
     DurableMark mark,
-    Recovery.Recovered end) {
+    LogRecovery.Recovered end) {
 
   // Names in the store's directory: the segment directory, the views directory, and the file with
   // the synced position.
@@ -37,35 +35,40 @@ record RecoveredLog(
   static RecoveredLog open(
       StorageSettings settings,
       StorageContext context,
-      Engine.Kind kind,
+      CommitLogRuntime.Kind kind,
       Signal signal,
-      Resources resources)
+      CloseableStack closeableStack)
       throws IOException {
     CommitLogOptions options = CommitLogOptions.of(settings.options());
     Path directory = settings.directory();
     Disk disk = context.disk();
-    resources.add(DirectoryLock.take(directory));
-    Segments segments = resources.add(Segments.open(disk, directory.resolve(LOG), kind.log()));
+    closeableStack.add(DirectoryLock.take(directory));
+    LogSegments logSegments =
+        closeableStack.add(LogSegments.open(disk, directory.resolve(LOG), kind.log()));
     DiskPressure pressure = new DiskPressure(disk, directory, options.disk());
     pressure.sample();
-    SegmentSupply supply =
-        resources.add(new SegmentSupply(segments, context.time(), pressure, signal::raise));
-    if (segments.isEmpty()) {
-      segments.add(supply.createNow(0, options.firstSegmentBytes()));
+    SegmentPreallocator supply =
+        closeableStack.add(
+            new SegmentPreallocator(logSegments, context.time(), pressure, signal::raise));
+    if (logSegments.isEmpty()) {
+      logSegments.add(supply.createNow(0, options.firstSegmentBytes()));
     }
     DurableMark mark =
-        resources.add(new DurableMark(disk, directory.resolve(MARK), segments::storeId));
+        closeableStack.add(new DurableMark(disk, directory.resolve(MARK), logSegments::storeId));
     disk.forceDirectory(directory);
     RecoveredViews recovered =
-        RecoveredViews.open(new RecoveredViews.Source(directory, segments, pressure, mark.read()));
+        RecoveredViews.open(
+            new RecoveredViews.Source(directory, logSegments, pressure, mark.read()));
     return new RecoveredLog(
         options,
-        segments,
+        logSegments,
         supply,
         pressure,
-        resources.add(recovered.views()),
+        closeableStack.add(recovered.logViews()),
         recovered.rules(),
         mark,
-        kind.log() == LogKind.REPLICATED ? recovered.end().endBefore(segments) : recovered.end());
+        kind.log() == LogKind.REPLICATED
+            ? recovered.end().endBefore(logSegments)
+            : recovered.end());
   }
 }

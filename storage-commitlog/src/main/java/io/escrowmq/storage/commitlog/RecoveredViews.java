@@ -2,9 +2,9 @@ package io.escrowmq.storage.commitlog;
 
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.storage.commitlog.log.DiskPressure;
-import io.escrowmq.storage.commitlog.log.Segment;
-import io.escrowmq.storage.commitlog.log.Segments;
-import io.escrowmq.storage.commitlog.views.Views;
+import io.escrowmq.storage.commitlog.log.LogSegment;
+import io.escrowmq.storage.commitlog.log.LogSegments;
+import io.escrowmq.storage.commitlog.views.LogViews;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,30 +14,27 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The views of a store, opened and recovered to the end of the log.
- */
-record RecoveredViews(Views views, MutationRules rules, Recovery.Recovered end) {
+/** The views of a store, opened and recovered to the end of the log. */
+record RecoveredViews(LogViews logViews, MutationRules rules, LogRecovery.Recovered end) {
 
   private static final Logger LOG = LoggerFactory.getLogger(RecoveredViews.class);
 
-  /**
-   * The directory that holds the old views while new ones are rebuilt.
-   */
+  /** The directory that holds the old views while new ones are rebuilt. */
   private static final String ASIDE = "views-aside";
 
   /**
-   * The directory of views that have been replaced. They may be partially deleted, and are never restored.
+   * The directory of views that have been replaced. They may be partially deleted, and are never
+   * restored.
    */
   private static final String REPLACED = "views-replaced";
 
-  /**
-   * The inputs of the recovery. The log before the position {@code durableMark} was synced.
-   */
-  record Source(Path directory, Segments segments, DiskPressure pressure, long durableMark) {}
+  /** The inputs of the recovery. The log before the position {@code durableMark} was synced. */
+  record Source(Path directory, LogSegments logSegments, DiskPressure pressure, long durableMark) {}
 
   /**
-   * Opens the views. Views that are ahead of their recorded log position, which a full disk can cause, are rebuilt if the log is still complete.
+   * Opens the views. Views that are ahead of their recorded log position, which a full disk can
+   * cause, are rebuilt if the log is still complete.
+   *
    * @throws StorageException.Corrupt if acknowledged data is damaged or missing
    */
   static RecoveredViews open(Source source) throws IOException {
@@ -52,8 +49,8 @@ record RecoveredViews(Views views, MutationRules rules, Recovery.Recovered end) 
     }
     try {
       return open(source, views);
-    } catch (Contradiction e) {
-      if (source.segments().first().base() != 0) {
+    } catch (ViewsMismatchException e) {
+      if (source.logSegments().first().base() != 0) {
         throw e.corrupt;
       }
       LOG.warn("rebuilding the views from the log: {}", e.corrupt.getMessage());
@@ -66,7 +63,7 @@ record RecoveredViews(Views views, MutationRules rules, Recovery.Recovered end) 
       Files.move(aside, replaced);
       delete(replaced);
       return fresh;
-    } catch (Contradiction e) {
+    } catch (ViewsMismatchException e) {
       throw e.corrupt;
     } finally {
       if (!rebuilt) {
@@ -77,30 +74,32 @@ record RecoveredViews(Views views, MutationRules rules, Recovery.Recovered end) 
   }
 
   private static RecoveredViews open(Source source, Path directory)
-      throws IOException, Contradiction {
-    Segments segments = source.segments();
-    Views views = Views.open(directory, at -> segments.at(at).map(Segment::base).orElse(0L));
+      throws IOException, ViewsMismatchException {
+    LogSegments logSegments = source.logSegments();
+    LogViews logViews =
+        LogViews.open(directory, at -> logSegments.at(at).map(LogSegment::base).orElse(0L));
     boolean done = false;
     try {
-      views.store().noteRoom(source.pressure().use().usableBytes());
-      MutationRules rules = new MutationRules(views);
-      Recovery recovery = new Recovery(segments, views, rules, source.durableMark());
-      RecoveredViews recovered = new RecoveredViews(views, rules, recovered(recovery));
+      logViews.store().setUsableBytes(source.pressure().use().usableBytes());
+      MutationRules rules = new MutationRules(logViews);
+      LogRecovery logRecovery = new LogRecovery(logSegments, logViews, rules, source.durableMark());
+      RecoveredViews recovered = new RecoveredViews(logViews, rules, recovered(logRecovery));
       done = true;
       return recovered;
     } finally {
       if (!done) {
-        views.close();
+        logViews.close();
       }
     }
   }
 
-  private static Recovery.Recovered recovered(Recovery recovery) throws IOException, Contradiction {
+  private static LogRecovery.Recovered recovered(LogRecovery logRecovery)
+      throws IOException, ViewsMismatchException {
     try {
-      return recovery.run();
+      return logRecovery.run();
     } catch (StorageException.Corrupt e) {
-      if (recovery.isContradicted()) {
-        throw new Contradiction(e);
+      if (logRecovery.isInconsistent()) {
+        throw new ViewsMismatchException(e);
       }
       throw e;
     }
@@ -118,16 +117,14 @@ record RecoveredViews(Views views, MutationRules rules, Recovery.Recovered end) 
     }
   }
 
-  /**
-   * The log is inconsistent with the state that the views recorded before it.
-   */
-  private static final class Contradiction extends Exception {
+  /** The log is inconsistent with the state that the views recorded before it. */
+  private static final class ViewsMismatchException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
     private final StorageException.Corrupt corrupt;
 
-    Contradiction(StorageException.Corrupt corrupt) {
+    ViewsMismatchException(StorageException.Corrupt corrupt) {
       super(corrupt);
       this.corrupt = corrupt;
     }

@@ -7,15 +7,15 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
-import io.escrowmq.storage.commitlog.log.AgreedLog;
-import io.escrowmq.storage.commitlog.log.Frame;
 import io.escrowmq.storage.commitlog.log.FrameReader;
 import io.escrowmq.storage.commitlog.log.LogDevice;
+import io.escrowmq.storage.commitlog.log.LogFrame;
 import io.escrowmq.storage.commitlog.log.LogKind;
+import io.escrowmq.storage.commitlog.log.LogSegments;
 import io.escrowmq.storage.commitlog.log.LogTail;
-import io.escrowmq.storage.commitlog.log.Segments;
+import io.escrowmq.storage.commitlog.log.ReplicaLog;
+import io.escrowmq.storage.commitlog.views.LogViews;
 import io.escrowmq.storage.commitlog.views.ViewStore;
-import io.escrowmq.storage.commitlog.views.Views;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -23,76 +23,72 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * The engine of one member of a replicated store. Unlike the engine of a single node, it applies frames that another member decided, and can revert its own uncommitted decisions. Methods marked "engine thread only" must run within {@link #call} or {@link #post}.
+ * The engine of one member of a replicated store. Unlike the engine of a single node, it applies
+ * frames that another member decided, and can revert its own uncommitted decisions. Methods marked
+ * "engine thread only" must run within {@link #call} or {@link #post}.
  */
 public final class ReplicaEngine implements AutoCloseable {
 
-  /**
-   * A background task normally syncs long before this limit is reached.
-   */
-  private static final long MOST_UNSYNCED_BYTES = 32L << 20;
+  /** A background task normally syncs long before this limit is reached. */
+  private static final long MAX_UNSYNCED_BYTES = 32L << 20;
 
-  private static final long CHECKPOINT_PAUSE_NANOS = 2_000_000;
+  private static final long CHECKPOINT_POLL_NANOS = 2_000_000;
 
-  private final Engine engine;
+  private final CommitLogRuntime commitLogRuntime;
   private final CommitLogStorage storage;
-  private final AgreedLog log;
-  private final Replay replay;
+  private final ReplicaLog log;
+  private final FrameReplayer frameReplayer;
   private final long segmentBytes;
 
   private ReplicaEngine(StorageSettings settings, StorageContext context, OutputFactory outputs) {
-    this.engine = Engine.open(settings, context, new Engine.Kind(LogKind.REPLICATED, outputs));
-    this.storage = new CommitLogStorage(engine, context);
-    this.segmentBytes = engine.files().options().segmentBytes();
-    RecoveredLog files = engine.files();
+    this.commitLogRuntime =
+        CommitLogRuntime.open(
+            settings, context, new CommitLogRuntime.Kind(LogKind.REPLICATED, outputs));
+    this.storage = new CommitLogStorage(commitLogRuntime, context);
+    this.segmentBytes = commitLogRuntime.files().options().segmentBytes();
+    RecoveredLog files = commitLogRuntime.files();
     this.log =
-        new AgreedLog(
-            files.segments(),
+        new ReplicaLog(
+            files.logSegments(),
             files.supply(),
-            engine.thread().device(),
+            commitLogRuntime.thread().device(),
             segmentBytes,
-            MOST_UNSYNCED_BYTES);
-    this.replay = new Replay(files.views(), files.rules(), files.end().storeTimeMs());
+            MAX_UNSYNCED_BYTES);
+    this.frameReplayer =
+        new FrameReplayer(files.logViews(), files.rules(), files.end().storeTimeMs());
   }
 
-  /**
-   * Opens a member's directory and replays its log. Fails in the same ways as opening a store.
-   */
+  /** Opens a member's directory and replays its log. Fails in the same ways as opening a store. */
   public static ReplicaEngine open(
       StorageSettings settings, StorageContext context, OutputFactory outputs) {
     return new ReplicaEngine(settings, context, outputs);
   }
 
   /**
-   * Returns the log to which replicated frames are written. For one thread, other than the engine thread.
+   * Returns the log to which replicated frames are written. For one thread, other than the engine
+   * thread.
    */
-  public AgreedLog log() {
+  public ReplicaLog log() {
     return log;
   }
 
-  public Segments segments() {
-    return engine.files().segments();
+  public LogSegments logSegments() {
+    return commitLogRuntime.files().logSegments();
   }
 
-  /**
-   * Returns a reader that serves the log to other members.
-   */
+  /** Returns a reader that serves the log to other members. */
   public FrameReader frames() {
-    return new FrameReader(segments());
+    return new FrameReader(logSegments());
   }
 
-  /**
-   * Returns the last durable checkpoint at the time the engine was opened.
-   */
-  public Views.Checkpoint opened() {
-    return engine.files().views().lastCheckpoint();
+  /** Returns the last durable checkpoint at the time the engine was opened. */
+  public LogViews.Checkpoint opened() {
+    return commitLogRuntime.files().logViews().lastCheckpoint();
   }
 
-  /**
-   * Returns the log position up to which the views are up to date.
-   */
+  /** Returns the log position up to which the views are up to date. */
   public long applied() {
-    return engine.thread().committer().applied();
+    return commitLogRuntime.thread().batchCommitter().applied();
   }
 
   /**
@@ -103,50 +99,44 @@ public final class ReplicaEngine implements AutoCloseable {
   }
 
   /**
-   * Writes a batch for the given leader epoch, or for any (0). The whole batch is rejected if another epoch has begun.
+   * Writes a batch for the given leader epoch, or for any (0). The whole batch is rejected if
+   * another epoch has begun.
    */
   public CompletionStage<WriteReceipt> write(WriteBatch batch, long epoch) {
     return storage.write(batch, epoch);
   }
 
   public Snapshots.OfFiles snapshots() {
-    return engine.snapshots();
+    return commitLogRuntime.snapshots();
   }
 
   /**
-   * Returns the reason why this member would reject messages for lack of space, if any. Does not block.
+   * Returns the reason why this member would reject messages for lack of space, if any. Does not
+   * block.
    */
   public Optional<StorageException> full() {
-    return engine.admission().full();
+    return commitLogRuntime.admission().full();
   }
 
-  /**
-   * Runs an action on the engine thread and waits for its result.
-   */
+  /** Runs an action on the engine thread and waits for its result. */
   public <T> T call(Supplier<T> action) {
-    return engine.thread().call(action);
+    return commitLogRuntime.thread().call(action);
   }
 
-  /**
-   * Runs an action asynchronously on the engine thread.
-   */
+  /** Runs an action asynchronously on the engine thread. */
   public void post(Runnable action) {
-    engine.thread().post(action);
+    commitLogRuntime.thread().post(action);
   }
 
-  /**
-   * Fails the log permanently, so that nothing more can be written.
-   */
+  /** Fails the log permanently, so that nothing more can be written. */
   public void fail(Throwable cause) {
-    engine.thread().device().fail(cause);
+    commitLogRuntime.thread().device().fail(cause);
   }
 
-  /**
-   * Syncs the written data if at least the given number of bytes are unsynced.
-   */
-  public void sync(long leastBytes) {
-    LogDevice device = engine.thread().device();
-    if (device.written() - device.durable() >= leastBytes && device.failure().isEmpty()) {
+  /** Syncs the written data if at least the given number of bytes are unsynced. */
+  public void sync(long minBytes) {
+    LogDevice device = commitLogRuntime.thread().device();
+    if (device.written() - device.durable() >= minBytes && device.failure().isEmpty()) {
       device.force();
     }
   }
@@ -154,69 +144,72 @@ public final class ReplicaEngine implements AutoCloseable {
   /**
    * Applies and completes the locally decided batches that have been written. Engine thread only.
    */
-  public void commit(Views.Agreed entry) {
-    Committer committer = engine.thread().committer();
-    while (committer.commitReady()) {
+  public void commit(LogViews.AppliedEntry entry) {
+    BatchCommitter batchCommitter = commitLogRuntime.thread().batchCommitter();
+    while (batchCommitter.commitReady()) {
       // Each call commits at most one round of batches.
     }
-    committer.noteAgreed(entry);
+    batchCommitter.noteAgreed(entry);
   }
 
   /**
-   * Applies frames that another member decided. No locally decided batch may be pending. Engine thread only.
+   * Applies frames that another member decided. No locally decided batch may be pending. Engine
+   * thread only.
+   *
    * @param end the log position after the frames
    * @throws StorageException.Corrupt if the frames are inconsistent with the local state
    */
-  public void replay(List<Frame> frames, long end, Views.Agreed entry) {
-    frames.forEach(replay::frame);
-    Committer committer = engine.thread().committer();
-    committer.replayed(end, replay.publish());
-    committer.noteAgreed(entry);
-    engine.thread().sequencer().noteStoreTime(replay.storeTimeMs());
+  public void replay(List<LogFrame> logFrames, long end, LogViews.AppliedEntry entry) {
+    logFrames.forEach(frameReplayer::frame);
+    BatchCommitter batchCommitter = commitLogRuntime.thread().batchCommitter();
+    batchCommitter.replayed(end, frameReplayer.publish());
+    batchCommitter.noteAgreed(entry);
+    commitLogRuntime.thread().batchSequencer().noteStoreTime(frameReplayer.storeTimeMs());
   }
 
   /**
-   * Fails the locally decided batches after the position; they will never take effect. Engine thread only.
+   * Fails the locally decided batches after the position; they will never take effect. Engine
+   * thread only.
    */
-  public void dropAfter(long position, StorageException why) {
-    engine.thread().committer().dropAfter(position, why);
+  public void dropAfter(long position, StorageException cause) {
+    commitLogRuntime.thread().batchCommitter().dropAfter(position, cause);
+  }
+
+  /** Fails the receipts of the pending batches, whose outcome is unknown. Engine thread only. */
+  public void failWithUnknownOutcome(StorageException cause) {
+    commitLogRuntime.thread().batchCommitter().failWithUnknownOutcome(cause);
   }
 
   /**
-   * Fails the receipts of the pending batches, whose outcome is unknown. Engine thread only.
+   * Discards the local decisions that are not in the views, and places the next frame at the end of
+   * the log. No batch may be pending. Engine thread only.
    */
-  public void answerUnknown(StorageException why) {
-    engine.thread().committer().answerUnknown(why);
-  }
-
-  /**
-   * Discards the local decisions that are not in the views, and places the next frame at the end of the log. No batch may be pending. Engine thread only.
-   */
-  public void backToApplied() {
-    RecoveredLog files = engine.files();
-    engine
+  public void resetToApplied() {
+    RecoveredLog files = commitLogRuntime.files();
+    commitLogRuntime
         .thread()
-        .sequencer()
-        .backToApplied(
-            new LogTail(files.segments(), files.supply(), log.end(), segmentBytes),
-            files.segments().storeId());
+        .batchSequencer()
+        .resetToApplied(
+            new LogTail(files.logSegments(), files.supply(), log.end(), segmentBytes),
+            files.logSegments().storeId());
   }
 
   /**
    * Writes a checkpoint and waits for its files, without blocking other operations. Thread-safe.
+   *
    * @return the last replicated entry in the checkpoint
    * @throws StorageException if the checkpoint cannot be written
    */
-  public Views.Agreed checkpoint() {
-    EngineThread thread = engine.thread();
-    ViewStore views = engine.files().views().store();
+  public LogViews.AppliedEntry checkpoint() {
+    EngineThread thread = commitLogRuntime.thread();
+    ViewStore views = commitLogRuntime.files().logViews().store();
     long errors = views.backgroundErrors();
-    Optional<Views.Agreed> begun = Optional.empty();
+    Optional<LogViews.AppliedEntry> begun = Optional.empty();
     while (begun.isEmpty()) {
       begun =
           thread.call(() ->
               thread.beginCheckpoint()
-                  ? Optional.of(thread.committer().agreed())
+                  ? Optional.of(thread.batchCommitter().appliedEntry())
                   : Optional.empty());
       pause();
     }
@@ -230,11 +223,11 @@ public final class ReplicaEngine implements AutoCloseable {
   }
 
   private void pause() {
-    LockSupport.parkNanos(this, CHECKPOINT_PAUSE_NANOS);
+    LockSupport.parkNanos(this, CHECKPOINT_POLL_NANOS);
   }
 
   @Override
   public void close() {
-    engine.close();
+    commitLogRuntime.close();
   }
 }

@@ -1,42 +1,38 @@
 package io.escrowmq.storage.commitlog;
 
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.storage.commitlog.log.Ring;
+import io.escrowmq.storage.commitlog.log.FrameRingBuffer;
 
 /**
- * Provides the store time, which never decreases and is never earlier than the submission of a batch. The clock is read once for all batches that are in the ring at that moment. Sequencer only.
+ * Provides the store time, which never decreases and is never earlier than the submission of a
+ * batch. The clock is read once for all batches that are in the ring at that moment. Sequencer
+ * only.
  */
 final class StoreClock {
 
-  private final Ring<?> ring;
+  private final FrameRingBuffer<?> frameRingBuffer;
   private final TimeSource time;
   private long nowMs;
   private long readFor;
 
-  /**
-   * Starts at the store time of the last frame, in milliseconds since the epoch.
-   */
-  StoreClock(Ring<?> ring, TimeSource time, long nowMs) {
-    this.ring = ring;
+  /** Starts at the store time of the last frame, in milliseconds since the epoch. */
+  StoreClock(FrameRingBuffer<?> frameRingBuffer, TimeSource time, long nowMs) {
+    this.frameRingBuffer = frameRingBuffer;
     this.time = time;
     this.nowMs = nowMs;
   }
 
-  /**
-   * Returns the store time of the last batch taken.
-   */
+  /** Returns the store time of the last batch taken. */
   long nowMs() {
     return nowMs;
   }
 
-  /**
-   * Updates the time for the batch at the head of the ring, which is taken next.
-   */
+  /** Updates the time for the batch at the head of the ring, which is taken next. */
   void take() {
-    if (ring.head() >= readFor) {
+    if (frameRingBuffer.head() >= readFor) {
       // The position is read before the clock, so that a batch that arrives in between causes
       // another clock read.
-      readFor = ring.claimed();
+      readFor = frameRingBuffer.claimed();
       notBefore(time.nowMs());
     }
   }

@@ -7,13 +7,13 @@ import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.HoldStatus;
-import io.escrowmq.storage.jdbc.database.Ids;
-import io.escrowmq.storage.jdbc.database.Reads;
-import io.escrowmq.storage.jdbc.rows.Records;
-import io.escrowmq.storage.jdbc.writing.Decisions;
-import io.escrowmq.storage.jdbc.writing.DueFloors;
+import io.escrowmq.storage.jdbc.database.HoldIdCodec;
+import io.escrowmq.storage.jdbc.database.SqlReads;
+import io.escrowmq.storage.jdbc.rows.RecordAssembler;
+import io.escrowmq.storage.jdbc.writing.DueTimeLowerBounds;
 import io.escrowmq.storage.jdbc.writing.HeldRow;
 import io.escrowmq.storage.jdbc.writing.OwnerCache;
+import io.escrowmq.storage.jdbc.writing.StoredDecisions;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
@@ -22,10 +22,8 @@ import java.util.Optional;
 import org.jdbi.v3.core.mapper.RowMapper;
 import org.jdbi.v3.core.statement.StatementContext;
 
-/**
- * Reads held messages. All reads go to the database.
- */
-record JdbcEscrow(Reads readers, OwnerCache cache) implements Escrow {
+/** Reads held messages. All reads go to the database. */
+record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
 
   private static final String ENTRY =
       "select hold_id, kind, wake_at_ms, held_at_ms, attributes, queue_id from mq_hold ";
@@ -38,12 +36,14 @@ record JdbcEscrow(Reads readers, OwnerCache cache) implements Escrow {
     return readers.read(handle ->
         handle
             .select(
-                ENTRY.replace("queue_id", "queue_id, " + Records.COLUMNS) + "where hold_id = ?",
+                ENTRY.replace("queue_id", "queue_id, " + RecordAssembler.COLUMNS)
+                    + "where hold_id = ?",
                 readers.id(id))
             .map((row, _) -> {
-              HoldEntry entry = HeldRow.entry(row, cache.heads());
+              HoldEntry entry = HeldRow.entry(row, cache.queueHeadCache());
               return new HeldMessage(
-                  entry, new Records().read(row, 7, entry.queue(), Records.Stamp.NONE));
+                  entry,
+                  new RecordAssembler().read(row, 7, entry.queue(), RecordAssembler.Stamp.NONE));
             })
             .findFirst());
   }
@@ -67,9 +67,9 @@ record JdbcEscrow(Reads readers, OwnerCache cache) implements Escrow {
                     "select state, queue_offset, position, decided_ms from mq_decision"
                         + " where hold_id = ?",
                     readers.id(id))
-                .map((row, _) -> Decisions.read(row))
+                .map((row, _) -> StoredDecisions.read(row))
                 .findFirst())
-        .map(cache.decisions()::remembered)
+        .map(cache.storedDecisions()::remembered)
         .orElse(HoldStatus.UNKNOWN);
   }
 
@@ -78,8 +78,8 @@ record JdbcEscrow(Reads readers, OwnerCache cache) implements Escrow {
     if (after.isPresent()) {
       return dueAfter(kind, after.get(), beforeMs, limit);
     }
-    DueFloors.Floor floor = cache.floors().of(kind);
-    DueFloors.Look look = floor.begin();
+    DueTimeLowerBounds.LowerBound lowerBound = cache.floors().of(kind);
+    DueTimeLowerBounds.DueScan dueScan = lowerBound.begin();
     long firstMs = Long.MIN_VALUE;
     try {
       List<HoldEntry> found =
@@ -90,7 +90,7 @@ record JdbcEscrow(Reads readers, OwnerCache cache) implements Escrow {
                           + "where kind = ? and wake_at_ms >= ? and wake_at_ms < ?"
                           + " order by wake_at_ms, hold_id fetch first ? rows only",
                       kind.code(),
-                      look.fromMs(),
+                      dueScan.fromMs(),
                       beforeMs,
                       limit)
                   .map(this::entry)
@@ -98,7 +98,7 @@ record JdbcEscrow(Reads readers, OwnerCache cache) implements Escrow {
       firstMs = found.isEmpty() ? beforeMs : found.getFirst().wakeAtMs();
       return found;
     } finally {
-      floor.end(look, firstMs);
+      lowerBound.end(dueScan, firstMs);
     }
   }
 
@@ -129,26 +129,26 @@ record JdbcEscrow(Reads readers, OwnerCache cache) implements Escrow {
    */
   @Override
   public Matches withKey(HoldKind kind, String key, Optional<HoldId> after, int look) {
-    String stretch = "where kind = ? and hold_id " + (after.isEmpty() ? ">= ? " : "> ? ");
+    String range = "where kind = ? and hold_id " + (after.isEmpty() ? ">= ? " : "> ? ");
     Object from = readers.id(after.orElse(FIRST));
     Optional<HoldId> last =
         readers.read(handle ->
             handle
                 .select(
                     "select hold_id from mq_hold "
-                        + stretch
+                        + range
                         + "order by hold_id offset ? rows fetch first 1 rows only",
                     kind.code(),
                     from,
                     look - 1)
-                .map((row, _) -> Ids.read(row, "hold_id"))
+                .map((row, _) -> HoldIdCodec.read(row, "hold_id"))
                 .findFirst());
     List<Optional<HoldEntry>> found =
         readers.read(handle ->
             handle
                 .select(
                     ENTRY.replace("queue_id", "queue_id, message_keys")
-                        + stretch
+                        + range
                         + "and hold_id <= ? and message_keys like ? escape '!' order by hold_id",
                     kind.code(),
                     from,
@@ -156,7 +156,7 @@ record JdbcEscrow(Reads readers, OwnerCache cache) implements Escrow {
                     "%" + key.replaceAll("[!%_]", "!$0") + "%")
                 .map((row, _) ->
                     List.of(row.getString("message_keys").split(" ")).contains(key)
-                        ? Optional.of(HeldRow.entry(row, cache.heads()))
+                        ? Optional.of(HeldRow.entry(row, cache.queueHeadCache()))
                         : Optional.<HoldEntry>empty())
                 .list());
     return new Matches(found.stream().flatMap(Optional::stream).toList(), last);
@@ -167,15 +167,13 @@ record JdbcEscrow(Reads readers, OwnerCache cache) implements Escrow {
     return page(
         "select hold_id, state, queue_offset, position, decided_ms from mq_decision"
             + " where decided_ms >= ? ",
-        cache.decisions().sinceMs(),
+        cache.storedDecisions().sinceMs(),
         after,
         limit,
-        (row, _) -> new DecidedHold(Ids.read(row, "hold_id"), Decisions.read(row)));
+        (row, _) -> new DecidedHold(HoldIdCodec.read(row, "hold_id"), StoredDecisions.read(row)));
   }
 
-  /**
-   * Returns a page of rows in id order that satisfy a condition with one parameter.
-   */
+  /** Returns a page of rows in id order that satisfy a condition with one parameter. */
   private <T> List<T> page(
       String select, Object value, Optional<HoldId> after, int limit, RowMapper<T> mapper) {
     String order = "order by hold_id fetch first ? rows only";
@@ -203,6 +201,6 @@ record JdbcEscrow(Reads readers, OwnerCache cache) implements Escrow {
   }
 
   private HoldEntry entry(ResultSet row, StatementContext context) throws SQLException {
-    return HeldRow.entry(row, cache.heads());
+    return HeldRow.entry(row, cache.queueHeadCache());
   }
 }

@@ -3,22 +3,23 @@ package io.escrowmq.storage.jdbc;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex;
-import io.escrowmq.storage.jdbc.database.Readers;
-import io.escrowmq.storage.jdbc.rows.Heads;
+import io.escrowmq.storage.jdbc.database.ReaderPool;
 import io.escrowmq.storage.jdbc.rows.IndexHash;
-import io.escrowmq.storage.jdbc.rows.Records;
+import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
+import io.escrowmq.storage.jdbc.rows.RecordAssembler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Looks up messages by key and by unique id. Results are ordered by position, which increases with the store time.
+ * Looks up messages by key and by unique id. Results are ordered by position, which increases with
+ * the store time.
  */
-record JdbcIndex(Readers readers, Heads heads) implements MessageIndex {
+record JdbcIndex(ReaderPool readerPool, QueueHeadCache queueHeadCache) implements MessageIndex {
 
   private static final String FIND =
       "select "
-          + Records.STAMPED
+          + RecordAssembler.STAMPED
           + " from mq_message_key k join mq_message m on m.position = k.position"
           + " where k.key_hash = ? and k.position < ? and m.store_ms between ? and ?"
           + " order by k.position desc fetch first ? rows only";
@@ -44,10 +45,10 @@ record JdbcIndex(Readers readers, Heads heads) implements MessageIndex {
   }
 
   private List<Message> page(Query query, long hash, long below, int limit) {
-    return readers.read(handle ->
+    return readerPool.read(handle ->
         handle
             .select(FIND, hash, below, query.fromMs(), query.toMs(), limit)
-            .map(Records.stamped(heads))
+            .map(RecordAssembler.stamped(queueHeadCache))
             .list());
   }
 }

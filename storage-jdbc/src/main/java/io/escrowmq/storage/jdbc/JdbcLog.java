@@ -9,16 +9,16 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.StorageException;
-import io.escrowmq.storage.jdbc.buckets.Bucket;
 import io.escrowmq.storage.jdbc.buckets.BucketFinder;
-import io.escrowmq.storage.jdbc.database.Reads;
+import io.escrowmq.storage.jdbc.buckets.JdbcBucket;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
-import io.escrowmq.storage.jdbc.rows.Heads;
+import io.escrowmq.storage.jdbc.database.SqlReads;
 import io.escrowmq.storage.jdbc.rows.QueueHead;
-import io.escrowmq.storage.jdbc.rows.Records;
-import io.escrowmq.storage.jdbc.rows.Records.Stamp;
+import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
+import io.escrowmq.storage.jdbc.rows.RecordAssembler;
+import io.escrowmq.storage.jdbc.rows.RecordAssembler.Stamp;
 import io.escrowmq.storage.jdbc.writing.OwnerCache;
-import io.escrowmq.storage.jdbc.writing.Receipts;
+import io.escrowmq.storage.jdbc.writing.ReceiptDispatcher;
 import io.escrowmq.storage.jdbc.writing.TailCache;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -30,53 +30,50 @@ import java.util.concurrent.locks.LockSupport;
 import org.jdbi.v3.core.statement.Query;
 
 /**
- * Reads visible messages. Bounds and the newest messages come from memory, all others from the database. Safe on virtual threads.
+ * Reads visible messages. Bounds and the newest messages come from memory, all others from the
+ * database. Safe on virtual threads.
  */
 final class JdbcLog implements MessageLog {
 
-  private static final int MOST_BYTES = 32 << 20;
-  private static final int MOST_ATTEMPTS = 5_000;
+  private static final int MAX_READ_BYTES = 32 << 20;
+  private static final int MAX_ATTEMPTS = 5_000;
   private static final long RACE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /**
-   * Bodies of up to this many bytes are always fetched with their rows.
-   */
+  /** Bodies of up to this many bytes are always fetched with their rows. */
   private static final int SMALL_BYTES = 4096;
 
-  /**
-   * Selects the message columns. A body above a given size is not fetched.
-   */
+  /** Selects the message columns. A body above a given size is not fetched. */
   private static final String PAGE =
       "select queue_offset, position, store_ms, "
-          + Records.COLUMNS.replaceFirst(
+          + RecordAssembler.COLUMNS.replaceFirst(
               ", body$", ", case when size_bytes <= ? then body end as body")
           + " from %s where queue_id = ? and queue_offset >= ? and queue_offset < ?%s"
           + " order by queue_offset fetch first ? rows only";
 
   private static final String AT =
-      "select " + Records.STAMPED + " from mq_message m where m.position = ?";
+      "select " + RecordAssembler.STAMPED + " from mq_message m where m.position = ?";
   private static final String STORE_TIME =
       "select store_ms from mq_message where queue_id = ? and queue_offset = ?";
 
-  private final Reads readers;
-  private final Heads heads;
+  private final SqlReads readers;
+  private final QueueHeadCache queueHeadCache;
   private final TailCache tail;
-  private final Receipts receipts;
+  private final ReceiptDispatcher receiptDispatcher;
   private final BucketFinder finder;
 
-  JdbcLog(Reads readers, OwnerCache cache, Receipts receipts) {
+  JdbcLog(SqlReads readers, OwnerCache cache, ReceiptDispatcher receiptDispatcher) {
     this.readers = readers;
-    this.heads = cache.heads();
+    this.queueHeadCache = cache.queueHeadCache();
     this.tail = cache.tail();
-    this.receipts = receipts;
-    this.finder = new BucketFinder(cache.buckets());
+    this.receiptDispatcher = receiptDispatcher;
+    this.finder = new BucketFinder(cache.bucketRegistry());
   }
 
   @Override
   public MessageBatch read(QueueId queue, long fromOffset, ReadLimits limits) {
-    for (int attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       readers.checkOpen();
-      QueueHead head = heads.find(queue);
+      QueueHead head = queueHeadCache.find(queue);
       if (head == null) {
         return MessageBatch.owned(List.of(), QueueBounds.EMPTY);
       }
@@ -102,13 +99,13 @@ final class JdbcLog implements MessageLog {
   @Override
   public QueueBounds bounds(QueueId queue) {
     readers.checkOpen();
-    return heads.bounds(queue);
+    return queueHeadCache.bounds(queue);
   }
 
   @Override
   public long offsetAt(QueueId queue, long timeMs) {
     readers.checkOpen();
-    QueueHead head = heads.find(queue);
+    QueueHead head = queueHeadCache.find(queue);
     return head == null
         ? 0
         : readers.read(handle -> {
@@ -135,28 +132,29 @@ final class JdbcLog implements MessageLog {
 
   @Override
   public Optional<Message> at(long position) {
-    return readers.read(
-        handle -> handle.select(AT, position).map(Records.stamped(heads)).findFirst());
+    return readers.read(handle ->
+        handle.select(AT, position).map(RecordAssembler.stamped(queueHeadCache)).findFirst());
   }
 
   @Override
   public List<QueueId> queues(Optional<QueueId> after, int limit) {
     readers.checkOpen();
-    return heads.begun(after, limit);
+    return queueHeadCache.begun(after, limit);
   }
 
   @Override
   public Registration onAppend(AppendListener listener) {
-    return receipts.add(listener);
+    return receiptDispatcher.add(listener);
   }
 
   /**
-   * Reads from the bucket in which an earlier offset was found and, if that bucket has no more messages, from the others.
+   * Reads from the bucket in which an earlier offset was found and, if that bucket has no more
+   * messages, from the others.
    */
   private List<Message> read(QueueId queue, QueueHead head, long from, ReadLimits limits) {
-    Optional<Bucket> bucket = finder.of(queue, from);
-    if (bucket.isPresent()) {
-      String one = PAGE.formatted(bucket.get().messages(), "");
+    Optional<JdbcBucket> jdbcBucket = finder.of(queue, from);
+    if (jdbcBucket.isPresent()) {
+      String one = PAGE.formatted(jdbcBucket.get().messages(), "");
       try {
         List<Message> found = read(one, queue, head, from, limits);
         if (!found.isEmpty()) {
@@ -169,7 +167,7 @@ final class JdbcLog implements MessageLog {
         }
       }
     }
-    String after = bucket.map(known -> " and position >= " + known.end()).orElse("");
+    String after = jdbcBucket.map(known -> " and position >= " + known.end()).orElse("");
     List<Message> found = read(PAGE.formatted("mq_message", after), queue, head, from, limits);
     if (!found.isEmpty()) {
       Message first = found.getFirst();
@@ -178,15 +176,13 @@ final class JdbcLog implements MessageLog {
     return found;
   }
 
-  /**
-   * Reads rows up to the limits, and reads again if the first body was too large to be fetched.
-   */
+  /** Reads rows up to the limits, and reads again if the first body was too large to be fetched. */
   private List<Message> read(
       String sql, QueueId queue, QueueHead head, long from, ReadLimits limits) {
-    int bytes = Math.min(limits.maxBytes(), MOST_BYTES);
-    int usual = Math.max(SMALL_BYTES, 2 * bytes / limits.maxMessages());
+    int bytes = Math.min(limits.maxBytes(), MAX_READ_BYTES);
+    int expectedBodyBytes = Math.max(SMALL_BYTES, 2 * bytes / limits.maxMessages());
     Page page = new Page(sql, queue, head, from, bytes);
-    page.read(limits.maxMessages(), usual);
+    page.read(limits.maxMessages(), expectedBodyBytes);
     if (page.messages.isEmpty() && page.largeBytes > 0) {
       int rows = Math.clamp(bytes / page.largeBytes, 1, limits.maxMessages());
       page.read(rows, 2 * page.largeBytes);
@@ -195,7 +191,9 @@ final class JdbcLog implements MessageLog {
   }
 
   /**
-   * The result of one read. The driver keeps all rows of a query in memory, so the number of rows times the largest fetched body must stay near the byte limit, whatever the sizes of the messages.
+   * The result of one read. The driver keeps all rows of a query in memory, so the number of rows
+   * times the largest fetched body must stay near the byte limit, whatever the sizes of the
+   * messages.
    */
   private final class Page {
     private final String select;
@@ -214,19 +212,19 @@ final class JdbcLog implements MessageLog {
       this.limitBytes = limitBytes;
     }
 
-    private void read(int rows, int mostBodyBytes) {
+    private void read(int rows, int maxBodyBytes) {
       // Offsets have no gaps, so this upper bound keeps even a bad query plan from reading more
       // rows than requested.
       long to = Math.min(head.next(), from + rows);
       readers.read(handle -> {
-        try (Query query = handle.select(select, mostBodyBytes, head.id(), from, to, rows)) {
-          return query.scanResultSet((result, _) -> collect(result.get(), mostBodyBytes));
+        try (Query query = handle.select(select, maxBodyBytes, head.id(), from, to, rows)) {
+          return query.scanResultSet((result, _) -> collect(result.get(), maxBodyBytes));
         }
       });
     }
 
-    private List<Message> collect(ResultSet row, int mostBodyBytes) throws SQLException {
-      Records records = new Records();
+    private List<Message> collect(ResultSet row, int maxBodyBytes) throws SQLException {
+      RecordAssembler recordAssembler = new RecordAssembler();
       long bytes = 0;
       while (row.next()) {
         int size = row.getInt(4);
@@ -234,11 +232,11 @@ final class JdbcLog implements MessageLog {
         if (!messages.isEmpty() && bytes > limitBytes) {
           return messages;
         }
-        if (size > mostBodyBytes) {
+        if (size > maxBodyBytes) {
           largeBytes = size;
           return messages;
         }
-        messages.add(records.read(row, 4, queue, Stamp.read(row, 1)));
+        messages.add(recordAssembler.read(row, 4, queue, Stamp.read(row, 1)));
       }
       return messages;
     }

@@ -7,53 +7,53 @@ import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
-import io.escrowmq.storage.jdbc.database.Readers;
-import io.escrowmq.storage.jdbc.rows.Records;
-import io.escrowmq.storage.jdbc.writing.Caretaker;
-import io.escrowmq.storage.jdbc.writing.Counters;
+import io.escrowmq.storage.jdbc.database.ReaderPool;
+import io.escrowmq.storage.jdbc.rows.RecordAssembler;
+import io.escrowmq.storage.jdbc.writing.JdbcRetentionTask;
 import io.escrowmq.storage.jdbc.writing.JobQueue;
 import io.escrowmq.storage.jdbc.writing.OwnerCache;
 import io.escrowmq.storage.jdbc.writing.StoreCondition;
+import io.escrowmq.storage.jdbc.writing.StoreCounters;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jdbi.v3.core.mapper.RowMapper;
 
-/**
- * Implements retention, verification and statistics.
- */
+/** Implements retention, verification and statistics. */
 record JdbcMaintenance(
-    Readers readers, OwnerCache cache, JobQueue jobs, StoreCondition condition, Caretaker caretaker)
+    ReaderPool readerPool,
+    OwnerCache cache,
+    JobQueue jobs,
+    StoreCondition condition,
+    JdbcRetentionTask jdbcRetentionTask)
     implements Maintenance {
 
   private static final int PAGE = 256;
   private static final String MESSAGES =
       "select "
-          + Records.STAMPED
+          + RecordAssembler.STAMPED
           + " from mq_message m where m.position > ? order by m.position fetch first ? rows only";
 
   @Override
   public void retain() {
-    caretaker.retain();
+    jdbcRetentionTask.retain();
   }
 
   @Override
   public Registration readBy(QueueReaders readBy) {
-    return caretaker.queueReaders().tell(readBy);
+    return jdbcRetentionTask.queueReaders().tell(readBy);
   }
 
   @Override
   public Optional<RetentionClock> clock() {
-    return Optional.of(caretaker.clock());
+    return Optional.of(jdbcRetentionTask.clock());
   }
 
-  /**
-   * Does nothing, because the database bounds its own recovery time.
-   */
+  /** Does nothing, because the database bounds its own recovery time. */
   @Override
   public void checkpoint() {
-    readers.checkOpen();
+    readerPool.checkOpen();
   }
 
   @Override
@@ -80,20 +80,20 @@ record JdbcMaintenance(
 
   @Override
   public Map<String, Long> statistics() {
-    Counters counters = condition.counters();
-    Map<String, Long> figures = new HashMap<>();
-    figures.put("visible-messages", counters.visibleMessages);
-    figures.put("visible-bytes", counters.visibleBytes);
-    figures.put("used-bytes", counters.visibleBytes);
-    figures.put("holds", counters.holds);
-    figures.put("queues", (long) cache.heads().size());
-    figures.put("groups-written", counters.lastGroup);
-    figures.put("pending-bytes", jobs.pendingBytes());
-    figures.put("tail-cache-bytes", cache.tail().bytes());
-    figures.put("tail-cache-hits-total", cache.tail().hits());
-    figures.put("tail-cache-misses-total", cache.tail().misses());
-    figures.put("buckets", (long) cache.buckets().all().size());
-    return figures;
+    StoreCounters storeCounters = condition.storeCounters();
+    Map<String, Long> statistics = new HashMap<>();
+    statistics.put("visible-messages", storeCounters.visibleMessages);
+    statistics.put("visible-bytes", storeCounters.visibleBytes);
+    statistics.put("used-bytes", storeCounters.visibleBytes);
+    statistics.put("holds", storeCounters.holds);
+    statistics.put("queues", (long) cache.queueHeadCache().size());
+    statistics.put("groups-written", storeCounters.lastGroup);
+    statistics.put("pending-bytes", jobs.pendingBytes());
+    statistics.put("tail-cache-bytes", cache.tail().bytes());
+    statistics.put("tail-cache-hits-total", cache.tail().hits());
+    statistics.put("tail-cache-misses-total", cache.tail().misses());
+    statistics.put("buckets", (long) cache.bucketRegistry().all().size());
+    return statistics;
   }
 
   @Override
@@ -104,8 +104,8 @@ record JdbcMaintenance(
   private record Checked(long position, long bytes, boolean intact) {}
 
   private List<Checked> page(long after) {
-    RowMapper<Message> stamped = Records.stamped(cache.heads());
-    return readers.read(handle ->
+    RowMapper<Message> stamped = RecordAssembler.stamped(cache.queueHeadCache());
+    return readerPool.read(handle ->
         handle
             .select(MESSAGES, after, PAGE)
             .map((row, context) -> {

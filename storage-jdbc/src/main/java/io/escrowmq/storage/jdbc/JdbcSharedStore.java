@@ -9,14 +9,14 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.storage.jdbc.database.Connections;
+import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
-import io.escrowmq.storage.jdbc.database.Readers;
-import io.escrowmq.storage.jdbc.database.Schema;
+import io.escrowmq.storage.jdbc.database.LeasedShard;
+import io.escrowmq.storage.jdbc.database.ReaderPool;
+import io.escrowmq.storage.jdbc.database.SchemaManager;
 import io.escrowmq.storage.jdbc.database.SchemaNames;
 import io.escrowmq.storage.jdbc.database.SerializationFailures;
 import io.escrowmq.storage.jdbc.database.SessionLocks;
-import io.escrowmq.storage.jdbc.database.Shard;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.rows.PreparedBatch;
 import java.sql.SQLException;
@@ -31,57 +31,63 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A database that several servers share. The tables of leases and servers are in the schema that the URL names. Shard {@code n} is a store in a sibling schema whose name ends in {@code _n}. Thread-safe.
+ * A database that several servers share. The tables of leases and servers are in the schema that
+ * the URL names. Shard {@code n} is a store in a sibling schema whose name ends in {@code _n}.
+ * Thread-safe.
  */
 final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister {
 
   private static final Logger LOG = LoggerFactory.getLogger(JdbcSharedStore.class);
   private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  private static final long TURN_NS = TimeUnit.MINUTES.toNanos(1);
+  private static final long SETUP_LOCK_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
 
   private final StorageSettings settings;
   private final StorageContext context;
-  private final Connections connections;
+  private final ConnectionFactory connectionFactory;
   private final String schema;
   private final String clockMs;
-  private final Readers shared;
+  private final ReaderPool shared;
 
   private JdbcSharedStore(
-      StorageSettings settings, StorageContext context, Connections connections, String schema) {
+      StorageSettings settings,
+      StorageContext context,
+      ConnectionFactory connectionFactory,
+      String schema) {
     this.settings = settings;
     this.context = context;
-    this.connections = connections;
+    this.connectionFactory = connectionFactory;
     this.schema = schema;
-    this.clockMs = connections.dialect().clockMs().orElseThrow();
-    this.shared = new Readers(connections);
+    this.clockMs = connectionFactory.sqlDialect().clockMs().orElseThrow();
+    this.shared = new ReaderPool(connectionFactory);
   }
 
   /**
    * Connects, and creates any missing shared tables, schemas and leases.
+   *
    * @throws StorageException.Unavailable if the database is unreachable
    */
   static JdbcSharedStore connect(StorageSettings settings, StorageContext context, int shards) {
     PreparedBatch.requireKnown(settings.durability());
     JdbcOptions options = JdbcOptions.of(settings.options(), Math.max(1, shards));
-    Connections connections = new Connections(options);
-    if (connections.embedded()) {
+    ConnectionFactory connectionFactory = new ConnectionFactory(options);
+    if (connectionFactory.embedded()) {
       throw new IllegalArgumentException(
           "servers cannot share a database of h2: use PostgreSQL or MariaDB, or set"
               + " escrowmq.cluster.shards=0");
     }
-    try (Handle handle = connections.await(context.time())) {
-      String schema = connections.schema(handle);
+    try (Handle handle = connectionFactory.await(context.time())) {
+      String schema = connectionFactory.schema(handle);
       if (schema == null) {
         throw new SQLException("the schema of the database URL does not exist", "3F000");
       }
-      connections.dialect().requireFit(handle);
-      Optional<SessionLocks> locks = connections.dialect().locks();
+      connectionFactory.sqlDialect().requireSupported(handle);
+      Optional<SessionLocks> locks = connectionFactory.sqlDialect().locks();
       if (locks.isPresent()) {
-        takeTurn(handle, locks.get(), context.time());
+        acquireSetupLock(handle, locks.get(), context.time());
       }
-      new Schema(connections, Schema.CLUSTER).prepare(handle);
-      JdbcSharedStore store = new JdbcSharedStore(settings, context, connections, schema);
+      new SchemaManager(connectionFactory, SchemaManager.CLUSTER).prepare(handle);
+      JdbcSharedStore store = new JdbcSharedStore(settings, context, connectionFactory, schema);
       try {
         store.prepare(handle, shards);
       } catch (SQLException | RuntimeException e) {
@@ -95,13 +101,15 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
   }
 
   /**
-   * Acquires the setup lock, so that servers that start together create missing objects one at a time. Creating the migration history fails if another session creates it concurrently. The lock is released with the connection.
+   * Acquires the setup lock, so that servers that start together create missing objects one at a
+   * time. Creating the migration history fails if another session creates it concurrently. The lock
+   * is released with the connection.
    */
-  private static void takeTurn(Handle handle, SessionLocks locks, TimeSource time)
+  private static void acquireSetupLock(Handle handle, SessionLocks locks, TimeSource time)
       throws SQLException {
     long beganNs = time.nanos();
-    while (!locks.takeTurn(handle)) {
-      if (time.nanos() - beganNs > TURN_NS) {
+    while (!locks.tryLockSetup(handle)) {
+      if (time.nanos() - beganNs > SETUP_LOCK_TIMEOUT_NS) {
         throw new SQLException("another server has been preparing it for a minute", "55P03");
       }
       LockSupport.parkNanos(PAUSE_NS);
@@ -109,37 +117,39 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
   }
 
   /**
-   * Checks the configured number of shards. Shards are never removed, so a smaller number means a different cluster or a mistake.
+   * Checks the configured number of shards. Shards are never removed, so a smaller number means a
+   * different cluster or a mistake.
    */
-  private void compare(int known, int wanted) {
+  private void checkShardCount(int known, int configured) {
     String others = String.join(", ", servers().stream().map(ServerState::name).toList());
-    if (known > wanted) {
+    if (known > configured) {
       throw StorageException.refused(
           "escrowmq.cluster.shards is %s on this server, and the store has %s%s"
-              .formatted(wanted, known, others.isEmpty() ? "" : ", as its servers have: " + others),
+              .formatted(
+                  configured, known, others.isEmpty() ? "" : ", as its servers have: " + others),
           "Set escrowmq.cluster.shards=" + known + ". It may grow; it never shrinks.");
     }
-    if (known > 0 && known < wanted) {
+    if (known > 0 && known < configured) {
       LOG.warn(
           "the store has {} shards from now on, and had {}. Set escrowmq.cluster.shards={} on its"
               + " other servers too: {}",
-          wanted,
+          configured,
           known,
-          wanted,
+          configured,
           others.isEmpty() ? "none of them runs" : others);
     }
   }
 
   private void prepare(Handle handle, int shards) throws SQLException {
     int known = shards().size();
-    compare(known, shards);
+    checkShardCount(known, shards);
     for (int shard = 0; shard < shards; shard++) {
       String name = SchemaNames.ofShard(schema, shard);
-      if (connections.options().schema() == JdbcOptions.SchemaPolicy.MIGRATE) {
-        make(handle, "create schema if not exists " + connections.quoted(name));
+      if (connectionFactory.options().schema() == JdbcOptions.SchemaPolicy.MIGRATE) {
+        createIfAbsent(handle, "create schema if not exists " + connectionFactory.quoted(name));
       }
       if (shard >= known) {
-        make(
+        createIfAbsent(
             handle,
             "insert into mq_lease (shard, schema_name, server, epoch, address, until_ms)"
                 + " values (?, ?, '', 0, '', 0)",
@@ -150,11 +160,13 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
   }
 
   /**
-   * Executes a statement that creates something, and ignores the duplicate if another server created it concurrently.
+   * Executes a statement that creates something, and ignores the duplicate if another server
+   * created it concurrently.
    */
-  private static void make(Handle handle, String statement, Object... values) throws SQLException {
+  private static void createIfAbsent(Handle handle, String statement, Object... values)
+      throws SQLException {
     try {
-      int _ = SerializationFailures.repeated(() -> handle.execute(statement, values));
+      int _ = SerializationFailures.withRetries(() -> handle.execute(statement, values));
     } catch (SQLException e) {
       if (!SqlFailure.isDuplicate(e)) {
         throw e;
@@ -275,14 +287,15 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
 
   @Override
   public Storage open(ShardLease lease) {
-    Shard shard = new Shard(SchemaNames.ofShard(schema, lease.shard()), schema, lease);
-    return JdbcStorage.open(settings, context, connections.to(shard));
+    LeasedShard leasedShard =
+        new LeasedShard(SchemaNames.ofShard(schema, lease.shard()), schema, lease);
+    return JdbcStorage.open(settings, context, connectionFactory.forShard(leasedShard));
   }
 
   @Override
   public Tables tables(int shard) {
     return new JdbcTables(
-        shared, connections.quoted(SchemaNames.ofShard(schema, shard)) + ".mq_row");
+        shared, connectionFactory.quoted(SchemaNames.ofShard(schema, shard)) + ".mq_row");
   }
 
   @Override

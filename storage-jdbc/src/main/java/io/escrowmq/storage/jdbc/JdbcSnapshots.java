@@ -5,45 +5,49 @@ import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.Snapshots;
 import io.escrowmq.spi.storage.StoreReads;
 import io.escrowmq.spi.storage.Tables;
-import io.escrowmq.storage.jdbc.buckets.Buckets;
-import io.escrowmq.storage.jdbc.database.Connections;
-import io.escrowmq.storage.jdbc.database.FrozenReads;
-import io.escrowmq.storage.jdbc.rows.Heads;
-import io.escrowmq.storage.jdbc.writing.Decisions;
-import io.escrowmq.storage.jdbc.writing.DueFloors;
+import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
+import io.escrowmq.storage.jdbc.database.ConnectionFactory;
+import io.escrowmq.storage.jdbc.database.SnapshotReads;
+import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
+import io.escrowmq.storage.jdbc.writing.DueTimeLowerBounds;
 import io.escrowmq.storage.jdbc.writing.OwnerCache;
-import io.escrowmq.storage.jdbc.writing.QueueEnds;
-import io.escrowmq.storage.jdbc.writing.Receipts;
+import io.escrowmq.storage.jdbc.writing.QueueHeadLoader;
+import io.escrowmq.storage.jdbc.writing.ReceiptDispatcher;
+import io.escrowmq.storage.jdbc.writing.StoredDecisions;
 import io.escrowmq.storage.jdbc.writing.TailCache;
 import java.util.function.Function;
 
-/**
- * Provides snapshots by reading the tables within one transaction, with separate queue heads.
- */
+/** Provides snapshots by reading the tables within one transaction, with separate queue heads. */
 record JdbcSnapshots(
-    Connections connections, Buckets buckets, Decisions decisions, Receipts receipts)
+    ConnectionFactory connectionFactory,
+    BucketRegistry bucketRegistry,
+    StoredDecisions storedDecisions,
+    ReceiptDispatcher receiptDispatcher)
     implements Snapshots.OfReads {
 
   private record Frozen(MessageLog log, Escrow escrow, Tables tables) implements StoreReads {}
 
   @Override
   public <T> T read(Function<StoreReads, T> reader) {
-    try (FrozenReads reads = FrozenReads.begin(connections)) {
+    try (SnapshotReads reads = SnapshotReads.begin(connectionFactory)) {
       OwnerCache cache =
           new OwnerCache(
-              new Heads(),
+              new QueueHeadCache(),
               new TailCache(0),
-              new DueFloors(),
-              new Buckets(buckets.limits()),
-              decisions);
+              new DueTimeLowerBounds(),
+              new BucketRegistry(bucketRegistry.limits()),
+              storedDecisions);
       boolean _ =
           reads.read(handle -> {
-            QueueEnds.publish(handle, connections.dialect(), cache);
+            QueueHeadLoader.publish(handle, connectionFactory.sqlDialect(), cache);
             return true;
           });
       JdbcEscrow escrow = new JdbcEscrow(reads, cache);
       return reader.apply(
-          new Frozen(new JdbcLog(reads, cache, receipts), escrow, new JdbcTables(reads, "mq_row")));
+          new Frozen(
+              new JdbcLog(reads, cache, receiptDispatcher),
+              escrow,
+              new JdbcTables(reads, "mq_row")));
     }
   }
 }

@@ -9,9 +9,9 @@ import io.escrowmq.spi.storage.StoreIntake;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.engine.AssembledStorage;
-import io.escrowmq.storage.jdbc.database.Connections;
+import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
-import io.escrowmq.storage.jdbc.database.Schema;
+import io.escrowmq.storage.jdbc.database.SchemaManager;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.rows.PreparedBatch;
 import java.sql.SQLException;
@@ -22,12 +22,12 @@ import java.util.concurrent.CompletionStage;
 /** An open store in a database. Thread-safe. */
 public final class JdbcStorage extends AssembledStorage {
 
-  private final Engine engine;
+  private final JdbcEngine jdbcEngine;
   private final Durability durability;
 
-  private JdbcStorage(Engine engine, StorageSettings settings, StorageContext context) {
-    super(engine.parts(), context.time());
-    this.engine = engine;
+  private JdbcStorage(JdbcEngine jdbcEngine, StorageSettings settings, StorageContext context) {
+    super(jdbcEngine.parts(), context.time());
+    this.jdbcEngine = jdbcEngine;
     this.durability = settings.durability();
   }
 
@@ -37,44 +37,43 @@ public final class JdbcStorage extends AssembledStorage {
     return open(settings, context, connections(settings));
   }
 
-  /**
-   * Whether the database has the tables of a store, of any version.
-   */
+  /** Whether the database has the tables of a store, of any version. */
   public static boolean exists(StorageSettings settings) {
     try {
-      return new Schema(connections(settings), Schema.STORE).exists();
+      return new SchemaManager(connections(settings), SchemaManager.STORE).exists();
     } catch (SQLException e) {
       throw SqlFailure.unavailable("the database cannot be opened", e);
     }
   }
 
-  private static Connections connections(StorageSettings settings) {
-    return new Connections(JdbcOptions.of(settings.options()));
+  private static ConnectionFactory connections(StorageSettings settings) {
+    return new ConnectionFactory(JdbcOptions.of(settings.options()));
   }
 
   /** Opens a store through these connections. */
   public static JdbcStorage open(
-      StorageSettings settings, StorageContext context, Connections connections) {
-    return new JdbcStorage(Engine.open(settings, context, connections), settings, context);
+      StorageSettings settings, StorageContext context, ConnectionFactory connectionFactory) {
+    return new JdbcStorage(
+        JdbcEngine.open(settings, context, connectionFactory), settings, context);
   }
 
   @Override
   public Set<Mishap> survives(Durability durability) {
-    return engine.condition().durability().survives(durability);
+    return jdbcEngine.condition().durability().survives(durability);
   }
 
   @Override
   public CompletionStage<WriteReceipt> write(WriteBatch batch) {
-    return engine.write(batch, durability);
+    return jdbcEngine.write(batch, durability);
   }
 
   @Override
   public Optional<StoreIntake> intake(IntakeScope scope) {
-    return engine.intake(scope);
+    return jdbcEngine.intake(scope);
   }
 
   @Override
   public void close() {
-    engine.close();
+    jdbcEngine.close();
   }
 }

@@ -3,7 +3,7 @@ package io.escrowmq.storage.jdbc;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
-import io.escrowmq.storage.jdbc.database.Reads;
+import io.escrowmq.storage.jdbc.database.SqlReads;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -15,24 +15,18 @@ import java.util.Map;
 import java.util.Optional;
 import org.jdbi.v3.core.statement.StatementContext;
 
-/**
- * Reads table rows. All reads go to the database.
- */
+/** Reads table rows. All reads go to the database. */
 final class JdbcTables implements Tables {
 
-  /**
-   * The maximum number of keys in one statement.
-   */
-  private static final int KEYS_AT_ONCE = 512;
+  /** The maximum number of keys in one statement. */
+  private static final int MAX_KEYS_PER_QUERY = 512;
 
-  private final Reads readers;
+  private final SqlReads readers;
   private final String select;
   private final String nextName;
 
-  /**
-   * Creates a reader for the store's rows in the database table with this name.
-   */
-  JdbcTables(Reads readers, String rows) {
+  /** Creates a reader for the store's rows in the database table with this name. */
+  JdbcTables(SqlReads readers, String rows) {
     this.readers = readers;
     this.nextName =
         "select table_name from "
@@ -53,21 +47,21 @@ final class JdbcTables implements Tables {
   @Override
   public Map<Bytes, TableRow> getAll(String table, List<Bytes> keys) {
     Map<Bytes, TableRow> rows = HashMap.newHashMap(keys.size());
-    for (int from = 0; from < keys.size(); from += KEYS_AT_ONCE) {
-      List<byte[]> some = new ArrayList<>();
-      keys.subList(from, Math.min(keys.size(), from + KEYS_AT_ONCE))
-          .forEach(key -> some.add(key.toArray()));
+    for (int from = 0; from < keys.size(); from += MAX_KEYS_PER_QUERY) {
+      List<byte[]> chunk = new ArrayList<>();
+      keys.subList(from, Math.min(keys.size(), from + MAX_KEYS_PER_QUERY))
+          .forEach(key -> chunk.add(key.toArray()));
       // Pads the list to a power of two, because drivers and databases cache a plan for each
       // distinct statement text.
-      while (Integer.bitCount(some.size()) != 1) {
-        some.add(some.getFirst());
+      while (Integer.bitCount(chunk.size()) != 1) {
+        chunk.add(chunk.getFirst());
       }
       readers
           .read(handle ->
               handle
                   .createQuery(select + "where table_name = :table and row_key in (<keys>)")
                   .bind("table", table)
-                  .bindList("keys", some)
+                  .bindList("keys", chunk)
                   .map(JdbcTables::row)
                   .list())
           .forEach(row -> rows.put(row.key(), row));
@@ -111,9 +105,7 @@ final class JdbcTables implements Tables {
     return readers.read(handle -> handle.select(nextName, table).mapTo(String.class).list());
   }
 
-  /**
-   * Returns the first key after all keys with the prefix; empty if there is none.
-   */
+  /** Returns the first key after all keys with the prefix; empty if there is none. */
   private static Optional<Bytes> successor(Bytes prefix) {
     byte[] bytes = prefix.toArray();
     for (int i = bytes.length - 1; i >= 0; i--) {

@@ -2,7 +2,7 @@ package io.escrowmq.storage.raft;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
-import io.escrowmq.storage.commitlog.replica.LogPiece;
+import io.escrowmq.storage.commitlog.replica.LogChunk;
 import io.escrowmq.storage.commitlog.replica.ReplicaCheckpoint;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
 import java.io.IOException;
@@ -15,59 +15,64 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a store up to date when JRaft has already dropped the entries that it lacks. Fetches another member's log, preceded by a copy of that member's files if its log starts too late. Runs on JRaft's thread.
+ * Brings a store up to date when JRaft has already dropped the entries that it lacks. Fetches
+ * another member's log, preceded by a copy of that member's files if its log starts too late. Runs
+ * on JRaft's thread.
  */
 record CatchUp(MemberStore store, OtherMembers others) {
 
   private static final Logger log = LoggerFactory.getLogger(CatchUp.class);
 
   /**
-   * Below this lag, the group may be waiting for this member, so the leader is asked first because it is sure to respond.
+   * Below this lag, the group may be waiting for this member, so the leader is asked first because
+   * it is sure to respond.
    */
-  private static final long MUCH_BYTES = 64 << 20;
+  private static final long LARGE_GAP_BYTES = 64 << 20;
 
   /**
-   * Returns when the store has reached the target state, and throws if no member can supply the data. The leader, if known, is asked first for a small gap and last for a large gap, because it is the busiest member.
+   * Returns when the store has reached the target state, and throws if no member can supply the
+   * data. The leader, if known, is asked first for a small gap and last for a large gap, because it
+   * is the busiest member.
    */
-  void reach(ReplicaCheckpoint wanted, @Nullable PeerId leader) throws IOException {
+  void reach(ReplicaCheckpoint target, @Nullable PeerId leader) throws IOException {
     List<String> reasons = new ArrayList<>();
     List<Endpoint> all = others.leaderLast(leader);
-    boolean much = wanted.end() - store.current().end() > MUCH_BYTES;
-    Iterator<Endpoint> members = (much ? all : all.reversed()).iterator();
-    while (!has(wanted)) {
+    boolean largeGap = target.end() - store.current().end() > LARGE_GAP_BYTES;
+    Iterator<Endpoint> members = (largeGap ? all : all.reversed()).iterator();
+    while (!has(target)) {
       if (!members.hasNext()) {
-        throw new IOException("no other member has the log up to " + wanted.end() + ": " + reasons);
+        throw new IOException("no other member has the log up to " + target.end() + ": " + reasons);
       }
       try {
-        fetch(wanted, members.next());
+        fetch(target, members.next());
       } catch (IOException e) {
         reasons.add(e.getMessage());
       }
     }
   }
 
-  private boolean has(ReplicaCheckpoint wanted) {
+  private boolean has(ReplicaCheckpoint target) {
     ReplicaStore current = store.current();
-    boolean later = current.lastCheckpoint().entry().index() >= wanted.entry().index();
-    if (!later && current.end() >= wanted.end()) {
-      current.loaded(wanted); // the store's own checkpoint does not record this yet
+    boolean later = current.lastCheckpoint().entry().index() >= target.entry().index();
+    if (!later && current.end() >= target.end()) {
+      current.loaded(target); // the store's own checkpoint does not record this yet
       return true;
     }
     return later;
   }
 
-  private void fetch(ReplicaCheckpoint wanted, Endpoint member) throws IOException {
+  private void fetch(ReplicaCheckpoint target, Endpoint member) throws IOException {
     long from = store.current().end();
     String group = others.settings().group();
     log.info("{} fetches its log from {} on, from {}", group, from, member);
     OtherMembers.PartSize size = new OtherMembers.PartSize();
-    while (!has(wanted)) {
+    while (!has(target)) {
       ReplicaStore current = store.current();
       MemberCall call =
           new MemberCall.ReadLog(others.settings().shard(), current.end(), size.bytes());
-      LogPiece piece = PieceCodec.decode(ByteBuffer.wrap(others.ask(member, call, size)));
+      LogChunk piece = LogChunkCodec.decode(ByteBuffer.wrap(others.request(member, call, size)));
       if (piece.from() > current.end()) {
-        long room = store.roomBytes();
+        long room = store.usableBytes();
         store.replace(folder -> new StoreCopier(others).fetch(member, folder, room));
       } else if (piece.to() == current.end()) {
         throw new IOException(member + " has no more log than up to " + piece.to());

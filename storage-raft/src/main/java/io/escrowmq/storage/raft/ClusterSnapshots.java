@@ -16,11 +16,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Takes snapshots of all shards from this member's {@code files}, which include every shard regardless of its leader. Each shard's leader is first asked for its commit index, and this member applies all entries up to that index.
+ * Takes snapshots of all shards from this member's {@code files}, which include every shard
+ * regardless of its leader. Each shard's leader is first asked for its commit index, and this
+ * member applies all entries up to that index.
  */
 record ClusterSnapshots(Path files, List<ShardGroup> groups) implements Snapshots.OfFiles {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration READ_INDEX_TIMEOUT = Duration.ofSeconds(10);
 
   ClusterSnapshots {
     groups = List.copyOf(groups);
@@ -44,7 +46,7 @@ record ClusterSnapshots(Path files, List<ShardGroup> groups) implements Snapshot
   private static void awaitNewest(ShardGroup group) {
     CompletableFuture<Status> newest = new CompletableFuture<>();
     member(group)
-        .onNewest(
+        .readIndex(
             new ReadIndexClosure() {
               @Override
               public void run(Status status, long index, byte[] context) {
@@ -55,7 +57,7 @@ record ClusterSnapshots(Path files, List<ShardGroup> groups) implements Snapshot
         newest
             .completeOnTimeout(
                 new Status(RaftError.ETIMEDOUT, "no answer"),
-                PATIENCE.toMillis(),
+                READ_INDEX_TIMEOUT.toMillis(),
                 TimeUnit.MILLISECONDS)
             .join();
     if (!status.isOk()) {

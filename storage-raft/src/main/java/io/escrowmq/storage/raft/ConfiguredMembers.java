@@ -17,18 +17,17 @@ final class ConfiguredMembers {
   private static final Logger log = LoggerFactory.getLogger(ConfiguredMembers.class);
 
   /**
-   * How long to wait for a heartbeat from another member. Members exchange heartbeats twice a second.
+   * How long to wait for a heartbeat from another member. Members exchange heartbeats twice a
+   * second.
    */
-  private static final Duration NEWS = Duration.ofSeconds(2);
+  private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(2);
 
   private final List<Endpoint> configured;
   private final Endpoint self;
   private final MemberList list;
   private long comparedVersion;
 
-  /**
-   * The configured members are used for the first start and to discover the other members.
-   */
+  /** The configured members are used for the first start and to discover the other members. */
   ConfiguredMembers(List<Endpoint> configured, Endpoint self, MemberList list) {
     this.configured = configured;
     this.self = self;
@@ -36,35 +35,38 @@ final class ConfiguredMembers {
   }
 
   /**
-   * Waits briefly for heartbeats from other members. A server that is configured as the only member and has no data may have lost its disk, and with it the member list. It must not start an empty store alongside the existing one.
+   * Waits briefly for heartbeats from other members. A server that is configured as the only member
+   * and has no data may have lost its disk, and with it the member list. It must not start an empty
+   * store alongside the existing one.
    */
   void awaitOthers() {
-    CountDownLatch news = new CountDownLatch(1);
-    list.onChange(news::countDown);
-    if (list.now().version() == 0 && configured.size() == 1) {
+    CountDownLatch listChanged = new CountDownLatch(1);
+    list.onChange(listChanged::countDown);
+    if (list.current().version() == 0 && configured.size() == 1) {
       try {
-        boolean _ = news.await(NEWS.toMillis(), TimeUnit.MILLISECONDS);
+        boolean _ = listChanged.await(DISCOVERY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
     }
   }
 
-  /**
-   * Logs the setting to update if the lists differ, once at each start and after each change.
-   */
+  /** Logs the setting to update if the lists differ, once at each start and after each change. */
   synchronized void compare() {
-    MemberList.Agreed now = list.now();
+    MemberList.VersionedList now = list.current();
     if (now.version() == comparedVersion) {
       return;
     }
     comparedVersion = now.version();
-    boolean between = now.members().size() % 2 == 0; // a replacement is in progress: one member was removed and another will be added
+    boolean between =
+        now.members().size() % 2
+            == 0; // a replacement is in progress: one member was removed and another will be added
     if (!between
         && now.members().contains(self)
         && !Set.copyOf(now.members()).equals(Set.copyOf(configured))) {
       log.warn(
-          "this server uses the agreed member list instead of the one in its settings." + " Update them: escrowmq.storage.raft.members={}",
+          "this server uses the agreed member list instead of the one in its settings."
+              + " Update them: escrowmq.storage.raft.members={}",
           now.names());
     }
   }

@@ -7,33 +7,34 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 
 /**
- * Keeps a follower connected to the other members. JRaft opens a connection when it first requests a vote, but does not use it for that request. That election would fail and clients would wait for the next, even during an orderly leadership transfer. Used only by the member's maintenance thread.
+ * Keeps a follower connected to the other members. JRaft opens a connection when it first requests
+ * a vote, but does not use it for that request. That election would fail and clients would wait for
+ * the next, even during an orderly leadership transfer. Used only by the member's maintenance
+ * thread.
  */
 final class FollowerConnections {
 
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final GroupSettings settings;
   private final Node node;
   private final TimeSource clock;
-  private long lookedNanos;
+  private long lastCheckNanos;
 
   FollowerConnections(GroupSettings settings, Node node, TimeSource clock) {
     this.settings = settings;
     this.node = node;
     this.clock = clock;
-    this.lookedNanos = clock.nanos() - PAUSE.toNanos();
+    this.lastCheckNanos = clock.nanos() - CHECK_INTERVAL.toNanos();
   }
 
-  /**
-   * Checks the connections periodically, without waiting for them to open.
-   */
-  void keep() {
+  /** Checks the connections periodically, without waiting for them to open. */
+  void maintain() {
     long now = clock.nanos();
-    if (now - lookedNanos < PAUSE.toNanos() || !(node instanceof NodeImpl connected)) {
+    if (now - lastCheckNanos < CHECK_INTERVAL.toNanos() || !(node instanceof NodeImpl connected)) {
       return;
     }
-    lookedNanos = now;
+    lastCheckNanos = now;
     Endpoint self = node.getNodeId().getPeerId().getEndpoint();
     for (Endpoint member : settings.members()) {
       if (!member.equals(self)) {

@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * The settings of one member of a shard's Raft group: the settings of its commitlog, the directory for JRaft's log, votes and snapshots, and the settings that only a witness needs.
+ * The settings of one member of a shard's Raft group: the settings of its commitlog, the directory
+ * for JRaft's log, votes and snapshots, and the settings that only a witness needs.
  */
 record GroupSettings(
     int shard,
@@ -19,60 +20,51 @@ record GroupSettings(
     StorageSettings store,
     Path directory,
     Timing timing,
-    Optional<Witnessing> witness) {
+    Optional<WitnessRetention> witness) {
 
-  /**
-   * Creates the settings of a member with a store.
-   */
+  /** Creates the settings of a member with a store. */
   GroupSettings(int shard, MemberList list, StorageSettings store, Path directory, Timing timing) {
     this(shard, list, store, directory, timing, Optional.empty());
   }
 
-  /**
-   * Creates settings with a fixed member list.
-   */
+  /** Creates settings with a fixed member list. */
   GroupSettings(
       int shard, List<Endpoint> members, StorageSettings store, Path directory, Timing timing) {
     this(shard, new MemberList(members), store, directory, timing);
   }
 
-  /**
-   * Whether this member is a witness, which has no store.
-   */
+  /** Whether this member is a witness, which has no store. */
   boolean isWitness() {
     return witness.isPresent();
   }
 
   List<Endpoint> members() {
-    return list.now().members();
+    return list.current().members();
   }
 
   /**
-   * The election timeout, and the amount of committed log or the time (if anything changed) between two checkpoints.
+   * The election timeout, and the amount of committed log or the time (if anything changed) between
+   * two checkpoints.
    */
   record Timing(Duration election, long checkpointBytes, Duration checkpointInterval) {}
 
   /**
-   * The log retention of a witness: up to {@code mostBytes}, starting at {@code leastEnd}, the smallest log end among the stores. That value is {@link #NEVER_HEARD} if a store has never reported.
+   * The log retention of a witness: up to {@code maxBytes}, starting at {@code minStoreEnd}, the
+   * smallest log end among the stores. That value is {@link #NOT_REPORTED} if a store has never
+   * reported.
    */
-  record Witnessing(long mostBytes, LongSupplier leastEnd) {
+  record WitnessRetention(long maxBytes, LongSupplier minStoreEnd) {
 
-    /**
-     * A store that has never reported may lack the entire log.
-     */
-    static final long NEVER_HEARD = -1;
+    /** A store that has never reported may lack the entire log. */
+    static final long NOT_REPORTED = -1;
   }
 
-  /**
-   * Returns the group's name in JRaft.
-   */
+  /** Returns the group's name in JRaft. */
   String group() {
     return "shard-" + shard;
   }
 
-  /**
-   * Returns the preferred leader, which is always a member with a store.
-   */
+  /** Returns the preferred leader, which is always a member with a store. */
   PeerId preferred() {
     List<Endpoint> stores = list.stores();
     return peer(stores.get(shard % stores.size()));

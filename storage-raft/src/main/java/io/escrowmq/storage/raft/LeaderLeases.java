@@ -12,33 +12,37 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Derives shard leases from Raft leadership. A shard's lease belongs to the server that leads its group, and the lease's epoch is the Raft term. No other server can take the lease, and it cannot outlast the leadership. Thread-safe.
+ * Derives shard leases from Raft leadership. A shard's lease belongs to the server that leads its
+ * group, and the lease's epoch is the Raft term. No other server can take the lease, and it cannot
+ * outlast the leadership. Thread-safe.
  */
 final class LeaderLeases implements ShardLeases {
 
   private final List<ShardGroup> groups;
-  private final Duration patience;
+  private final Duration majorityTimeout;
   private final Supplier<List<MemberState>> members;
   private final Function<ShardGroup, Optional<PeerId>> successor;
   private final Runnable onChange;
-  private final Map<Integer, Held> held = new ConcurrentHashMap<>();
+  private final Map<Integer, HeldLease> heldLease = new ConcurrentHashMap<>();
 
   /**
    * This server's newest lease of a shard. The address is empty while the shard is being opened.
    */
-  private record Held(ShardLease lease, String address, boolean released) {}
+  private record HeldLease(ShardLease lease, String address, boolean released) {}
 
   /**
-   * A leader waits up to {@code patience} for its majority. {@code successor} selects the next leader of a released shard, or returns empty for the member with the longest log. {@code onChange} must not block.
+   * A leader waits up to {@code majorityTimeout} for its majority. {@code successor} selects the
+   * next leader of a released shard, or returns empty for the member with the longest log. {@code
+   * onChange} must not block.
    */
   LeaderLeases(
       List<ShardGroup> groups,
-      Duration patience,
+      Duration majorityTimeout,
       Supplier<List<MemberState>> members,
       Function<ShardGroup, Optional<PeerId>> successor,
       Runnable onChange) {
     this.groups = groups;
-    this.patience = patience;
+    this.majorityTimeout = majorityTimeout;
     this.members = members;
     this.successor = successor;
     this.onChange = onChange;
@@ -51,7 +55,7 @@ final class LeaderLeases implements ShardLeases {
       states.add(new ShardState(shard, "", 0, "", false));
     }
     for (MemberState member : members.get()) {
-      for (MemberState.Standing part : member.shards()) {
+      for (MemberState.ShardStatus part : member.shards()) {
         int shard = part.shard();
         if (shard < states.size() && part.epoch() > states.get(shard).epoch()) {
           String server = member.server().name();
@@ -64,13 +68,14 @@ final class LeaderLeases implements ShardLeases {
   }
 
   /**
-   * Discards a stale lease if this server has since become the leader. A failed server's last report would otherwise be believed for a while.
+   * Discards a stale lease if this server has since become the leader. A failed server's last
+   * report would otherwise be believed for a while.
    */
   private ShardState unlessLedHereSince(ShardState state) {
     boolean since =
         groups
             .get(state.shard())
-            .proposer()
+            .leaderProposer()
             .filter(leading -> leading.epoch() > state.epoch())
             .isPresent();
     return since ? new ShardState(state.shard(), "", state.epoch(), "", false) : state;
@@ -78,88 +83,84 @@ final class LeaderLeases implements ShardLeases {
 
   @Override
   public Optional<ShardLease> acquire(int shard, String server, Duration timeToLive) {
-    Optional<Proposer> leading =
-        groups.get(shard).proposer().filter(begun -> begun.awaitCurrent(patience));
+    Optional<LeaderProposer> leading =
+        groups.get(shard).leaderProposer().filter(begun -> begun.awaitCurrent(majorityTimeout));
     if (leading.isEmpty()) {
       return Optional.empty();
     }
-    Held next = new Held(new ShardLease(shard, server, leading.get().epoch()), "", false);
-    Held last = held.get(shard);
+    HeldLease next = new HeldLease(new ShardLease(shard, server, leading.get().epoch()), "", false);
+    HeldLease last = heldLease.get(shard);
     boolean isNew = last == null || last.lease().epoch() < next.lease().epoch();
     boolean taken =
         isNew
             && (last == null
-                ? held.putIfAbsent(shard, next) == null
-                : held.replace(shard, last, next));
+                ? heldLease.putIfAbsent(shard, next) == null
+                : heldLease.replace(shard, last, next));
     if (taken) {
       onChange.run();
     }
     return taken ? Optional.of(next.lease()) : Optional.empty();
   }
 
-  /**
-   * Succeeds only if a majority has just confirmed this leader in the lease's epoch.
-   */
+  /** Succeeds only if a majority has just confirmed this leader in the lease's epoch. */
   @Override
   public boolean renew(ShardLease lease, String address, Duration timeToLive) {
     ShardGroup group = groups.get(lease.shard());
     boolean leads =
         group
-            .proposer()
-            .filter(leading -> leading.epoch() == lease.epoch() && leading.awaitCurrent(patience))
+            .leaderProposer()
+            .filter(leading ->
+                leading.epoch() == lease.epoch() && leading.awaitCurrent(majorityTimeout))
             .isPresent();
-    Held before = held.get(lease.shard());
+    HeldLease before = heldLease.get(lease.shard());
     if (before == null || !before.lease().equals(lease) || before.released()) {
       return false;
     }
     if (!leads) {
       release(lease);
     } else if (!before.address().equals(address)) {
-      held.replace(lease.shard(), before, new Held(lease, address, false));
+      heldLease.replace(lease.shard(), before, new HeldLease(lease, address, false));
       onChange.run();
     }
     return leads;
   }
 
-  /**
-   * Transfers the leadership, because no server may acquire the same epoch twice.
-   */
+  /** Transfers the leadership, because no server may acquire the same epoch twice. */
   @Override
   public void release(ShardLease lease) {
-    Held before = held.get(lease.shard());
+    HeldLease before = heldLease.get(lease.shard());
     if (before != null && before.lease().equals(lease) && !before.released()) {
-      held.replace(lease.shard(), before, new Held(lease, "", true));
+      heldLease.replace(lease.shard(), before, new HeldLease(lease, "", true));
       ShardGroup group = groups.get(lease.shard());
-      group.handOver(lease.epoch(), successor.apply(group));
+      group.transferLeadership(lease.epoch(), successor.apply(group));
       onChange.run();
     }
   }
 
-  /**
-   * Returns this server's status in each shard, for reporting to the other members.
-   */
-  List<MemberState.Standing> standings() {
-    List<MemberState.Standing> all = new ArrayList<>();
+  /** Returns this server's status in each shard, for reporting to the other members. */
+  List<MemberState.ShardStatus> shardStatuses() {
+    List<MemberState.ShardStatus> all = new ArrayList<>();
     for (int shard = 0; shard < groups.size(); shard++) {
       ShardGroup group = groups.get(shard);
-      Held mine = held.get(shard);
+      HeldLease mine = heldLease.get(shard);
       long end = group.end();
       all.add(
           mine != null && leads(group, mine)
-              ? new MemberState.Standing(
+              ? new MemberState.ShardStatus(
                   shard,
                   mine.lease().epoch(),
                   mine.address(),
                   end,
-                  MemberState.Keeps.STORE,
-                  group.fitness())
-              : new MemberState.Standing(shard, 0, "", end, group.keeps(), group.fitness()));
+                  MemberState.ReplicaKind.STORE,
+                  group.leaderFitness())
+              : new MemberState.ShardStatus(
+                  shard, 0, "", end, group.replicaKind(), group.leaderFitness()));
     }
     return all;
   }
 
-  private static boolean leads(ShardGroup group, Held mine) {
+  private static boolean leads(ShardGroup group, HeldLease mine) {
     return !mine.released()
-        && group.proposer().filter(now -> now.epoch() == mine.lease().epoch()).isPresent();
+        && group.leaderProposer().filter(now -> now.epoch() == mine.lease().epoch()).isPresent();
   }
 }

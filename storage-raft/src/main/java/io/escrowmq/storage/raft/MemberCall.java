@@ -5,61 +5,52 @@ import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.Bytes;
 import java.io.IOException;
 
-/**
- * The requests that members send to each other in addition to JRaft's protocol.
- */
+/** The requests that members send to each other in addition to JRaft's protocol. */
 sealed interface MemberCall {
 
-  /**
-   * A heartbeat with the caller's state. The response is the receiver's state.
-   */
-  record Greet(MemberState state) implements MemberCall {}
+  /** A heartbeat with the caller's state. The response is the receiver's state. */
+  record Heartbeat(MemberState state) implements MemberCall {}
 
-  /**
-   * Requests the member's history of a shard. The response is a {@link History}.
-   */
+  /** Requests the member's history of a shard. The response is a {@link History}. */
   record AskHistory(int shard) implements MemberCall {}
 
   /**
-   * Asks the leader to make the caller a voter again, after the caller lost its data and votes. If the caller has no data yet ({@code empty}), its former incarnation is removed; otherwise it is waiting to be added.
+   * Asks the leader to make the caller a voter again, after the caller lost its data and votes. If
+   * the caller has no data yet ({@code empty}), its former incarnation is removed; otherwise it is
+   * waiting to be added.
    */
   record Join(int shard, String peer, boolean empty) implements MemberCall {}
 
   /**
-   * Requests log frames. The response is a log chunk, which is empty and positioned at the log's start if the log starts later.
+   * Requests log frames. The response is a log chunk, which is empty and positioned at the log's
+   * start if the log starts later.
    */
   record ReadLog(int shard, long from, int bytes) implements MemberCall {}
 
-  /**
-   * Requests a copy of the shard's files. The response identifies the copy and lists its files.
-   */
+  /** Requests a copy of the shard's files. The response identifies the copy and lists its files. */
   record BeginCopy(int shard) implements MemberCall {}
 
-  /**
-   * Requests a part of a copied file. The response is its bytes.
-   */
+  /** Requests a part of a copied file. The response is its bytes. */
   record ReadCopy(int shard, long copy, String file, long offset, int bytes)
       implements MemberCall {}
 
-  /**
-   * Releases a copy that is no longer needed.
-   */
+  /** Releases a copy that is no longer needed. */
   record EndCopy(int shard, long copy) implements MemberCall {}
 
   /**
-   * Requests the rows after a key, which is empty to start at the first row. The response is a {@link RowPage}.
+   * Requests the rows after a key, which is empty to start at the first row. The response is a
+   * {@link RowPage}.
    */
   record ReadRows(int shard, String table, Bytes prefix, Bytes after, int limit)
       implements MemberCall {}
 
   /**
-   * Requests the names of the non-empty tables. The response is a {@link RowPage} with the names as keys.
+   * Requests the names of the non-empty tables. The response is a {@link RowPage} with the names as
+   * keys.
    */
   record ListTables(int shard) implements MemberCall {}
 
-  /**
-   * Returns the shard that the request refers to, or -1 if there is none.
-   */
+  /** Returns the shard that the request refers to, or -1 if there is none. */
   default int shard() {
     return -1;
   }
@@ -67,7 +58,7 @@ sealed interface MemberCall {
   default byte[] encode() {
     ByteWriter out = new ByteWriter();
     switch (this) {
-      case Greet(MemberState state) -> out.int8(1).raw(state.encode());
+      case Heartbeat(MemberState state) -> out.int8(1).raw(state.encode());
       case AskHistory(int shard) -> out.int8(2).int32(shard);
       case Join(int shard, String peer, boolean empty) ->
           out.int8(3).int32(shard).modifiedUtf8(peer).bool(empty);
@@ -107,7 +98,7 @@ sealed interface MemberCall {
   private static MemberCall read(ByteReader in) throws IOException {
     int kind = in.uint8();
     return switch (kind) {
-      case 1 -> new Greet(MemberState.read(in));
+      case 1 -> new Heartbeat(MemberState.read(in));
       case 2 -> new AskHistory(in.int32());
       case 3 -> new Join(in.int32(), in.modifiedUtf8(), in.bool());
       case 4 -> new ReadLog(in.int32(), in.int64(), in.int32());
@@ -127,13 +118,13 @@ sealed interface MemberCall {
   }
 
   /**
-   * A member's history of a shard. {@code entries} is true if the member has or ever had entries of the replicated log. {@code ready} is true if the member knows that no member had any, and is bootstrapping the group with the others.
+   * A member's history of a shard. {@code entries} is true if the member has or ever had entries of
+   * the replicated log. {@code ready} is true if the member knows that no member had any, and is
+   * bootstrapping the group with the others.
    */
   record History(boolean entries, boolean ready, boolean witness) {
 
-    /**
-     * Creates the history of a member with a store.
-     */
+    /** Creates the history of a member with a store. */
     History(boolean entries, boolean ready) {
       this(entries, ready, false);
     }
@@ -142,9 +133,7 @@ sealed interface MemberCall {
       return new ByteWriter(3).bool(entries).bool(ready).bool(witness).toArray();
     }
 
-    /**
-     * The first protocol version has no witness flag, because it has no witnesses.
-     */
+    /** The first protocol version has no witness flag, because it has no witnesses. */
     static History decode(byte[] bytes) {
       ByteReader in = new ByteReader(bytes);
       return new History(in.bool(), in.bool(), in.hasMore() && in.bool());

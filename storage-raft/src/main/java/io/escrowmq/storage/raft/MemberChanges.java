@@ -22,17 +22,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Changes the {@link MemberList}, one member at a time, on the leader of shard 0. All validation happens before anything changes; the voter sets follow the list afterwards. Thread-safe.
+ * Changes the {@link MemberList}, one member at a time, on the leader of shard 0. All validation
+ * happens before anything changes; the voter sets follow the list afterwards. Thread-safe.
  */
 final class MemberChanges implements StoreMembers {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
-  private static final Duration GREETING = Duration.ofSeconds(2);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(2);
 
-  /**
-   * The lag that is tolerated, because a busy machine occasionally falls behind briefly.
-   */
-  private static final long MOST_BEHIND_MS = Duration.ofSeconds(10).toMillis();
+  /** The lag that is tolerated, because a busy machine occasionally falls behind briefly. */
+  private static final long MAX_LAG_MS = Duration.ofSeconds(10).toMillis();
 
   private final MemberList list;
   private final List<ShardGroup> groups;
@@ -41,34 +40,38 @@ final class MemberChanges implements StoreMembers {
   private final Path directory;
 
   /**
-   * The states are the last reports of all members, with this member's first. The directory holds this member's replicas.
+   * The states are the last reports of all members, with this member's first. The directory holds
+   * this member's replicas.
    */
   MemberChanges(
       MemberList list,
       List<ShardGroup> groups,
-      Transport transport,
+      MemberTransport memberTransport,
       Supplier<List<MemberState>> states,
       Path directory) {
     this.directory = directory;
     this.list = list;
     this.groups = groups;
     this.states = states;
-    this.probe = new Probe(transport, groups.size());
+    this.probe = new Probe(memberTransport, groups.size());
   }
 
   @Override
   public List<String> addresses() {
-    return list.now().members().stream().map(Endpoint::toString).toList();
+    return list.current().members().stream().map(Endpoint::toString).toList();
   }
 
   @Override
   public Optional<Outsider> outsider() {
-    return groups.stream().flatMap(group -> group.outside().stream()).findFirst().map(this::said);
+    return groups.stream()
+        .flatMap(group -> group.exclusion().stream())
+        .findFirst()
+        .map(this::toOutsider);
   }
 
-  private Outsider said(Admission.Outside outside) {
+  private Outsider toOutsider(VoterAdmission.Exclusion exclusion) {
     String self = probe.self().toString();
-    return switch (outside) {
+    return switch (exclusion) {
       case NOT_ADDED ->
           new Outsider(
               "this server, " + self + ", is not a member of the store yet",
@@ -86,26 +89,27 @@ final class MemberChanges implements StoreMembers {
 
   @Override
   public List<Warning> warnings() {
-    List<MemberState> said = states.get();
+    List<MemberState> reported = states.get();
     return Stream.concat(
-            Neighbours.warnings(said).stream(), new WitnessWarnings(list, said).all().stream())
+            PeerSettingsCheck.warnings(reported).stream(),
+            new WitnessWarnings(list, reported).all().stream())
         .toList();
   }
 
   @Override
   public synchronized void add(String member) {
     Endpoint added = address(member);
-    MemberList.Agreed before = list.now();
-    Proposer leading = leading();
+    MemberList.VersionedList before = list.current();
+    LeaderProposer leading = leading();
     if (before.members().contains(added)) {
       throw StorageException.refused(
           member + " is a member already", "'./mq cluster status' says whether it has everything.");
     }
     requireSameVersions();
     if (votesEverywhere(member)) {
-      requireSettled(member); // the member was about to leave, and has lost nothing yet
+      requireNoPendingChange(member); // the member was about to leave, and has lost nothing yet
     } else {
-      requireSettled("");
+      requireNoPendingChange("");
       MemberState state = probe.check(added, before, states.get().getFirst());
       if (state.isWitness()) {
         requirePlaceForWitness();
@@ -113,14 +117,14 @@ final class MemberChanges implements StoreMembers {
     }
     List<Endpoint> members = new ArrayList<>(before.members());
     members.add(added);
-    agree(leading, new MemberList.Agreed(before.version() + 1, members));
+    commitList(leading, new MemberList.VersionedList(before.version() + 1, members));
   }
 
   @Override
   public synchronized void remove(String member) {
     Endpoint removed = address(member);
-    MemberList.Agreed before = list.now();
-    Proposer leading = leading();
+    MemberList.VersionedList before = list.current();
+    LeaderProposer leading = leading();
     List<Endpoint> members = new ArrayList<>(before.members());
     if (!members.remove(removed)) {
       throw StorageException.refused(
@@ -136,10 +140,10 @@ final class MemberChanges implements StoreMembers {
           member + " is the only member with a store: the witness has no messages",
           "Add another one first: './mq cluster member add HOST:PORT'.");
     }
-    requireSettled(removed.toString());
+    requireNoPendingChange(removed.toString());
     requireMajority(removed.toString());
     requireSameVersions();
-    agree(leading, new MemberList.Agreed(before.version() + 1, members));
+    commitList(leading, new MemberList.VersionedList(before.version() + 1, members));
   }
 
   private void requirePlaceForWitness() {
@@ -151,7 +155,8 @@ final class MemberChanges implements StoreMembers {
         });
     if (list.stores().size() < 2) {
       throw StorageException.refused(
-          "a witness has no messages: next to a single member it would only be a second" + " server to wait for",
+          "a witness has no messages: next to a single member it would only be a second"
+              + " server to wait for",
           "Add the second machine with a store first, then the witness.");
     }
   }
@@ -166,7 +171,7 @@ final class MemberChanges implements StoreMembers {
     return address;
   }
 
-  private Proposer leading() {
+  private LeaderProposer leading() {
     return groups
         .getFirst()
         .leadership()
@@ -177,9 +182,10 @@ final class MemberChanges implements StoreMembers {
   }
 
   /**
-   * Allows only one change at a time: every listed member must be a voter in every shard, and no other server may be. Only {@code but} may be in transition.
+   * Allows only one change at a time: every listed member must be a voter in every shard, and no
+   * other server may be. Only {@code except} may be in transition.
    */
-  private void requireSettled(String but) {
+  private void requireNoPendingChange(String except) {
     List<String> members = addresses();
     for (ShardReplicas shard : replicas()) {
       if (shard.leader().isEmpty()) {
@@ -189,7 +195,7 @@ final class MemberChanges implements StoreMembers {
       }
       for (Replica replica : shard.replicas()) {
         boolean leaving = !members.contains(replica.member());
-        if (!replica.member().equals(but) && (leaving || !votes(replica))) {
+        if (!replica.member().equals(except) && (leaving || !votes(replica))) {
           throw StorageException.retriable(
               "another change is in progress: "
                   + replica.member()
@@ -197,8 +203,10 @@ final class MemberChanges implements StoreMembers {
                   + " shard "
                   + shard.shard(),
               leaving
-                  ? "Wait until './mq cluster status' no longer lists that member. If it" + " stays listed, add it again."
-                  : "Wait until './mq cluster status' says that all is well. If that member" + " will never catch up, remove it first.");
+                  ? "Wait until './mq cluster status' no longer lists that member. If it"
+                      + " stays listed, add it again."
+                  : "Wait until './mq cluster status' says that all is well. If that member"
+                      + " will never catch up, remove it first.");
         }
       }
     }
@@ -214,17 +222,15 @@ final class MemberChanges implements StoreMembers {
     return replica.role() == Role.LEADER || replica.role() == Role.FOLLOWER;
   }
 
-  /**
-   * Checks that the remaining members can form a majority on their own.
-   */
+  /** Checks that the remaining members can form a majority on their own. */
   private void requireMajority(String removed) {
-    Set<String> answering = probe.answering(addresses(), states.get().getFirst());
+    Set<String> answering = probe.reachable(addresses(), states.get().getFirst());
     for (ShardReplicas shard : replicas()) {
       List<Replica> staying =
           shard.replicas().stream().filter(it -> !it.member().equals(removed)).toList();
       List<String> absent =
           staying.stream()
-              .filter(it -> !answering.contains(it.member()) || it.behindMs() > MOST_BEHIND_MS)
+              .filter(it -> !answering.contains(it.member()) || it.behindMs() > MAX_LAG_MS)
               .map(Replica::member)
               .toList();
       int needed = staying.size() / 2 + 1;
@@ -238,9 +244,7 @@ final class MemberChanges implements StoreMembers {
     }
   }
 
-  /**
-   * An older version cannot read the log entry that contains the member list.
-   */
+  /** An older version cannot read the log entry that contains the member list. */
   private void requireSameVersions() {
     states.get().stream()
         .filter(state -> state.members().version() < 0 && addresses().contains(state.member()))
@@ -256,46 +260,46 @@ final class MemberChanges implements StoreMembers {
     return ReplicaReport.of(list, states.get()).shards(groups.size());
   }
 
-  private void agree(Proposer leading, MemberList.Agreed next) {
+  private void commitList(LeaderProposer leading, MemberList.VersionedList next) {
     try {
       Object _ =
           leading
               .propose(next.entry())
               .toCompletableFuture()
-              .get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+              .get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw unknown(e);
+      throw unknownOutcome(e);
     } catch (ExecutionException | TimeoutException e) {
-      throw unknown(e);
+      throw unknownOutcome(e);
     }
-    if (!list.now().equals(next)) {
+    if (!list.current().equals(next)) {
       throw StorageException.retriable(
           "the members were changed by another server just now", "Check the member list.");
     }
   }
 
-  private static StorageException unknown(Exception cause) {
+  private static StorageException unknownOutcome(Exception cause) {
     return StorageException.retriable(
         "it is not known whether the members agreed: " + cause.getMessage(),
         "'./mq cluster member list' shows the outcome in a few seconds.",
         cause);
   }
 
-  /**
-   * Queries other servers.
-   */
-  private record Probe(Transport transport, int shards) {
+  /** Queries other servers. */
+  private record Probe(MemberTransport memberTransport, int shards) {
 
     Endpoint self() {
-      return transport.self();
+      return memberTransport.self();
     }
 
     /**
-     * Sends {@code own} to the new server and returns its state. Rejects a server that cannot become a member.
+     * Sends {@code own} to the new server and returns its state. Rejects a server that cannot
+     * become a member.
      */
-    MemberState check(Endpoint added, MemberList.Agreed members, MemberState own) {
-      if (RaftOptions.isHere(added) != members.members().stream().allMatch(RaftOptions::isHere)) {
+    MemberState check(Endpoint added, MemberList.VersionedList members, MemberState own) {
+      if (RaftOptions.isLoopback(added)
+          != members.members().stream().allMatch(RaftOptions::isLoopback)) {
         throw StorageException.refused(
             "members on several machines need addresses that all of them reach, unlike those of "
                 + members.names()
@@ -306,7 +310,8 @@ final class MemberChanges implements StoreMembers {
       }
       try {
         MemberState state =
-            MemberState.decode(transport.ask(added, new MemberCall.Greet(own), PATIENCE));
+            MemberState.decode(
+                memberTransport.request(added, new MemberCall.Heartbeat(own), REQUEST_TIMEOUT));
         if (!state.member().equals(added.toString())) {
           throw StorageException.refused(
               "the server at " + added + " calls itself " + state.member(),
@@ -324,7 +329,8 @@ final class MemberChanges implements StoreMembers {
         if (hasStore(added)) {
           throw StorageException.refused(
               added + " has a store of its own, of other members or of former ones",
-              "If that data is not needed: stop that server, delete the folder raft in its" + " data directory, and start it again.");
+              "If that data is not needed: stop that server, delete the folder raft in its"
+                  + " data directory, and start it again.");
         }
         return state;
       } catch (IOException e) {
@@ -343,15 +349,19 @@ final class MemberChanges implements StoreMembers {
     /**
      * Returns the members that respond right now, because their reports may be several seconds old.
      */
-    Set<String> answering(List<String> members, MemberState own) {
-      return members.stream().filter(member -> answers(member, own)).collect(Collectors.toSet());
+    Set<String> reachable(List<String> members, MemberState own) {
+      return members.stream()
+          .filter(member -> isReachable(member, own))
+          .collect(Collectors.toSet());
     }
 
-    private boolean answers(String member, MemberState own) {
+    private boolean isReachable(String member, MemberState own) {
       Endpoint address = address(member);
       try {
         return address.equals(self())
-            || transport.ask(address, new MemberCall.Greet(own), GREETING).length > 0;
+            || memberTransport.request(address, new MemberCall.Heartbeat(own), HEARTBEAT_TIMEOUT)
+                    .length
+                > 0;
       } catch (IOException e) {
         return false;
       }
@@ -359,8 +369,8 @@ final class MemberChanges implements StoreMembers {
 
     private boolean hasStore(Endpoint added) throws IOException {
       for (int shard = 0; shard < shards; shard++) {
-        MemberCall question = new MemberCall.AskHistory(shard);
-        History history = History.decode(transport.ask(added, question, PATIENCE));
+        MemberCall request = new MemberCall.AskHistory(shard);
+        History history = History.decode(memberTransport.request(added, request, REQUEST_TIMEOUT));
         if (history.entries() || history.ready()) {
           return true;
         }

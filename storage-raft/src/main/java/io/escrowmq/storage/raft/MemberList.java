@@ -18,7 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The members that replicate the store, in the order in which they are preferred leaders of shards. The configured list applies until a change is committed in shard 0's log. Members also send each other the newest list, for those that lack that entry, and report whether they are a witness, which only the witness's own settings say. Both facts are persisted in files. Thread-safe.
+ * The members that replicate the store, in the order in which they are preferred leaders of shards.
+ * The configured list applies until a change is committed in shard 0's log. Members also send each
+ * other the newest list, for those that lack that entry, and report whether they are a witness,
+ * which only the witness's own settings say. Both facts are persisted in files. Thread-safe.
  */
 final class MemberList {
 
@@ -26,33 +29,27 @@ final class MemberList {
 
   private final Optional<Path> file;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-  private volatile Agreed now;
+  private volatile VersionedList current;
 
-  /**
-   * The address of the member that reported itself as a witness, or empty if none did.
-   */
+  /** The address of the member that reported itself as a witness, or empty if none did. */
   private volatile String witness = "";
 
-  /**
-   * Creates a list that is not persisted.
-   */
+  /** Creates a list that is not persisted. */
   MemberList(List<Endpoint> members) {
     this(members, Optional.empty());
   }
 
   private MemberList(List<Endpoint> members, Optional<Path> file) {
-    this.now = new Agreed(0, members);
+    this.current = new VersionedList(0, members);
     this.file = file;
   }
 
-  /**
-   * Loads the list that an earlier run stored in the file, or else uses the configured list.
-   */
+  /** Loads the list that an earlier run stored in the file, or else uses the configured list. */
   static MemberList open(List<Endpoint> configured, Path file) {
     MemberList list = new MemberList(configured, Optional.of(file));
     if (Files.exists(file)) {
       try {
-        list.now = Agreed.parse(Files.readString(file).strip());
+        list.current = VersionedList.parse(Files.readString(file).strip());
       } catch (IOException e) {
         log.warn("{} cannot be read; the member list will come from the other members", file, e);
       }
@@ -73,36 +70,31 @@ final class MemberList {
   }
 
   /**
-   * A version of the member list, valid until there is a newer one. Version 0 is the list in the member's settings.
+   * A version of the member list, valid until there is a newer one. Version 0 is the list in the
+   * member's settings.
    */
-  record Agreed(long version, List<Endpoint> members) {
+  record VersionedList(long version, List<Endpoint> members) {
 
-    /**
-     * Stands for the list of a member whose release takes the list only from its settings.
-     */
-    static final Agreed UNKNOWN = new Agreed(-1, List.of());
+    /** Stands for the list of a member whose release takes the list only from its settings. */
+    static final VersionedList UNKNOWN = new VersionedList(-1, List.of());
 
     private static final int MAGIC = 'E' << 24 | 'M' << 16 | 'L' << 8 | 1;
 
-    Agreed {
+    VersionedList {
       members = List.copyOf(members);
     }
 
-    /**
-     * Formats the list as {@code version host:port,host:port}.
-     */
+    /** Formats the list as {@code version host:port,host:port}. */
     String text() {
       return version + " " + names();
     }
 
-    /**
-     * Formats the members as in the settings.
-     */
+    /** Formats the members as in the settings. */
     String names() {
       return members.stream().map(Endpoint::toString).collect(Collectors.joining(","));
     }
 
-    static Agreed parse(String text) throws IOException {
+    static VersionedList parse(String text) throws IOException {
       int space = text.indexOf(' ');
       List<Endpoint> members = new ArrayList<>();
       try {
@@ -113,24 +105,20 @@ final class MemberList {
             members.add(member);
           }
         }
-        return new Agreed(version, members);
+        return new VersionedList(version, members);
       } catch (NumberFormatException e) {
         throw new IOException("invalid member list: " + text, e);
       }
     }
 
-    /**
-     * Encodes the list as a Raft log entry: the magic "EML" and version 1, then the text.
-     */
+    /** Encodes the list as a Raft log entry: the magic "EML" and version 1, then the text. */
     ByteBuffer entry() {
       byte[] text = text().getBytes(StandardCharsets.UTF_8);
       return ByteBuffer.allocate(Integer.BYTES + text.length).putInt(MAGIC).put(text).flip();
     }
 
-    /**
-     * Decodes the list from a Raft log entry, or returns null if the entry is of another type.
-     */
-    static @Nullable Agreed ofEntry(ByteBuffer entry) {
+    /** Decodes the list from a Raft log entry, or returns null if the entry is of another type. */
+    static @Nullable VersionedList ofEntry(ByteBuffer entry) {
       ByteBuffer in = entry.slice();
       if (in.remaining() < Integer.BYTES || in.getInt() != MAGIC) {
         return null;
@@ -143,41 +131,38 @@ final class MemberList {
     }
   }
 
-  Agreed now() {
-    return now;
+  VersionedList current() {
+    return current;
   }
 
   boolean includes(Endpoint member) {
-    return now.members().contains(member);
+    return current.members().contains(member);
   }
 
-  /**
-   * Returns the members that have a store, in list order.
-   */
+  /** Returns the members that have a store, in list order. */
   List<Endpoint> stores() {
     String known = witness;
-    return now.members().stream().filter(member -> !member.toString().equals(known)).toList();
+    return current.members().stream().filter(member -> !member.toString().equals(known)).toList();
   }
 
-  /**
-   * Returns the witness, if a member has reported itself as one.
-   */
+  /** Returns the witness, if a member has reported itself as one. */
   Optional<Endpoint> witness() {
     String known = witness;
-    return now.members().stream().filter(member -> member.toString().equals(known)).findFirst();
+    return current.members().stream().filter(member -> member.toString().equals(known)).findFirst();
   }
 
   /**
-   * Records whether a member reports itself as a witness. A second witness is ignored while the first is a member; it detects the conflict itself and stays outside the group.
+   * Records whether a member reports itself as a witness. A second witness is ignored while the
+   * first is a member; it detects the conflict itself and stays outside the group.
    */
-  void told(String member, boolean isWitness) {
-    boolean isNews = isWitness ? witness().isEmpty() : member.equals(witness);
-    if (isNews) {
-      note(isWitness ? member : "");
+  void recordWitnessFlag(String member, boolean isWitness) {
+    boolean changed = isWitness ? witness().isEmpty() : member.equals(witness);
+    if (changed) {
+      setWitness(isWitness ? member : "");
     }
   }
 
-  private synchronized void note(String next) {
+  private synchronized void setWitness(String next) {
     if (next.equals(witness)) {
       return;
     }
@@ -194,36 +179,33 @@ final class MemberList {
         });
   }
 
-  /**
-   * Registers a listener for changes of the list. The listener must not block.
-   */
+  /** Registers a listener for changes of the list. The listener must not block. */
   void onChange(Runnable listener) {
     listeners.add(listener);
   }
 
-  /**
-   * Adopts a list if it is newer than the current list.
-   */
-  void offer(Agreed next) {
-    if (next.version() > now.version() && take(next)) {
+  /** Adopts a list if it is newer than the current list. */
+  void offer(VersionedList next) {
+    if (next.version() > current.version() && adopt(next)) {
       listeners.forEach(Runnable::run);
     }
   }
 
-  private synchronized boolean take(Agreed next) {
-    if (next.version() <= now.version()) {
+  private synchronized boolean adopt(VersionedList next) {
+    if (next.version() <= current.version()) {
       return false;
     }
-    now = next;
+    current = next;
     log.info("the members of the store are {}", next.names());
-    file.ifPresent(path -> remember(path, next));
+    file.ifPresent(path -> persist(path, next));
     return true;
   }
 
   /**
-   * Persists the list. A failure affects only the next start, which soon gets the list from the other members.
+   * Persists the list. A failure affects only the next start, which soon gets the list from the
+   * other members.
    */
-  private static void remember(Path path, Agreed next) {
+  private static void persist(Path path, VersionedList next) {
     try {
       SmallFile.write(path, next.text());
     } catch (IOException e) {

@@ -7,117 +7,114 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The state that a member sends to the other members in its heartbeats. The server's name is empty while the server announces nothing, and {@code led} is empty for members of a release that does not report it.
+ * The state that a member sends to the other members in its heartbeats. The server's name is empty
+ * while the server announces nothing, and {@code ledShard} is empty for members of a release that
+ * does not report it.
  */
 record MemberState(
     String member,
     ServerState server,
-    List<Standing> shards,
-    List<Led> led,
-    MemberList.Agreed members) {
+    List<ShardStatus> shards,
+    List<LedShard> ledShard,
+    MemberList.VersionedList members) {
 
-  private static final int MOST_SHARDS = 1024;
-  private static final int MOST_MEMBERS = 64;
+  private static final int MAX_SHARDS = 1024;
+  private static final int MAX_MEMBERS = 64;
 
   MemberState {
     shards = List.copyOf(shards);
-    led = List.copyOf(led);
+    ledShard = List.copyOf(ledShard);
   }
 
   /**
-   * A member's status in one shard. The epoch is 0 unless the member's server has acquired the shard, and the address is empty unless clients can reach the shard there.
+   * A member's status in one shard. The epoch is 0 unless the member's server has acquired the
+   * shard, and the address is empty unless clients can reach the shard there.
    */
-  record Standing(int shard, long epoch, String address, long end, Keeps keeps, Fitness fitness) {
+  record ShardStatus(
+      int shard,
+      long epoch,
+      String address,
+      long end,
+      ReplicaKind replicaKind,
+      LeaderFitness leaderFitness) {
 
-    /**
-     * Creates the status of a member with a store.
-     */
-    Standing(int shard, long epoch, String address, long end) {
-      this(shard, epoch, address, end, Keeps.STORE, Fitness.GOOD);
+    /** Creates the status of a member with a store. */
+    ShardStatus(int shard, long epoch, String address, long end) {
+      this(shard, epoch, address, end, ReplicaKind.STORE, LeaderFitness.GOOD);
     }
 
-    private Standing with(Keeps kept) {
-      return new Standing(shard, epoch, address, end, kept, fitness);
+    private ShardStatus with(ReplicaKind kept) {
+      return new ShardStatus(shard, epoch, address, end, kept, leaderFitness);
     }
 
-    private Standing with(Fitness said) {
-      return new Standing(shard, epoch, address, end, keeps, said);
+    private ShardStatus with(LeaderFitness reported) {
+      return new ShardStatus(shard, epoch, address, end, replicaKind, reported);
     }
   }
 
-  /**
-   * The data that a member keeps of a shard.
-   */
-  enum Keeps {
-    /**
-     * The complete store.
-     */
+  /** The data that a member keeps of a shard. */
+  enum ReplicaKind {
+    /** The complete store. */
     STORE(0),
-    /**
-     * The member is a witness, and has the part of the log that another member lacks.
-     */
+    /** The member is a witness, and has the part of the log that another member lacks. */
     LOG(1),
     /**
-     * The member is a witness, and another member lacks a part of the log that the witness does not have either.
+     * The member is a witness, and another member lacks a part of the log that the witness does not
+     * have either.
      */
     LOG_WITH_GAP(2);
 
     private final byte code;
 
-    Keeps(int code) {
+    ReplicaKind(int code) {
       this.code = (byte) code;
     }
 
-    static Keeps decode(int code) {
-      for (Keeps keeps : values()) {
-        if (keeps.code == code) {
-          return keeps;
+    static ReplicaKind decode(int code) {
+      for (ReplicaKind replicaKind : values()) {
+        if (replicaKind.code == code) {
+          return replicaKind;
         }
       }
       throw new IllegalArgumentException("a member reported an unknown kind of replica: " + code);
     }
   }
 
-  /**
-   * Whether the member is a witness, which has no store.
-   */
+  /** Whether the member is a witness, which has no store. */
   boolean isWitness() {
-    return shards.stream().anyMatch(shard -> shard.keeps() != Keeps.STORE);
+    return shards.stream().anyMatch(shard -> shard.replicaKind() != ReplicaKind.STORE);
   }
 
-  /**
-   * A shard that this member leads in the given epoch.
-   */
-  record Led(int shard, long epoch, List<Follower> followers) {
-    Led {
+  /** A shard that this member leads in the given epoch. */
+  record LedShard(int shard, long epoch, List<Follower> followers) {
+    LedShard {
       followers = List.copyOf(followers);
     }
   }
 
   /**
-   * A leader's view of another member. {@code behindBytes} is -1 if that member has not reported to this leader. {@code behindMs} is how long it has been lagging or unreachable.
+   * A leader's view of another member. {@code behindBytes} is -1 if that member has not reported to
+   * this leader. {@code behindMs} is how long it has been lagging or unreachable.
    */
   record Follower(
       String member, boolean votes, boolean connected, long behindBytes, long behindMs) {}
 
-  /**
-   * Returns this state with the server marked as not accepting shards.
-   */
+  /** Returns this state with the server marked as not accepting shards. */
   MemberState withoutShards() {
     ServerState drained = new ServerState(server.name(), server.address(), server.http(), false);
-    return new MemberState(member, drained, shards, led, members);
+    return new MemberState(member, drained, shards, ledShard, members);
   }
 
   byte[] encode() {
     ByteWriter out = new ByteWriter(256);
     out.modifiedUtf8(member).modifiedUtf8(server.name()).modifiedUtf8(server.address());
     out.modifiedUtf8(server.http()).bool(server.takesShards()).int16(shards.size());
-    for (Standing shard : shards) {
+    for (ShardStatus shard : shards) {
       out.int32(shard.shard()).int64(shard.epoch()).modifiedUtf8(shard.address());
       out.int64(shard.end());
     }
-    out.int16(led.size());
-    for (Led shard : led) {
+    out.int16(ledShard.size());
+    for (LedShard shard : ledShard) {
       out.int32(shard.shard()).int64(shard.epoch()).int8(shard.followers().size());
       for (Follower follower : shard.followers()) {
         out.modifiedUtf8(follower.member()).bool(follower.votes()).bool(follower.connected());
@@ -125,8 +122,8 @@ record MemberState(
       }
     }
     out.modifiedUtf8(members.text());
-    shards.forEach(shard -> out.int8(shard.keeps().code));
-    shards.forEach(shard -> shard.fitness().write(out));
+    shards.forEach(shard -> out.int8(shard.replicaKind().code));
+    shards.forEach(shard -> shard.leaderFitness().write(out));
     return out.toArray();
   }
 
@@ -138,39 +135,41 @@ record MemberState(
     String member = in.modifiedUtf8();
     ServerState server =
         new ServerState(in.modifiedUtf8(), in.modifiedUtf8(), in.modifiedUtf8(), in.bool());
-    int count = count(in.uint16(), MOST_SHARDS, "shards");
-    List<Standing> shards =
-        in.list(count, _ -> new Standing(in.int32(), in.int64(), in.modifiedUtf8(), in.int64()));
+    int count = count(in.uint16(), MAX_SHARDS, "shards");
+    List<ShardStatus> shards =
+        in.list(count, _ -> new ShardStatus(in.int32(), in.int64(), in.modifiedUtf8(), in.int64()));
     // The first version ends here, the second before the members, the third after the members, and
     // the fourth after the replica kinds.
-    List<Led> led =
+    List<LedShard> ledShard =
         in.hasMore()
-            ? in.list(count(in.uint16(), MOST_SHARDS, "shards"), MemberState::readLed)
+            ? in.list(count(in.uint16(), MAX_SHARDS, "shards"), MemberState::readLed)
             : List.of();
-    MemberList.Agreed members =
-        in.hasMore() ? MemberList.Agreed.parse(in.modifiedUtf8()) : MemberList.Agreed.UNKNOWN;
+    MemberList.VersionedList members =
+        in.hasMore()
+            ? MemberList.VersionedList.parse(in.modifiedUtf8())
+            : MemberList.VersionedList.UNKNOWN;
     if (in.hasMore()) {
-      shards.replaceAll(shard -> shard.with(Keeps.decode(in.uint8())));
+      shards.replaceAll(shard -> shard.with(ReplicaKind.decode(in.uint8())));
     }
     if (in.hasMore()) {
-      shards.replaceAll(shard -> shard.with(Fitness.read(in)));
+      shards.replaceAll(shard -> shard.with(LeaderFitness.read(in)));
     }
-    return new MemberState(member, server, shards, led, members);
+    return new MemberState(member, server, shards, ledShard, members);
   }
 
-  private static Led readLed(ByteReader in) {
-    return new Led(
+  private static LedShard readLed(ByteReader in) {
+    return new LedShard(
         in.int32(),
         in.int64(),
         in.list(
-            count(in.uint8(), MOST_MEMBERS, "followers"),
+            count(in.uint8(), MAX_MEMBERS, "followers"),
             _ -> new Follower(in.modifiedUtf8(), in.bool(), in.bool(), in.int64(), in.int64())));
   }
 
-  private static int count(int said, int most, String what) {
-    if (said > most) {
-      throw new IllegalArgumentException("a member has " + said + " " + what);
+  private static int count(int reported, int max, String label) {
+    if (reported > max) {
+      throw new IllegalArgumentException("a member has " + reported + " " + label);
     }
-    return said;
+    return reported;
   }
 }

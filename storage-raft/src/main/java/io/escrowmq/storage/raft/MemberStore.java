@@ -20,22 +20,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member's store on its local disk. The store can be replaced by a copy of another member's files. A corrupt store is moved aside, because the other members have its data. Thread-safe.
+ * A member's store on its local disk. The store can be replaced by a copy of another member's
+ * files. A corrupt store is moved aside, because the other members have its data. Thread-safe.
  */
 final class MemberStore implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(MemberStore.class);
 
-  private static final long ROOM_PAUSE_NANOS = Duration.ofMillis(200).toNanos();
+  private static final long DISK_FULL_RETRY_NANOS = Duration.ofMillis(200).toNanos();
 
   private final GroupSettings settings;
   private final StorageContext context;
   private final BooleanSupplier closing;
 
   /**
-   * Held while the store or its files change, so that a closed member cannot change them afterwards.
+   * Held while the store or its files change, so that a closed member cannot change them
+   * afterwards.
    */
-  private final Lock changing = new ReentrantLock();
+  private final Lock changeLock = new ReentrantLock();
 
   /** Guarded by the lock. */
   private boolean closed;
@@ -56,7 +58,8 @@ final class MemberStore implements AutoCloseable {
   }
 
   /**
-   * Opens the existing store, or an empty store. Corruption is fatal if no other member has a store.
+   * Opens the existing store, or an empty store. Corruption is fatal if no other member has a
+   * store.
    */
   static MemberStore open(GroupSettings settings, StorageContext context, BooleanSupplier closing)
       throws IOException {
@@ -68,18 +71,19 @@ final class MemberStore implements AutoCloseable {
       if (settings.list().stores().size() == 1) {
         throw e;
       }
-      putAside(settings, e);
+      moveAside(settings, e);
       store = ReplicaStore.open(settings.store(), context);
     }
     return new MemberStore(settings, context, closing, store);
   }
 
-  private static void putAside(GroupSettings settings, StorageException.Corrupt damage)
+  private static void moveAside(GroupSettings settings, StorageException.Corrupt damage)
       throws IOException {
     Path directory = settings.store().directory();
     Path damaged = beside(settings, ".damaged");
     log.error(
-        "{} is damaged here and will be fetched from the other members again; its files" + " stay in {} until you delete them",
+        "{} is damaged here and will be fetched from the other members again; its files"
+            + " stay in {} until you delete them",
         settings.group(),
         damaged,
         damage);
@@ -88,7 +92,8 @@ final class MemberStore implements AutoCloseable {
   }
 
   /**
-   * Returns the folder for the copies that this member makes for other members, in the store's file system.
+   * Returns the folder for the copies that this member makes for other members, in the store's file
+   * system.
    */
   static Path outgoing(GroupSettings settings) {
     return beside(settings, ".copy");
@@ -103,37 +108,37 @@ final class MemberStore implements AutoCloseable {
     return directory.resolveSibling(directory.getFileName() + suffix);
   }
 
-  /**
-   * Returns the open store, which is a different object after {@link #replace}.
-   */
+  /** Returns the open store, which is a different object after {@link #replace}. */
   ReplicaStore current() {
     return current;
   }
 
   /**
-   * Appends to the log, waiting while the disk is full. Meanwhile the other members continue, and retain the log that this member lacks. The addition is retried after it has thrown {@link StorageException.Full}.
+   * Appends to the log, waiting while the disk is full. Meanwhile the other members continue, and
+   * retain the log that this member lacks. The addition is retried after it has thrown {@link
+   * StorageException.Full}.
    */
   void add(Consumer<ReplicaStore> addition) {
     while (!tryAdd(addition)) {
       if (isEnding()) {
         throw new StorageException.Closed();
       }
-      LockSupport.parkNanos(this, ROOM_PAUSE_NANOS);
+      LockSupport.parkNanos(this, DISK_FULL_RETRY_NANOS);
     }
   }
 
   private boolean tryAdd(Consumer<ReplicaStore> addition) {
-    changing.lock();
+    changeLock.lock();
     try {
       checkOpen();
       addition.accept(current);
-      noteRoom();
+      onSpaceAvailable();
       return true;
     } catch (StorageException.Full e) {
-      noteFull(e);
+      onDiskFull(e);
       return false;
     } finally {
-      changing.unlock();
+      changeLock.unlock();
     }
   }
 
@@ -154,14 +159,12 @@ final class MemberStore implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the reason why this member is falling behind, if its disk is full.
-   */
-  Optional<StorageException.Full> waitsForRoom() {
+  /** Returns the reason why this member is falling behind, if its disk is full. */
+  Optional<StorageException.Full> diskFull() {
     return Optional.ofNullable(full);
   }
 
-  private void noteFull(StorageException.Full reason) {
+  private void onDiskFull(StorageException.Full reason) {
     if (full == null) {
       log.warn(
           "{} waits for disk space and falls behind the other members: {} {}",
@@ -172,14 +175,14 @@ final class MemberStore implements AutoCloseable {
     full = reason;
   }
 
-  private void noteRoom() {
+  private void onSpaceAvailable() {
     if (full != null) {
       full = null;
       log.info("{} has disk space again and catches up", settings.group());
     }
   }
 
-  long roomBytes() throws IOException {
+  long usableBytes() throws IOException {
     return context.disk().usableBytes(settings.store().directory());
   }
 
@@ -190,14 +193,15 @@ final class MemberStore implements AutoCloseable {
   }
 
   /**
-   * Replaces this store with other files and opens them. The store is unchanged if the filler fails.
+   * Replaces this store with other files and opens them. The store is unchanged if the filler
+   * fails.
    */
   void replace(Filler filler) throws IOException {
     Path incoming = incoming(settings);
     FolderTree.delete(incoming);
     filler.fill(incoming);
     Path directory = settings.store().directory();
-    changing.lock();
+    changeLock.lock();
     try {
       checkOpen();
       current.close();
@@ -205,19 +209,19 @@ final class MemberStore implements AutoCloseable {
       Files.move(incoming, directory, StandardCopyOption.ATOMIC_MOVE);
       current = ReplicaStore.open(settings.store(), context);
     } finally {
-      changing.unlock();
+      changeLock.unlock();
     }
   }
 
   @Override
   public void close() {
     end();
-    changing.lock();
+    changeLock.lock();
     try {
       closed = true;
       current.close();
     } finally {
-      changing.unlock();
+      changeLock.unlock();
     }
   }
 }

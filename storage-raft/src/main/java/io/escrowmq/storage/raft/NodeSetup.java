@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.StateMachine;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
-import io.escrowmq.storage.raft.library.MemberParts;
+import io.escrowmq.storage.raft.library.MemberServiceFactory;
 import io.escrowmq.storage.raft.library.SyncTimes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,25 +22,20 @@ final class NodeSetup {
 
   private static final Logger log = LoggerFactory.getLogger(NodeSetup.class);
 
-  /**
-   * The maximum number of in-flight messages to a slow follower, each of up to a megabyte.
-   */
-  private static final int MOST_INFLIGHT = 16;
+  /** The maximum number of in-flight messages to a slow follower, each of up to a megabyte. */
+  private static final int MAX_INFLIGHT = 16;
+
+  /** Installing a snapshot includes catching up with the log, so the timeout must cover that. */
+  private static final int SNAPSHOT_TIMEOUT_MS = 30 * 60 * 1000;
 
   /**
-   * Installing a snapshot includes catching up with the log, so the timeout must cover that.
-   */
-  private static final int SNAPSHOT_PATIENCE_MS = 30 * 60 * 1000;
-
-  /**
-   * Entries are up to a megabyte each, and a new member must be almost fully caught up before it may vote.
+   * Entries are up to a megabyte each, and a new member must be almost fully caught up before it
+   * may vote.
    */
   private static final int CATCH_UP_MARGIN = 16;
 
-  /**
-   * Longer than JRaft needs to finish its work, unless a failing disk blocks it.
-   */
-  private static final Duration END_PATIENCE = Duration.ofSeconds(20);
+  /** Longer than JRaft needs to finish its work, unless a failing disk blocks it. */
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(20);
 
   private NodeSetup() {}
 
@@ -51,19 +46,21 @@ final class NodeSetup {
     options.setSnapshotUri(settings.directory().resolve("snapshot").toString());
     options.setSnapshotIntervalSecs(0); // ShardMember schedules snapshots
     options.setCatchupMargin(CATCH_UP_MARGIN);
-    options.setRpcInstallSnapshotTimeout(SNAPSHOT_PATIENCE_MS);
-    options.setServiceFactory(new MemberParts(syncs));
+    options.setRpcInstallSnapshotTimeout(SNAPSHOT_TIMEOUT_MS);
+    options.setServiceFactory(new MemberServiceFactory(syncs));
     RaftOptions raft = options.getRaftOptions();
-    raft.setMaxReplicatorInflightMsgs(MOST_INFLIGHT);
+    raft.setMaxReplicatorInflightMsgs(MAX_INFLIGHT);
     raft.setSync(true);
     raft.setSyncMeta(true);
     raft.setOpenStatistics(false);
   }
 
   /**
-   * Starts the node from the contents of its directory. Blocks. If the directory is empty, the initial voters are the founders, or none if this member must be added first. A node that fails to start is shut down.
+   * Starts the node from the contents of its directory. Blocks. If the directory is empty, the
+   * initial voters are the founders, or none if this member must be added first. A node that fails
+   * to start is shut down.
    */
-  static void begin(
+  static void start(
       Node node,
       NodeOptions options,
       Configuration founders,
@@ -73,34 +70,34 @@ final class NodeSetup {
     options.setInitialConf(founders);
     options.setFsm(machine);
     if (!node.init(options)) {
-      end(node);
-      Throwable why = failure.get();
+      shutDown(node);
+      Throwable cause = failure.get();
       throw new IOException(
-          node.getGroupId() + " cannot be opened here" + (why == null ? "" : ": " + why), why);
+          node.getGroupId() + " cannot be opened here" + (cause == null ? "" : ": " + cause),
+          cause);
     }
   }
 
   /**
-   * Shuts the node down. Blocks. JRaft can wait indefinitely, so a node that hangs is abandoned with its files closed, which allows the member to be reopened.
+   * Shuts the node down. Blocks. JRaft can wait indefinitely, so a node that hangs is abandoned
+   * with its files closed, which allows the member to be reopened.
    */
-  static void end(Node node) {
-    end(node, END_PATIENCE);
+  static void shutDown(Node node) {
+    shutDown(node, SHUTDOWN_TIMEOUT);
   }
 
-  /**
-   * Shuts the node down with the given timeout. For tests.
-   */
-  static void end(Node node, Duration patience) {
+  /** Shuts the node down with the given timeout. For tests. */
+  static void shutDown(Node node, Duration timeout) {
     node.shutdown();
     Thread ending =
         Thread.ofPlatform().daemon().name(node.getGroupId() + "-end").start(() -> join(node));
     try {
-      if (!ending.join(patience)) {
+      if (!ending.join(timeout)) {
         log.error(
             "{} has not stopped within {} s and is abandoned, so that it can be opened again",
             node.getGroupId(),
-            patience.toSeconds());
-        if (node.getOptions().getServiceFactory() instanceof MemberParts parts) {
+            timeout.toSeconds());
+        if (node.getOptions().getServiceFactory() instanceof MemberServiceFactory parts) {
           parts.closeFiles();
         }
       }
@@ -117,9 +114,7 @@ final class NodeSetup {
     }
   }
 
-  /**
-   * Describes the node's state, for diagnostics.
-   */
+  /** Describes the node's state, for diagnostics. */
   static String describe(Node node) {
     return "node "
         + node.getNodeState()
@@ -133,9 +128,7 @@ final class NodeSetup {
         + node.getLastAppliedLogIndex();
   }
 
-  /**
-   * Returns the location of JRaft's log within its directory.
-   */
+  /** Returns the location of JRaft's log within its directory. */
   static Path log(Path directory) {
     return directory.resolve("entries");
   }

@@ -3,45 +3,35 @@ package io.escrowmq.storage.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open member of a shard's group, with a store or as a witness. The thread of its {@link ShardGroup} opens, maintains and closes it. The query methods are thread-safe.
+ * An open member of a shard's group, with a store or as a witness. The thread of its {@link
+ * ShardGroup} opens, maintains and closes it. The query methods are thread-safe.
  */
 sealed interface OpenMember extends AutoCloseable permits ShardMember, WitnessMember {
 
   /**
-   * Performs periodic maintenance. Called several times per election timeout; a positive {@code lateMs} is the delay of this call. Blocks only briefly.
+   * Performs periodic maintenance. Called several times per election timeout; a positive {@code
+   * lateMs} is the delay of this call. Blocks only briefly.
    */
-  void care(long lateMs);
+  void maintain(long lateMs);
 
-  /**
-   * Returns the failure that requires the member to be reopened, or null.
-   */
+  /** Returns the failure that requires the member to be reopened, or null. */
   @Nullable Throwable failure();
 
   boolean leads();
 
-  /**
-   * Whether the member has or ever had entries of the replicated log.
-   */
+  /** Whether the member has or ever had entries of the replicated log. */
   boolean hasEntries();
 
-  /**
-   * Returns the log position up to which the member has the committed log.
-   */
+  /** Returns the log position up to which the member has the committed log. */
   long end();
 
-  /**
-   * Returns the kind of data that the member keeps up to that position.
-   */
-  MemberState.Keeps keeps();
+  /** Returns the kind of data that the member keeps up to that position. */
+  MemberState.ReplicaKind replicaKind();
 
-  /**
-   * Describes the member's state, for diagnostics.
-   */
+  /** Describes the member's state, for diagnostics. */
   String describe();
 
-  /**
-   * Stops participating in the group.
-   */
+  /** Stops participating in the group. */
   @Override
   void close();
 }

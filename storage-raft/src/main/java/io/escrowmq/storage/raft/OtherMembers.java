@@ -14,31 +14,30 @@ import org.jspecify.annotations.Nullable;
  * Requests missing data from the other members of a shard's group, until this member is stopped.
  */
 record OtherMembers(
-    GroupSettings settings, Transport transport, BooleanSupplier stopped, TimeSource clock) {
+    GroupSettings settings,
+    MemberTransport memberTransport,
+    BooleanSupplier stopped,
+    TimeSource clock) {
 
   /**
    * Another member may have the data too, and a member that has lost its network never responds.
    */
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
-  /**
-   * Covers linking or copying all files of a store.
-   */
-  private static final Duration COPY_PATIENCE = Duration.ofSeconds(60);
+  /** Covers linking or copying all files of a store. */
+  private static final Duration COPY_TIMEOUT = Duration.ofSeconds(60);
 
-  /**
-   * Returns all other members, with or without a store.
-   */
+  /** Returns all other members, with or without a store. */
   List<Endpoint> all() {
-    return settings.members().stream().filter(member -> !member.equals(transport.self())).toList();
+    return settings.members().stream()
+        .filter(member -> !member.equals(memberTransport.self()))
+        .toList();
   }
 
-  /**
-   * Returns the other members that have a store, with the leader last if it is known.
-   */
+  /** Returns the other members that have a store, with the leader last if it is known. */
   List<Endpoint> leaderLast(@Nullable PeerId leader) {
     List<Endpoint> others = new ArrayList<>(settings.list().stores());
-    others.remove(transport.self());
+    others.remove(memberTransport.self());
     if (leader != null && others.remove(leader.getEndpoint())) {
       others.addLast(leader.getEndpoint());
     }
@@ -48,41 +47,41 @@ record OtherMembers(
   /**
    * Sends a request to a member. Blocks. Throws if the member does not respond or reports an error.
    */
-  byte[] ask(Endpoint member, MemberCall call) throws IOException {
+  byte[] request(Endpoint member, MemberCall call) throws IOException {
     if (stopped.getAsBoolean()) {
       throw new IOException("this member is being closed");
     }
     boolean copies = call instanceof MemberCall.BeginCopy;
-    return transport.ask(member, call, copies ? COPY_PATIENCE : PATIENCE);
+    return memberTransport.request(member, call, copies ? COPY_TIMEOUT : REQUEST_TIMEOUT);
   }
 
-  /**
-   * Requests one part of a large transfer, and adjusts the size of the next part.
-   */
-  byte[] ask(Endpoint member, MemberCall call, PartSize size) throws IOException {
+  /** Requests one part of a large transfer, and adjusts the size of the next part. */
+  byte[] request(Endpoint member, MemberCall call, PartSize size) throws IOException {
     long began = clock.nanos();
-    byte[] part = ask(member, call);
-    size.came(part.length, Duration.ofNanos(clock.nanos() - began));
+    byte[] part = request(member, call);
+    size.onReceived(part.length, Duration.ofNanos(clock.nanos() - began));
     return part;
   }
 
   /**
-   * Adapts the size of each request to the amount that recently arrived in one second. Parts of a fixed size would always time out on a slow link or a busy machine, and abandoned parts delay later ones.
+   * Adapts the size of each request to the amount that recently arrived in one second. Parts of a
+   * fixed size would always time out on a slow link or a busy machine, and abandoned parts delay
+   * later ones.
    */
   static final class PartSize {
-    private static final int LEAST_BYTES = 64 << 10;
-    private static final int MOST_BYTES = 4 << 20;
-    private static final Duration WANTED = Duration.ofSeconds(1);
+    private static final int MIN_BYTES = 64 << 10;
+    private static final int MAX_BYTES = 4 << 20;
+    private static final Duration TARGET_DURATION = Duration.ofSeconds(1);
 
-    private int bytes = LEAST_BYTES;
+    private int bytes = MIN_BYTES;
 
     int bytes() {
       return bytes;
     }
 
-    void came(int sizeBytes, Duration took) {
-      long fitting = sizeBytes * WANTED.toNanos() / Math.max(1, took.toNanos());
-      bytes = Math.clamp(fitting, LEAST_BYTES, Math.min(MOST_BYTES, 2 * bytes));
+    void onReceived(int sizeBytes, Duration took) {
+      long fitting = sizeBytes * TARGET_DURATION.toNanos() / Math.max(1, took.toNanos());
+      bytes = Math.clamp(fitting, MIN_BYTES, Math.min(MAX_BYTES, 2 * bytes));
     }
   }
 }

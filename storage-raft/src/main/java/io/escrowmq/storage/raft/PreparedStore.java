@@ -25,43 +25,44 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A store that was placed in a member's directory before its first start, from a single server or a backup. The member bootstraps the group alone, with the store as its first snapshot. The other members must be running and empty, and join like members that lost their disks.
+ * A store that was placed in a member's directory before its first start, from a single server or a
+ * backup. The member bootstraps the group alone, with the store as its first snapshot. The other
+ * members must be running and empty, and join like members that lost their disks.
  */
 record PreparedStore(OtherMembers others) {
 
   private static final Logger log = LoggerFactory.getLogger(PreparedStore.class);
 
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
   /**
-   * The Raft log starts after this index, which never had an entry, so that every other member needs the snapshot and receives the store.
+   * The Raft log starts after this index, which never had an entry, so that every other member
+   * needs the snapshot and receives the store.
    */
   private static final long FIRST_INDEX = 1;
 
   private static final long FIRST_TERM = 1;
 
-  /**
-   * Has epoch 0, so that the first real leadership is newer.
-   */
+  /** Has epoch 0, so that the first real leadership is newer. */
   private static final EntryId FIRST_ENTRY = new EntryId(0, FIRST_INDEX);
 
-  /**
-   * Whether such a store exists, for a member that has not been admitted to the group yet.
-   */
+  /** Whether such a store exists, for a member that has not been admitted to the group yet. */
   static boolean isIn(GroupSettings settings) {
     return Files.isDirectory(settings.store().directory());
   }
 
   /**
-   * Queries the other members once, and returns the condition that prevents the bootstrap, or an empty string. Throws if another member has data.
+   * Queries the other members once, and returns the condition that prevents the bootstrap, or an
+   * empty string. Throws if another member has data.
    */
   String waitsFor() {
-    List<String> silent = new ArrayList<>();
+    List<String> unreachable = new ArrayList<>();
     List<String> begun = new ArrayList<>();
     for (Endpoint member : others.all()) {
       try {
         MemberCall call = new MemberCall.AskHistory(others.settings().shard());
-        History history = History.decode(others.transport().ask(member, call, PATIENCE));
+        History history =
+            History.decode(others.memberTransport().request(member, call, REQUEST_TIMEOUT));
         if (history.entries()) {
           throw twoStores(member);
         }
@@ -69,11 +70,12 @@ record PreparedStore(OtherMembers others) {
           begun.add(member.toString());
         }
       } catch (IOException e) {
-        silent.add(member.toString());
+        unreachable.add(member.toString());
       }
     }
-    if (!silent.isEmpty()) {
-      return "members that must be there, without data, when this one brings its own: " + silent;
+    if (!unreachable.isEmpty()) {
+      return "members that must be there, without data, when this one brings its own: "
+          + unreachable;
     }
     return begun.isEmpty() ? "" : "members that begin without this one's data: " + begun;
   }
@@ -91,9 +93,10 @@ record PreparedStore(OtherMembers others) {
   }
 
   /**
-   * Makes the Raft log start after the store's contents. Can be repeated until the member has been admitted.
+   * Makes the Raft log start after the store's contents. Can be repeated until the member has been
+   * admitted.
    */
-  void begin(StorageContext context) throws IOException {
+  void bootstrap(StorageContext context) throws IOException {
     GroupSettings settings = others.settings();
     FolderTree.delete(settings.directory());
     ReplicaCheckpoint state;
@@ -126,10 +129,11 @@ record PreparedStore(OtherMembers others) {
   }
 
   /**
-   * Writes a snapshot with this member as the only voter, so that the other members cannot decide anything before they have the store.
+   * Writes a snapshot with this member as the only voter, so that the other members cannot decide
+   * anything before they have the store.
    */
   private void writeSnapshot(ReplicaCheckpoint state) throws IOException {
-    NodeOptions options = others.transport().nodeOptions();
+    NodeOptions options = others.memberTransport().nodeOptions();
     NodeSetup.apply(options, others.settings(), new SyncTimes(TimeSource.system()));
     SnapshotStorage snapshots = options.getServiceFactory().createSnapshotStorage(options);
     if (!snapshots.init(null)) {
@@ -141,7 +145,7 @@ record PreparedStore(OtherMembers others) {
           SnapshotMeta.newBuilder()
               .setLastIncludedIndex(FIRST_INDEX)
               .setLastIncludedTerm(FIRST_TERM)
-              .addPeers(GroupSettings.peer(others.transport().self()).toString())
+              .addPeers(GroupSettings.peer(others.memberTransport().self()).toString())
               .build();
       if (!writer.addFile(SnapshotFile.NAME) || !writer.saveMeta(meta)) {
         throw new IOException("the snapshot in " + writer.getPath() + " is incomplete");

@@ -15,7 +15,7 @@ import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.StoreMembers;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.storage.raft.library.MemberProof;
+import io.escrowmq.storage.raft.library.MemberAuthentication;
 import io.escrowmq.storage.raft.library.MemberSecret;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,19 +27,20 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
 /**
- * One server's part of the replicated store: one port, and a member of every shard's Raft group. A shard is served by the server that leads its group. Thread-safe.
+ * One server's part of the replicated store: one port, and a member of every shard's Raft group. A
+ * shard is served by the server that leads its group. Thread-safe.
  */
 final class RaftCluster implements SharedStore {
 
   private final boolean witness;
-  private final Transport transport;
+  private final MemberTransport memberTransport;
   private final MemberList list;
   private final ConfiguredMembers configured;
   private final MemberChanges changes;
   private final List<ShardGroup> groups;
-  private final Members members;
+  private final MemberHeartbeats memberHeartbeats;
   private final LeaderLeases leases;
-  private final Successors successors;
+  private final SuccessorSelector successorSelector;
   private final Snapshots.OfFiles snapshots;
   private final AtomicReference<Runnable> listener = new AtomicReference<>(() -> {});
 
@@ -48,14 +49,15 @@ final class RaftCluster implements SharedStore {
     TimeSource clock = TimeSource.system();
     this.witness = options.witness();
     this.list = MemberList.open(options.members(), settings.directory().resolve("members"));
-    this.transport =
-        new Transport(options.self(), Optional.of(proof(options, settings.directory(), list)));
+    this.memberTransport =
+        new MemberTransport(
+            options.self(), Optional.of(proof(options, settings.directory(), list)));
     this.configured = new ConfiguredMembers(options.members(), options.self(), list);
     list.onChange(configured::compare);
     this.groups =
         IntStream.range(0, shards)
             .mapToObj(shard -> group(options, settings, shard, shards))
-            .map(group -> new ShardGroup(group, transport, context, clock, this::changed))
+            .map(group -> new ShardGroup(group, memberTransport, context, clock, this::changed))
             .toList();
     this.leases =
         new LeaderLeases(
@@ -63,20 +65,30 @@ final class RaftCluster implements SharedStore {
             options.timing().election().multipliedBy(2),
             this::states,
             this::successor,
-            this::tellOthers);
-    Followers followers = new Followers(groups, list, options.self(), clock);
-    this.members =
-        new Members(
-            transport, list, clock, leases::standings, followers, () -> listener.get().run());
+            this::sendHeartbeats);
+    FollowerLagTracker followerLagTracker =
+        new FollowerLagTracker(groups, list, options.self(), clock);
+    this.memberHeartbeats =
+        new MemberHeartbeats(
+            memberTransport,
+            list,
+            clock,
+            leases::shardStatuses,
+            followerLagTracker,
+            () -> listener.get().run());
     this.changes =
-        new MemberChanges(list, groups, transport, members::states, settings.directory());
-    this.successors = new Successors(members, followers, clock, GroupSettings.peer(options.self()));
+        new MemberChanges(
+            list, groups, memberTransport, memberHeartbeats::states, settings.directory());
+    this.successorSelector =
+        new SuccessorSelector(
+            memberHeartbeats, followerLagTracker, clock, GroupSettings.peer(options.self()));
     this.snapshots =
         witness ? RaftCluster::refuseSnapshot : new ClusterSnapshots(settings.directory(), groups);
   }
 
   /**
-   * Opens the port and the members; leaders are elected afterwards. Throws if an option is invalid, the port is in use, or other members contradict these settings.
+   * Opens the port and the members; leaders are elected afterwards. Throws if an option is invalid,
+   * the port is in use, or other members contradict these settings.
    */
   static RaftCluster open(StorageSettings settings, StorageContext context, int shards) {
     if (Files.exists(directory(settings, shards))) {
@@ -88,16 +100,16 @@ final class RaftCluster implements SharedStore {
         new RaftCluster(RaftOptions.of(settings.options()), settings, context, shards);
     boolean open = false;
     try {
-      cluster.transport.listen(cluster::answer);
-      new Neighbours(cluster.transport, cluster.list, cluster.members::own)
-          .check(cluster.members::hear);
+      cluster.memberTransport.listen(cluster::handle);
+      new PeerSettingsCheck(cluster.memberTransport, cluster.list, cluster.memberHeartbeats::own)
+          .check(cluster.memberHeartbeats::recordState);
       open = true;
     } finally {
       if (!open) {
-        cluster.transport.close();
+        cluster.memberTransport.close();
       }
     }
-    cluster.members.start();
+    cluster.memberHeartbeats.start();
     if (!Files.exists(directory(settings, 0))) {
       cluster.configured.awaitOthers();
     }
@@ -107,9 +119,10 @@ final class RaftCluster implements SharedStore {
   }
 
   /**
-   * Returns the authentication method: certificates, or else a secret that only members on the same machine can read.
+   * Returns the authentication method: certificates, or else a secret that only members on the same
+   * machine can read.
    */
-  private static MemberProof proof(RaftOptions options, Path directory, MemberList list) {
+  private static MemberAuthentication proof(RaftOptions options, Path directory, MemberList list) {
     if (options.tls().isPresent()) {
       return options.tls().get();
     }
@@ -119,22 +132,21 @@ final class RaftCluster implements SharedStore {
           directory,
           self,
           () ->
-              list.now().members().stream()
+              list.current().members().stream()
                   .map(Endpoint::toString)
                   .filter(member -> !member.equals(self))
                   .toList(),
           TimeSource.system());
     } catch (IOException e) {
       throw StorageException.fatal(
-          "the secret with which members authenticate each other cannot be stored: " + e.getMessage(),
+          "the secret with which members authenticate each other cannot be stored: "
+              + e.getMessage(),
           "Make " + directory + " writable for this account.",
           e);
     }
   }
 
-  /**
-   * Returns the directory of a member's replica of a shard.
-   */
+  /** Returns the directory of a member's replica of a shard. */
   static Path directory(StorageSettings settings, int shard) {
     return settings.directory().resolve("shard-" + shard);
   }
@@ -149,41 +161,41 @@ final class RaftCluster implements SharedStore {
         options.timing(),
         options.witness()
             ? Optional.of(
-                new GroupSettings.Witnessing(
-                    options.witnessBytes() / shards, () -> leastEnd(shard)))
+                new GroupSettings.WitnessRetention(
+                    options.witnessBytes() / shards, () -> minStoreEnd(shard)))
             : Optional.empty());
   }
 
-  private long leastEnd(int shard) {
-    return members.leastEnd(shard);
+  private long minStoreEnd(int shard) {
+    return memberHeartbeats.minStoreEnd(shard);
   }
 
-  private byte[] answer(MemberCall call) throws IOException {
-    if (call instanceof MemberCall.Greet(MemberState state)) {
-      return members.greeted(state);
+  private byte[] handle(MemberCall call) throws IOException {
+    if (call instanceof MemberCall.Heartbeat(MemberState state)) {
+      return memberHeartbeats.onHeartbeatRequest(state);
     }
     int shard = call.shard();
     if (shard < 0 || shard >= groups.size()) {
       throw new IOException("there is no shard " + shard + " here; is cluster.shards the same?");
     }
-    return groups.get(shard).answer(call);
+    return groups.get(shard).handle(call);
   }
 
   private void changed() {
     listener.get().run();
-    tellOthers();
+    sendHeartbeats();
   }
 
-  private void tellOthers() {
-    members.tellNow();
+  private void sendHeartbeats() {
+    memberHeartbeats.sendNow();
   }
 
   private List<MemberState> states() {
-    return members.states();
+    return memberHeartbeats.states();
   }
 
   private Optional<PeerId> successor(ShardGroup group) {
-    return successors.next(group);
+    return successorSelector.next(group);
   }
 
   @Override
@@ -193,7 +205,7 @@ final class RaftCluster implements SharedStore {
 
   @Override
   public ServerRegister register() {
-    return members;
+    return memberHeartbeats;
   }
 
   @Override
@@ -201,7 +213,7 @@ final class RaftCluster implements SharedStore {
     ShardGroup group = groups.get(lease.shard());
     return group
         .member()
-        .filter(_ -> group.proposer().filter(now -> now.epoch() == lease.epoch()).isPresent())
+        .filter(_ -> group.leaderProposer().filter(now -> now.epoch() == lease.epoch()).isPresent())
         .map(open -> open.store().storage(lease.epoch()))
         .orElseThrow(() ->
             StorageException.retriable(
@@ -212,7 +224,7 @@ final class RaftCluster implements SharedStore {
   @Override
   public Tables tables(int shard) {
     if (witness) {
-      return new TablesElsewhere(shard, list, transport);
+      return new RemoteTables(shard, list, memberTransport);
     }
     return groups
         .get(shard)
@@ -230,7 +242,7 @@ final class RaftCluster implements SharedStore {
 
   @Override
   public boolean isWantedElsewhere(int shard, boolean leaving) {
-    return successors.isWantedElsewhere(groups.get(shard), leaving);
+    return successorSelector.isWantedElsewhere(groups.get(shard), leaving);
   }
 
   @Override
@@ -255,20 +267,18 @@ final class RaftCluster implements SharedStore {
   }
 
   @Override
-  public void onChange(Runnable wanted) {
-    listener.set(wanted);
+  public void onChange(Runnable changeListener) {
+    listener.set(changeListener);
   }
 
-  /**
-   * Describes the state of each local member, for diagnostics.
-   */
+  /** Describes the state of each local member, for diagnostics. */
   String describe() {
     return String.join("\n", groups.stream().map(ShardGroup::describe).toList());
   }
 
   @Override
   public void close() {
-    members.close();
+    memberHeartbeats.close();
     List<Thread> closing =
         groups.stream()
             .map(group -> Thread.ofPlatform().daemon().name("close").start(group::close))
@@ -280,6 +290,6 @@ final class RaftCluster implements SharedStore {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    transport.close();
+    memberTransport.close();
   }
 }

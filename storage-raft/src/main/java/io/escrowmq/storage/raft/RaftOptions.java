@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine's own settings, as described by the options below, and the settings of the members' commitlogs.
+ * The engine's own settings, as described by the options below, and the settings of the members'
+ * commitlogs.
  */
 record RaftOptions(
     List<Endpoint> members,
@@ -29,26 +30,31 @@ record RaftOptions(
     long witnessBytes,
     Map<String, String> commitLog) {
 
-  /**
-   * If this option is not set, the server fills in its advertised address.
-   */
+  /** If this option is not set, the server fills in its advertised address. */
   static final String ADDRESS = "address";
 
   private static final StorageOption MEMBERS =
       StorageOption.text(
               "members",
               "",
-              "The servers that keep every message, as `host:port,host:port,host:port`:" + " three or five, the same text on all of them. Members communicate with each" + " other on these ports. After `./mq cluster member add` or `remove`, the" + " members use the agreed list instead and log it.")
+              "The servers that keep every message, as `host:port,host:port,host:port`:"
+                  + " three or five, the same text on all of them. Members communicate with each"
+                  + " other on these ports. After `./mq cluster member add` or `remove`, the"
+                  + " members use the agreed list instead and log it.")
           .ifUnset("required by `raft`");
   private static final StorageOption SELF =
       StorageOption.text(
-              ADDRESS, "", "The entry of `members` that denotes this server, if the host alone does not" + " identify it.")
+              ADDRESS,
+              "",
+              "The entry of `members` that denotes this server, if the host alone does not"
+                  + " identify it.")
           .ifUnset("`escrowmq.advertised-address`");
   private static final StorageOption CERTIFICATE =
       StorageOption.text(
               "tls-certificate",
               "",
-              "PEM file of this member's certificate chain. Members authenticate each" + " other; they need no certificates only if all are on one machine.")
+              "PEM file of this member's certificate chain. Members authenticate each"
+                  + " other; they need no certificates only if all are on one machine.")
           .ifUnset("none");
   private static final StorageOption KEY =
       StorageOption.text("tls-key", "", "PEM file of its key: PKCS#8 without a password.")
@@ -57,7 +63,8 @@ record RaftOptions(
       StorageOption.text(
               "tls-authority",
               "",
-              "PEM file of the authority that signs the members' certificates, and nothing" + " else: any holder of such a certificate counts as a member.")
+              "PEM file of the authority that signs the members' certificates, and nothing"
+                  + " else: any holder of such a certificate counts as a member.")
           .ifUnset("none");
   private static final StorageOption ELECTION =
       StorageOption.duration(
@@ -75,7 +82,8 @@ record RaftOptions(
       StorageOption.size(
           "witness-log-bytes",
           10L << 30,
-          "The amount of log that a witness keeps for an absent member, for all shards" + " together. Data beyond this limit has only one copy until that member is back.");
+          "The amount of log that a witness keeps for an absent member, for all shards"
+              + " together. Data beyond this limit has only one copy until that member is back.");
 
   private static final StorageOption CHECKPOINT_BYTES = commitLog("checkpoint-log-bytes");
   private static final StorageOption CHECKPOINT_INTERVAL = commitLog("checkpoint-interval-ms");
@@ -83,23 +91,17 @@ record RaftOptions(
   private static final List<StorageOption> OWN =
       List.of(MEMBERS, SELF, CERTIFICATE, KEY, AUTHORITY, ELECTION, WITNESS, WITNESS_BYTES);
 
-  /**
-   * In the order of the reference page, with the options of the members' commitlogs last.
-   */
+  /** In the order of the reference page, with the options of the members' commitlogs last. */
   static final List<StorageOption> ALL =
       Stream.concat(OWN.stream(), new CommitLogStorageProvider().options().stream()).toList();
 
-  /**
-   * Returns an option that the commitlog also uses, so it is still passed on to the commitlog.
-   */
+  /** Returns an option that the commitlog also uses, so it is still passed on to the commitlog. */
   private static StorageOption commitLog(String key) {
     return new CommitLogStorageProvider()
         .options().stream().filter(option -> option.key().equals(key)).findFirst().orElseThrow();
   }
 
-  /**
-   * Parses a store's options. Throws {@code InvalidOptions} if an option is unknown or invalid.
-   */
+  /** Parses a store's options. Throws {@code InvalidOptions} if an option is unknown or invalid. */
   static RaftOptions of(Map<String, String> options) {
     OptionReader reader = new OptionReader(RaftStorageProvider.ID, options);
     Map<String, String> commitLog = ofCommitLog(options);
@@ -132,9 +134,7 @@ record RaftOptions(
     return witness;
   }
 
-  /**
-   * Returns the options for the members' commitlogs.
-   */
+  /** Returns the options for the members' commitlogs. */
   static Map<String, String> ofCommitLog(Map<String, String> options) {
     Map<String, String> commitLog = new HashMap<>(options);
     OWN.forEach(option -> commitLog.remove(option.key()));
@@ -191,10 +191,11 @@ record RaftOptions(
     String key = reader.text(KEY);
     String authority = reader.text(AUTHORITY);
     if (certificate.isEmpty() && key.isEmpty() && authority.isEmpty()) {
-      if (!members.stream().allMatch(RaftOptions::isHere)) {
+      if (!members.stream().allMatch(RaftOptions::isLoopback)) {
         reader.refuse(
             CERTIFICATE.key(),
-            "is missing, with tls-key and tls-authority: members on several machines must" + " authenticate each other");
+            "is missing, with tls-key and tls-authority: members on several machines must"
+                + " authenticate each other");
       }
       return Optional.empty();
     }
@@ -206,10 +207,8 @@ record RaftOptions(
     }
   }
 
-  /**
-   * Whether the address resolves to a loopback address.
-   */
-  static boolean isHere(Endpoint member) {
+  /** Whether the address resolves to a loopback address. */
+  static boolean isLoopback(Endpoint member) {
     try {
       return InetAddress.getByName(member.getIp()).isLoopbackAddress();
     } catch (UnknownHostException e) {
@@ -218,7 +217,8 @@ record RaftOptions(
   }
 
   /**
-   * Whether the address is literally a loopback address or {@code localhost}, so that the operator clearly meant this machine only.
+   * Whether the address is literally a loopback address or {@code localhost}, so that the operator
+   * clearly meant this machine only.
    */
   static boolean isWrittenAsLocal(Endpoint member) {
     try {
@@ -228,9 +228,7 @@ record RaftOptions(
     }
   }
 
-  /**
-   * Parses {@code host:port}, or returns null if the text is not a valid address.
-   */
+  /** Parses {@code host:port}, or returns null if the text is not a valid address. */
   static @Nullable Endpoint endpoint(String text) {
     int colon = text.lastIndexOf(':');
     try {

@@ -20,7 +20,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Gives offline commands access to a member's directories, in which each shard's store is a commitlog. A store that no server has opened yet becomes the member's initial data ({@link PreparedStore}).
+ * Gives offline commands access to a member's directories, in which each shard's store is a
+ * commitlog. A store that no server has opened yet becomes the member's initial data ({@link
+ * PreparedStore}).
  */
 final class RaftShardFiles implements ShardFiles {
 
@@ -29,16 +31,12 @@ final class RaftShardFiles implements ShardFiles {
   private static final String STORE = "store";
   private static final String AGREEMENT = "agreement";
 
-  /**
-   * Returns the directory of JRaft's files for a shard.
-   */
+  /** Returns the directory of JRaft's files for a shard. */
   static Path agreement(StorageSettings settings, int shard) {
     return RaftCluster.directory(settings, shard).resolve(AGREEMENT);
   }
 
-  /**
-   * Returns the settings of a shard's commitlog.
-   */
+  /** Returns the settings of a shard's commitlog. */
   static StorageSettings store(StorageSettings settings, int shard) {
     return new StorageSettings(
         RaftCluster.directory(settings, shard).resolve(STORE),
@@ -87,7 +85,9 @@ final class RaftShardFiles implements ShardFiles {
       }
       if (new ReceivedLog(agreement).goesBeyond(end)) {
         throw StorageException.refused(
-            PREFIX + shard + " was stopped before this member knew whether all its entries were committed",
+            PREFIX
+                + shard
+                + " was stopped before this member knew whether all its entries were committed",
             "Start the servers, wait until './mq cluster status' says that all is well, and stop"
                 + " them; or have a running server make a backup, and restore that.");
       }
@@ -97,7 +97,7 @@ final class RaftShardFiles implements ShardFiles {
 
   @Override
   public Storage fill(StorageSettings settings, StorageContext context, int shard) {
-    refuseBegun(settings, shard);
+    requireNeverStarted(settings, shard);
     return new CommitLogStorageProvider().open(store(settings, shard), context);
   }
 
@@ -106,7 +106,7 @@ final class RaftShardFiles implements ShardFiles {
     if (!engine.equals(CommitLogStorageProvider.ID)) {
       return false;
     }
-    refuseBegun(settings, shard);
+    requireNeverStarted(settings, shard);
     Path directory = RaftCluster.directory(settings, shard);
     Path store = directory.resolve(STORE);
     if (Files.exists(store)) {
@@ -128,13 +128,15 @@ final class RaftShardFiles implements ShardFiles {
   }
 
   /**
-   * Rejects a shard on which a server has already run, because data written there now would never reach the other members.
+   * Rejects a shard on which a server has already run, because data written there now would never
+   * reach the other members.
    */
-  private static void refuseBegun(StorageSettings settings, int shard) {
+  private static void requireNeverStarted(StorageSettings settings, int shard) {
     if (Files.isDirectory(agreement(settings, shard))) {
       throw StorageException.refused(
           "a server was started on " + settings.directory() + " already, and has " + PREFIX + shard,
-          "Data can be copied only to servers without data. Stop all servers, move their" + " directories away, copy again here, and start them.");
+          "Data can be copied only to servers without data. Stop all servers, move their"
+              + " directories away, copy again here, and start them.");
     }
   }
 

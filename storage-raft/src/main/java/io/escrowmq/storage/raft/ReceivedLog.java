@@ -7,22 +7,25 @@ import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.storage.commitlog.replica.LogPiece;
-import io.escrowmq.storage.raft.library.LibraryLog;
+import io.escrowmq.storage.commitlog.replica.LogChunk;
+import io.escrowmq.storage.raft.library.EntryLogStorage;
 import io.escrowmq.storage.raft.library.SyncTimes;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * The entries that a stopped member has received and synced, committed or not, in JRaft's directory.
+ * The entries that a stopped member has received and synced, committed or not, in JRaft's
+ * directory.
  */
 record ReceivedLog(Path directory) {
 
   /**
-   * Whether the newest valid chunk extends beyond the given log position. If so, the member stopped before applying that chunk, which may have been acknowledged.
+   * Whether the newest valid chunk extends beyond the given log position. If so, the member stopped
+   * before applying that chunk, which may have been acknowledged.
    */
   boolean goesBeyond(long end) {
-    LogStorage log = new LibraryLog(NodeSetup.log(directory), new SyncTimes(TimeSource.system()));
+    LogStorage log =
+        new EntryLogStorage(NodeSetup.log(directory), new SyncTimes(TimeSource.system()));
     LogStorageOptions options = new LogStorageOptions();
     options.setGroupId(directory.toString());
     options.setConfigurationManager(new ConfigurationManager());
@@ -35,8 +38,8 @@ record ReceivedLog(Path directory) {
     try {
       for (long index = log.getLastLogIndex(); index >= log.getFirstLogIndex(); index--) {
         LogEntry entry = log.getEntry(index);
-        if (entry != null && hasPiece(entry)) {
-          LogPiece piece = PieceCodec.decode(entry.getData());
+        if (entry != null && hasData(entry)) {
+          LogChunk piece = LogChunkCodec.decode(entry.getData());
           if (piece.epoch() == entry.getId().getTerm()) {
             return piece.to() > end;
           }
@@ -48,7 +51,7 @@ record ReceivedLog(Path directory) {
     }
   }
 
-  private static boolean hasPiece(LogEntry entry) {
+  private static boolean hasData(LogEntry entry) {
     ByteBuffer data = entry.getData();
     return data != null && data.hasRemaining();
   }

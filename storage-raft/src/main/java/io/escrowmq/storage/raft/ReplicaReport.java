@@ -15,19 +15,18 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Reports each shard's replicas from the last states of the reachable members. The leader's view takes precedence.
+ * Reports each shard's replicas from the last states of the reachable members. The leader's view
+ * takes precedence.
  */
 record ReplicaReport(
     List<Endpoint> members, Optional<Endpoint> witness, Map<String, MemberState> states) {
 
-  /**
-   * A member that reports itself as a shard's leader.
-   */
-  private record Leader(String member, MemberState.Led shard) {}
+  /** A member that reports itself as a shard's leader. */
+  private record Leader(String member, MemberState.LedShard shard) {}
 
   static ReplicaReport of(MemberList list, List<MemberState> states) {
     return new ReplicaReport(
-        list.now().members(),
+        list.current().members(),
         list.witness(),
         states.stream()
             .collect(
@@ -41,7 +40,8 @@ record ReplicaReport(
   private ShardReplicas shard(int shard) {
     Optional<Leader> leader =
         states.values().stream()
-            .flatMap(state -> state.led().stream().map(led -> new Leader(state.member(), led)))
+            .flatMap(state ->
+                state.ledShard().stream().map(ledShard -> new Leader(state.member(), ledShard)))
             .filter(known -> known.shard().shard() == shard)
             .max(Comparator.comparingLong(known -> known.shard().epoch()));
     Set<String> all = new LinkedHashSet<>();
@@ -55,13 +55,14 @@ record ReplicaReport(
     return states.values().stream()
         .flatMap(state ->
             state.shards().stream()
-                .filter(part -> part.shard() == shard && !part.fitness().takesMessages())
-                .map(part -> Map.entry(state.member(), part.fitness().refuses())))
+                .filter(part -> part.shard() == shard && !part.leaderFitness().acceptsMessages())
+                .map(part -> Map.entry(state.member(), part.leaderFitness().refusalReason())))
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
   /**
-   * Adds removed members, which keep their vote or leadership until the other members have taken over.
+   * Adds removed members, which keep their vote or leadership until the other members have taken
+   * over.
    */
   private static void addFormer(Leader leader, Set<String> all) {
     all.add(leader.member());

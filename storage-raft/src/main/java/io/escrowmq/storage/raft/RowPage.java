@@ -11,33 +11,30 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A page of a shard's table rows in key order, for another member. {@code more} is true if some rows did not fit.
+ * A page of a shard's table rows in key order, for another member. {@code more} is true if some
+ * rows did not fit.
  */
 record RowPage(List<TableRow> rows, boolean more) {
 
-  /**
-   * A page ends with the row that reaches this size.
-   */
-  private static final int ENOUGH_BYTES = 2 << 20;
+  /** A page ends with the row that reaches this size. */
+  private static final int TARGET_BYTES = 2 << 20;
 
-  private static final int MOST_ROWS = 10_000;
+  private static final int MAX_ROWS = 10_000;
 
   RowPage {
     rows = List.copyOf(rows);
   }
 
-  /**
-   * Builds the response of a member with a store.
-   */
+  /** Builds the response of a member with a store. */
   static RowPage of(Tables tables, MemberCall.ReadRows call) {
     Optional<Bytes> after =
         call.after().equals(Bytes.EMPTY) ? Optional.empty() : Optional.of(call.after());
-    int limit = Math.clamp(call.limit(), 0, MOST_ROWS);
+    int limit = Math.clamp(call.limit(), 0, MAX_ROWS);
     List<TableRow> found = tables.scan(call.table(), call.prefix(), after, limit);
     List<TableRow> fitting = new ArrayList<>();
     int bytes = 0;
     for (TableRow row : found) {
-      if (bytes < ENOUGH_BYTES) {
+      if (bytes < TARGET_BYTES) {
         fitting.add(row);
         bytes += row.key().size() + row.value().size();
       }
@@ -46,9 +43,7 @@ record RowPage(List<TableRow> rows, boolean more) {
     return new RowPage(fitting, isCut || (found.size() == limit && limit < call.limit()));
   }
 
-  /**
-   * Returns a page with the table names as keys.
-   */
+  /** Returns a page with the table names as keys. */
   static RowPage ofNames(Tables tables) {
     return new RowPage(
         tables.names().stream()

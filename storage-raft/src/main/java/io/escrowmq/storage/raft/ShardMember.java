@@ -12,7 +12,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
-import io.escrowmq.storage.raft.library.LoyalNode;
+import io.escrowmq.storage.raft.library.LeaderStickyNode;
 import io.escrowmq.storage.raft.library.MemberOptions;
 import io.escrowmq.storage.raft.library.SyncTimes;
 import java.io.IOException;
@@ -21,9 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * An open member with a store: the store, the JRaft node, and the components that connect them.
- */
+/** An open member with a store: the store, the JRaft node, and the components that connect them. */
 final class ShardMember implements OpenMember {
 
   private static final Logger log = LoggerFactory.getLogger(ShardMember.class);
@@ -31,76 +29,80 @@ final class ShardMember implements OpenMember {
   private final GroupSettings settings;
   private final Node node;
   private final MemberStore store;
-  private final ShardMachine machine;
-  private final ElectionPace pace;
-  private final Voters voters;
+  private final ShardStateMachine machine;
+  private final ElectionTimeoutTuner electionTuner;
+  private final VoterManager voterManager;
   private final FollowerConnections connections;
-  private final Fitness.Watch fitness;
-  private final Checkpoints checkpoints;
+  private final LeaderFitness.Monitor fitness;
+  private final CheckpointScheduler checkpointScheduler;
   private volatile boolean closing;
 
   private ShardMember(
       GroupSettings settings,
       Node node,
       MemberStore store,
-      ShardMachine machine,
-      ElectionPace pace,
+      ShardStateMachine machine,
+      ElectionTimeoutTuner electionTuner,
       TimeSource clock) {
-    this.fitness = new Fitness.Watch(pace.syncs(), clock);
-    this.checkpoints = new Checkpoints(settings, node, clock);
+    this.fitness = new LeaderFitness.Monitor(electionTuner.syncs(), clock);
+    this.checkpointScheduler = new CheckpointScheduler(settings, node, clock);
     this.settings = settings;
-    this.pace = pace;
+    this.electionTuner = electionTuner;
     this.node = node;
-    this.voters = new Voters(settings, node, clock);
+    this.voterManager = new VoterManager(settings, node, clock);
     this.connections = new FollowerConnections(settings, node, clock);
     this.store = store;
     this.machine = machine;
   }
 
   /**
-   * Opens a member on its store. Blocks, including while missing data is fetched from other members.
+   * Opens a member on its store. Blocks, including while missing data is fetched from other
+   * members.
    */
   static ShardMember open(
       GroupSettings settings,
       Configuration founders,
       MemberStore store,
-      Transport transport,
-      Surroundings around)
+      MemberTransport memberTransport,
+      MemberContext memberContext)
       throws IOException {
-    PeerId self = GroupSettings.peer(transport.self());
-    LoyalNode node = new LoyalNode(settings.group(), self, around.clock());
+    PeerId self = GroupSettings.peer(memberTransport.self());
+    LeaderStickyNode node = new LeaderStickyNode(settings.group(), self, memberContext.clock());
     CatchUp catchUp =
-        new CatchUp(store, new OtherMembers(settings, transport, store::isEnding, around.clock()));
-    ShardMachine machine =
-        new ShardMachine(settings, node, catchUp, around.clock(), around.wakeUp());
-    MemberOptions options = transport.nodeOptions();
-    SyncTimes syncs = new SyncTimes(around.clock());
+        new CatchUp(
+            store,
+            new OtherMembers(settings, memberTransport, store::isEnding, memberContext.clock()));
+    ShardStateMachine machine =
+        new ShardStateMachine(
+            settings, node, catchUp, memberContext.clock(), memberContext.wakeUp());
+    MemberOptions options = memberTransport.nodeOptions();
+    SyncTimes syncs = new SyncTimes(memberContext.clock());
     NodeSetup.apply(options, settings, syncs);
-    var pace = new ElectionPace(node, options, syncs);
-    ShardMember member = new ShardMember(settings, node, store, machine, pace, around.clock());
-    NodeSetup.begin(node, options, founders, machine, machine::failure);
+    var electionTuner = new ElectionTimeoutTuner(node, options, syncs);
+    ShardMember member =
+        new ShardMember(settings, node, store, machine, electionTuner, memberContext.clock());
+    NodeSetup.start(node, options, founders, machine, machine::failure);
     return member;
   }
 
   /**
-   * A real clock, because other members rely on how long this member waits, and the callback that wakes the group's thread.
+   * A real clock, because other members rely on how long this member waits, and the callback that
+   * wakes the group's thread.
    */
-  record Surroundings(TimeSource clock, Runnable wakeUp) {}
+  record MemberContext(TimeSource clock, Runnable wakeUp) {}
 
   ReplicaStore store() {
     return store.current();
   }
 
-  /**
-   * Returns the proposer if this member leads. The leadership may not be confirmed yet.
-   */
-  @Nullable Proposer proposer() {
-    return machine.proposer();
+  /** Returns the proposer if this member leads. The leadership may not be confirmed yet. */
+  @Nullable LeaderProposer leaderProposer() {
+    return machine.leaderProposer();
   }
 
   @Override
   public boolean leads() {
-    return machine.proposer() != null;
+    return machine.leaderProposer() != null;
   }
 
   @Override
@@ -111,19 +113,17 @@ final class ShardMember implements OpenMember {
     return failed != null ? failed : store.current().failure().orElse(null);
   }
 
-  /**
-   * Returns the reason why nothing can be added to this member's store, if its disk is full.
-   */
-  Optional<StorageException.Full> waitsForRoom() {
-    return store.waitsForRoom();
+  /** Returns the reason why nothing can be added to this member's store, if its disk is full. */
+  Optional<StorageException.Full> diskFull() {
+    return store.diskFull();
   }
 
-  Fitness fitness() {
-    return fitness.now();
+  LeaderFitness leaderFitness() {
+    return fitness.current();
   }
 
-  Voters voters() {
-    return voters;
+  VoterManager voterManager() {
+    return voterManager;
   }
 
   @Override
@@ -137,57 +137,62 @@ final class ShardMember implements OpenMember {
   }
 
   @Override
-  public MemberState.Keeps keeps() {
-    return MemberState.Keeps.STORE;
+  public MemberState.ReplicaKind replicaKind() {
+    return MemberState.ReplicaKind.STORE;
   }
 
   @Override
-  public void care(long lateMs) {
-    Proposer leading = machine.proposer();
+  public void maintain(long lateMs) {
+    LeaderProposer leading = machine.leaderProposer();
     if (leading != null) {
-      leading.care();
-      voters.removeFormer();
+      leading.maintain();
+      voterManager.removeFormer();
     } else {
-      connections.keep();
+      connections.maintain();
     }
     if (node.getNodeState() != State.STATE_TRANSFERRING && machine.takeResignation()) {
       takeNewEpoch();
     }
-    leaveTheLeadWithoutRoom();
-    fitness.look(waitsForRoom().<StorageException>map(it -> it).or(store.current()::full));
-    pace.adapt(lateMs, fitness().takesMessages());
-    checkpoints.writeIfDue(machine.bytesApplied());
+    stepDownIfDiskFull();
+    fitness.update(diskFull().<StorageException>map(it -> it).or(store.current()::full));
+    electionTuner.adapt(lateMs, leaderFitness().acceptsMessages());
+    checkpointScheduler.writeIfDue(machine.bytesApplied());
   }
 
   /**
-   * Steps down if this member was elected while its disk is full. An elected member serves only once its store has all committed entries, so it would block the whole group. It cannot transfer the leadership, because JRaft has not started it.
+   * Steps down if this member was elected while its disk is full. An elected member serves only
+   * once its store has all committed entries, so it would block the whole group. It cannot transfer
+   * the leadership, because JRaft has not started it.
    */
-  private void leaveTheLeadWithoutRoom() {
+  private void stepDownIfDiskFull() {
     if (settings.list().stores().size() > 1
-        && machine.proposer() == null
+        && machine.leaderProposer() == null
         && node.isLeader(false)
-        && waitsForRoom().isPresent()) {
-      log.info("{} elected this member, but its disk is full: it steps down so that another member" + " can lead", settings.group());
-      long epoch = askForVote(0);
-      long _ = askForVote(epoch + 1);
+        && diskFull().isPresent()) {
+      log.info(
+          "{} elected this member, but its disk is full: it steps down so that another member"
+              + " can lead",
+          settings.group());
+      long epoch = injectVoteRequest(0);
+      long _ = injectVoteRequest(epoch + 1);
     }
   }
 
-  /**
-   * Ends a leadership that must not continue, even if no other member can take it over.
-   */
+  /** Ends a leadership that must not continue, even if no other member can take it over. */
   private void takeNewEpoch() {
-    long epoch = machine.lastLed() + 1;
+    long epoch = machine.lastLeaderEpoch() + 1;
     if (node.isLeader(false)) {
       log.info("{} gives up its leadership: epoch {} begins", settings.group(), epoch);
-      long _ = askForVote(epoch);
+      long _ = injectVoteRequest(epoch);
     }
   }
 
   /**
-   * Sends the local node a vote request from a candidate with an empty log, which is denied. If the request's epoch is newer than the node's, the node becomes a follower. Returns the node's resulting epoch.
+   * Sends the local node a vote request from a candidate with an empty log, which is denied. If the
+   * request's epoch is newer than the node's, the node becomes a follower. Returns the node's
+   * resulting epoch.
    */
-  private long askForVote(long epoch) {
+  private long injectVoteRequest(long epoch) {
     String self = node.getNodeId().getPeerId().toString();
     return node instanceof RaftServerService service
             && service.handleRequestVoteRequest(
@@ -205,17 +210,18 @@ final class ShardMember implements OpenMember {
         : 0;
   }
 
-  /**
-   * Transfers the leadership. If no member can take it, this member starts a new epoch.
-   */
-  void handOver(PeerId to) {
-    Proposer leading = machine.proposer();
+  /** Transfers the leadership. If no member can take it, this member starts a new epoch. */
+  void transferLeadership(PeerId to) {
+    LeaderProposer leading = machine.leaderProposer();
     if (leading != null) {
       leading.end(); // the new leader may start before this member notices
     }
     Status status = node.transferLeadershipTo(to);
     if (!status.isOk() && node.isLeader(false)) {
-      log.info("the leadership of {} could not be transferred: {}", settings.group(), status.getErrorMsg());
+      log.info(
+          "the leadership of {} could not be transferred: {}",
+          settings.group(),
+          status.getErrorMsg());
       machine.resign();
     }
   }
@@ -225,13 +231,14 @@ final class ShardMember implements OpenMember {
     return NodeSetup.describe(node)
         + "; "
         + machine.describe()
-        + waitsForRoom().map(full -> "; waits for room: " + full.getMessage()).orElse("");
+        + diskFull().map(full -> "; waits for room: " + full.getMessage()).orElse("");
   }
 
   /**
-   * Notifies the listener when this member's store has everything that was acknowledged before the call.
+   * Notifies the listener when this member's store has everything that was acknowledged before the
+   * call.
    */
-  void onNewest(ReadIndexClosure listener) {
+  void readIndex(ReadIndexClosure listener) {
     node.readIndex(new byte[0], listener);
   }
 
@@ -241,11 +248,11 @@ final class ShardMember implements OpenMember {
       return;
     }
     closing = true;
-    Proposer leading = machine.proposer();
+    LeaderProposer leading = machine.leaderProposer();
     if (leading != null) {
       leading.end();
     }
     store.end();
-    NodeSetup.end(node);
+    NodeSetup.shutDown(node);
   }
 }

@@ -12,13 +12,14 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * JRaft's snapshot of a shard. The store itself is the snapshot, so the file only records the store's durable checkpoint. A second file holds the member list, because JRaft drops the entries that contain it. The format is big-endian: magic "EMQS" (4), version (4), store id, epoch, index, end, first position (8 each), CRC-32C of all preceding bytes (4).
+ * JRaft's snapshot of a shard. The store itself is the snapshot, so the file only records the
+ * store's durable checkpoint. A second file holds the member list, because JRaft drops the entries
+ * that contain it. The format is big-endian: magic "EMQS" (4), version (4), store id, epoch, index,
+ * end, first position (8 each), CRC-32C of all preceding bytes (4).
  */
 final class SnapshotFile {
 
-  /**
-   * The file's name in the snapshot folder.
-   */
+  /** The file's name in the snapshot folder. */
   static final String NAME = "checkpoint";
 
   private static final String MEMBERS = "members";
@@ -30,24 +31,25 @@ final class SnapshotFile {
   private SnapshotFile() {}
 
   /**
-   * Adds a checkpoint and the member list to a new snapshot. Returns false if JRaft does not accept the files.
+   * Adds a checkpoint and the member list to a new snapshot. Returns false if JRaft does not accept
+   * the files.
    */
   static boolean add(SnapshotWriter snapshot, ReplicaCheckpoint state, MemberList list)
       throws IOException {
     Path folder = Path.of(snapshot.getPath());
     write(folder, state);
-    SmallFile.write(folder.resolve(MEMBERS), list.now().text());
+    SmallFile.write(folder.resolve(MEMBERS), list.current().text());
     return snapshot.addFile(NAME) && snapshot.addFile(MEMBERS);
   }
 
   /**
    * Returns a snapshot's checkpoint, and updates the member list if the snapshot's list is newer.
    */
-  static ReplicaCheckpoint take(SnapshotReader snapshot, MemberList list) throws IOException {
+  static ReplicaCheckpoint load(SnapshotReader snapshot, MemberList list) throws IOException {
     Path folder = Path.of(snapshot.getPath());
     Path members = folder.resolve(MEMBERS);
     if (Files.exists(members)) { // the first version did not write this file
-      list.offer(MemberList.Agreed.parse(Files.readString(members)));
+      list.offer(MemberList.VersionedList.parse(Files.readString(members)));
     }
     return read(folder);
   }

@@ -2,7 +2,7 @@ package io.escrowmq.storage.raft;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageException;
-import io.escrowmq.storage.raft.LogRanges.CopyList;
+import io.escrowmq.storage.raft.CatchUpSource.CopyList;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -19,21 +19,23 @@ record StoreCopier(OtherMembers others) {
   private static final Logger log = LoggerFactory.getLogger(StoreCopier.class);
 
   /**
-   * Asks the member to create a copy, and fetches the copy into a new folder if there is enough disk space.
+   * Asks the member to create a copy, and fetches the copy into a new folder if there is enough
+   * disk space.
    */
-  void fetch(Endpoint member, Path folder, long roomBytes) throws IOException {
+  void fetch(Endpoint member, Path folder, long usableBytes) throws IOException {
     GroupSettings settings = others.settings();
-    CopyList list = CopyList.decode(others.ask(member, new MemberCall.BeginCopy(settings.shard())));
+    CopyList list =
+        CopyList.decode(others.request(member, new MemberCall.BeginCopy(settings.shard())));
     long bytes = list.files().values().stream().mapToLong(Long::longValue).sum();
     try {
-      if (bytes > roomBytes) {
+      if (bytes > usableBytes) {
         throw new StorageException.Full(
             "a copy of "
                 + settings.group()
                 + " needs "
                 + bytes
                 + " bytes of room, not "
-                + roomBytes);
+                + usableBytes);
       }
       log.info("{} fetches all its {} bytes from {}", settings.group(), bytes, member);
       for (Map.Entry<String, Long> file : list.files().entrySet()) {
@@ -55,16 +57,16 @@ record StoreCopier(OtherMembers others) {
         FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       OtherMembers.PartSize parts = new OtherMembers.PartSize();
       while (out.position() < size) {
-        int wanted = (int) Math.min(parts.bytes(), size - out.position());
+        int length = (int) Math.min(parts.bytes(), size - out.position());
         int shard = others.settings().shard();
         ByteBuffer part =
             ByteBuffer.wrap(
-                others.ask(
+                others.request(
                     member,
-                    new MemberCall.ReadCopy(shard, copy, name, out.position(), wanted),
+                    new MemberCall.ReadCopy(shard, copy, name, out.position(), length),
                     parts));
-        if (part.remaining() != wanted) {
-          throw new IOException(member + " gave " + part.remaining() + " bytes of " + wanted);
+        if (part.remaining() != length) {
+          throw new IOException(member + " gave " + part.remaining() + " bytes of " + length);
         }
         while (part.hasRemaining()) {
           int _ = out.write(part);
@@ -77,9 +79,12 @@ record StoreCopier(OtherMembers others) {
 
   private void end(Endpoint member, long copy) {
     try {
-      byte[] _ = others.ask(member, new MemberCall.EndCopy(others.settings().shard(), copy));
+      byte[] _ = others.request(member, new MemberCall.EndCopy(others.settings().shard(), copy));
     } catch (IOException e) {
-      log.info("the copy on {} could not be released and stays there for a while: {}", member, e.getMessage());
+      log.info(
+          "the copy on {} could not be released and stays there for a while: {}",
+          member,
+          e.getMessage());
     }
   }
 }

@@ -5,9 +5,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The warnings for operators about the witness, based on the members' last reports.
- */
+/** The warnings for operators about the witness, based on the members' last reports. */
 record WitnessWarnings(MemberList list, List<MemberState> states) {
 
   List<Warning> all() {
@@ -20,7 +18,7 @@ record WitnessWarnings(MemberList list, List<MemberState> states) {
   private static Stream<Warning> gap(MemberState witness) {
     String shards =
         witness.shards().stream()
-            .filter(shard -> shard.keeps() == MemberState.Keeps.LOG_WITH_GAP)
+            .filter(shard -> shard.replicaKind() == MemberState.ReplicaKind.LOG_WITH_GAP)
             .map(shard -> Integer.toString(shard.shard()))
             .collect(Collectors.joining(", "));
     return shards.isEmpty()

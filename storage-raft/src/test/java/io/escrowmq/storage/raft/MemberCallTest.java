@@ -8,7 +8,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
 import io.escrowmq.spi.storage.TableRow;
-import io.escrowmq.storage.raft.LogRanges.CopyList;
+import io.escrowmq.storage.raft.CatchUpSource.CopyList;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -24,23 +24,24 @@ final class MemberCallTest {
 
   static List<MemberCall> calls() {
     return List.of(
-        new MemberCall.Greet(
+        new MemberCall.Heartbeat(
             new MemberState(
                 "a:9870",
                 new ServerState("a/1", "a:9876", "a:8080", true),
                 List.of(
-                    new MemberState.Standing(0, 7, "a:10911", 1L << 33),
-                    new MemberState.Standing(
+                    new MemberState.ShardStatus(0, 7, "a:10911", 1L << 33),
+                    new MemberState.ShardStatus(
                         1,
                         0,
                         "",
                         5,
-                        MemberState.Keeps.LOG_WITH_GAP,
-                        new Fitness("its disk is full", false, 12))),
+                        MemberState.ReplicaKind.LOG_WITH_GAP,
+                        new LeaderFitness("its disk is full", false, 12))),
                 List.of(
-                    new MemberState.Led(
+                    new MemberState.LedShard(
                         0, 7, List.of(new MemberState.Follower("b:9870", true, true, 12, 500)))),
-                new MemberList.Agreed(3, List.of(new Endpoint("a", 9870), new Endpoint("b", 1))))),
+                new MemberList.VersionedList(
+                    3, List.of(new Endpoint("a", 9870), new Endpoint("b", 1))))),
         new MemberCall.AskHistory(2),
         new MemberCall.Join(1, "b:9870", true),
         new MemberCall.ReadLog(1, 1L << 40, 4096),
@@ -73,78 +74,84 @@ final class MemberCallTest {
   void aGreetingOfTheFirstVersionSaysNothingOfFollowers() throws IOException {
     MemberCall call = calls().getFirst();
     byte[] old = Arrays.copyOf(call.encode(), firstVersionLength(call));
-    assertThat(MemberCall.decode(old)).isEqualTo(of((MemberCall.Greet) call, List.of()));
+    assertThat(MemberCall.decode(old)).isEqualTo(of((MemberCall.Heartbeat) call, List.of()));
   }
 
   @Test
   void aGreetingOfTheSecondVersionSaysNothingOfMembers() throws IOException {
-    MemberCall.Greet call = (MemberCall.Greet) calls().getFirst();
+    MemberCall.Heartbeat call = (MemberCall.Heartbeat) calls().getFirst();
     byte[] old = Arrays.copyOf(call.encode(), secondVersionLength(call));
-    assertThat(MemberCall.decode(old)).isEqualTo(of(call, call.state().led()));
+    assertThat(MemberCall.decode(old)).isEqualTo(of(call, call.state().ledShard()));
   }
 
   @Test
   void aGreetingOfTheThirdVersionSaysNothingOfWitnesses() throws IOException {
-    MemberCall.Greet call = (MemberCall.Greet) calls().getFirst();
+    MemberCall.Heartbeat call = (MemberCall.Heartbeat) calls().getFirst();
     byte[] old = Arrays.copyOf(call.encode(), thirdVersionLength(call));
     MemberState state = call.state();
-    assertThat(MemberCall.decode(old)).isEqualTo(of(call, state.led(), state.members()));
+    assertThat(MemberCall.decode(old)).isEqualTo(of(call, state.ledShard(), state.members()));
     assertThat(state.isWitness()).isTrue();
-    assertThat(((MemberCall.Greet) MemberCall.decode(old)).state().isWitness()).isFalse();
+    assertThat(((MemberCall.Heartbeat) MemberCall.decode(old)).state().isWitness()).isFalse();
   }
 
   @Test
   void aGreetingOfTheFourthVersionSaysNothingOfFullDisks() throws IOException {
-    MemberCall.Greet call = (MemberCall.Greet) calls().getFirst();
+    MemberCall.Heartbeat call = (MemberCall.Heartbeat) calls().getFirst();
     byte[] old = Arrays.copyOf(call.encode(), fourthVersionLength(call));
-    MemberState state = ((MemberCall.Greet) MemberCall.decode(old)).state();
+    MemberState state = ((MemberCall.Heartbeat) MemberCall.decode(old)).state();
     assertThat(state.isWitness()).isTrue();
-    assertThat(state.shards()).extracting(it -> it.fitness()).containsOnly(Fitness.GOOD);
+    assertThat(state.shards())
+        .extracting(it -> it.leaderFitness())
+        .containsOnly(LeaderFitness.GOOD);
   }
 
-  private static MemberCall.Greet of(MemberCall.Greet call, List<MemberState.Led> led) {
-    return of(call, led, MemberList.Agreed.UNKNOWN);
+  private static MemberCall.Heartbeat of(
+      MemberCall.Heartbeat call, List<MemberState.LedShard> ledShard) {
+    return of(call, ledShard, MemberList.VersionedList.UNKNOWN);
   }
 
-  private static MemberCall.Greet of(
-      MemberCall.Greet call, List<MemberState.Led> led, MemberList.Agreed members) {
+  private static MemberCall.Heartbeat of(
+      MemberCall.Heartbeat call,
+      List<MemberState.LedShard> ledShard,
+      MemberList.VersionedList members) {
     MemberState state = call.state();
-    List<MemberState.Standing> shards =
+    List<MemberState.ShardStatus> shards =
         state.shards().stream()
-            .map(it -> new MemberState.Standing(it.shard(), it.epoch(), it.address(), it.end()))
+            .map(it -> new MemberState.ShardStatus(it.shard(), it.epoch(), it.address(), it.end()))
             .toList();
-    return new MemberCall.Greet(
-        new MemberState(state.member(), state.server(), shards, led, members));
+    return new MemberCall.Heartbeat(
+        new MemberState(state.member(), state.server(), shards, ledShard, members));
   }
 
   private static int firstVersionLength(MemberCall call) {
-    return call instanceof MemberCall.Greet greet
-        ? lengthWithoutMembers(of(greet, List.of())) - Short.BYTES
+    return call instanceof MemberCall.Heartbeat heartbeat
+        ? lengthWithoutMembers(of(heartbeat, List.of())) - Short.BYTES
         : -1;
   }
 
   private static int secondVersionLength(MemberCall call) {
-    return call instanceof MemberCall.Greet greet
-        ? lengthWithoutMembers(of(greet, greet.state().led()))
+    return call instanceof MemberCall.Heartbeat heartbeat
+        ? lengthWithoutMembers(of(heartbeat, heartbeat.state().ledShard()))
         : -1;
   }
 
   private static int thirdVersionLength(MemberCall call) {
-    return call instanceof MemberCall.Greet greet
-        ? fourthVersionLength(greet) - greet.state().shards().size()
+    return call instanceof MemberCall.Heartbeat heartbeat
+        ? fourthVersionLength(heartbeat) - heartbeat.state().shards().size()
         : -1;
   }
 
   private static int fourthVersionLength(MemberCall call) {
-    return call instanceof MemberCall.Greet greet
-        ? greet.encode().length
-            - greet.state().shards().stream()
-                .mapToInt(it -> Short.BYTES + it.fitness().refuses().length() + 1 + Integer.BYTES)
+    return call instanceof MemberCall.Heartbeat heartbeat
+        ? heartbeat.encode().length
+            - heartbeat.state().shards().stream()
+                .mapToInt(it ->
+                    Short.BYTES + it.leaderFitness().refusalReason().length() + 1 + Integer.BYTES)
                 .sum()
         : -1;
   }
 
-  private static int lengthWithoutMembers(MemberCall.Greet call) {
+  private static int lengthWithoutMembers(MemberCall.Heartbeat call) {
     return thirdVersionLength(call) - Short.BYTES - call.state().members().text().length();
   }
 

@@ -36,7 +36,7 @@ final class MemberSecretTest {
   }
 
   /** A member of a group of these. */
-  private Transport open(int member, Integer... others) throws IOException {
+  private MemberTransport open(int member, Integer... others) throws IOException {
     return listening(
         member,
         Optional.of(
@@ -47,26 +47,26 @@ final class MemberSecretTest {
                 TimeSource.system())));
   }
 
-  private Transport listening(int member, Optional<MemberSecret> secret) {
-    Transport transport = new Transport(addresses.get(member), secret);
-    transport.listen(call -> {
+  private MemberTransport listening(int member, Optional<MemberSecret> secret) {
+    MemberTransport memberTransport = new MemberTransport(addresses.get(member), secret);
+    memberTransport.listen(call -> {
       calls.incrementAndGet();
       return new byte[] {4, 2};
     });
-    return transport;
+    return memberTransport;
   }
 
   /** It shows and asks nothing, as members did before there were secrets. */
-  private Transport earlier(int member) {
+  private MemberTransport earlier(int member) {
     return listening(member, Optional.empty());
   }
 
   @Test
   void membersThatMayReadEachOthersSecretsTalk() throws Exception {
-    try (Transport one = open(0, 1);
-        Transport other = open(1, 0)) {
-      assertThat(one.ask(other.self(), CALL, PATIENCE)).containsExactly(4, 2);
-      assertThat(other.ask(one.self(), CALL, PATIENCE)).containsExactly(4, 2);
+    try (MemberTransport one = open(0, 1);
+        MemberTransport other = open(1, 0)) {
+      assertThat(one.request(other.self(), CALL, PATIENCE)).containsExactly(4, 2);
+      assertThat(other.request(one.self(), CALL, PATIENCE)).containsExactly(4, 2);
     }
     assertThat(Files.getPosixFilePermissions(secretOf(0)))
         .isEqualTo(PosixFilePermissions.fromString("rw-------"));
@@ -77,9 +77,9 @@ final class MemberSecretTest {
 
   @Test
   void whoShowsNothingIsNotHeard() throws Exception {
-    try (Transport member = open(0);
-        Transport stranger = earlier(1)) {
-      assertThatThrownBy(() -> stranger.ask(member.self(), CALL, PATIENCE))
+    try (MemberTransport member = open(0);
+        MemberTransport stranger = earlier(1)) {
+      assertThatThrownBy(() -> stranger.request(member.self(), CALL, PATIENCE))
           .isInstanceOf(IOException.class);
     }
     assertThat(calls).hasValue(0);
@@ -87,10 +87,10 @@ final class MemberSecretTest {
 
   @Test
   void aSecretThatOthersCouldReadProvesNothing() throws Exception {
-    try (Transport one = open(0, 1);
-        Transport other = open(1, 0)) {
+    try (MemberTransport one = open(0, 1);
+        MemberTransport other = open(1, 0)) {
       Files.setPosixFilePermissions(secretOf(0), PosixFilePermissions.fromString("rw-r--r--"));
-      assertThatThrownBy(() -> other.ask(one.self(), CALL, PATIENCE))
+      assertThatThrownBy(() -> other.request(one.self(), CALL, PATIENCE))
           .isInstanceOf(IOException.class);
     }
     assertThat(calls).hasValue(0);
@@ -102,17 +102,17 @@ final class MemberSecretTest {
   /** Servers are updated one after the other, and talk to each other meanwhile. */
   @Test
   void membersOfEarlierVersionsTakePartUntilAllAreUpdated() throws Exception {
-    try (Transport updated = open(0, 1)) {
-      try (Transport former = earlier(1)) {
-        assertThat(updated.ask(former.self(), CALL, PATIENCE)).containsExactly(4, 2);
-        assertThat(former.ask(updated.self(), CALL, PATIENCE)).containsExactly(4, 2);
+    try (MemberTransport updated = open(0, 1)) {
+      try (MemberTransport former = earlier(1)) {
+        assertThat(updated.request(former.self(), CALL, PATIENCE)).containsExactly(4, 2);
+        assertThat(former.request(updated.self(), CALL, PATIENCE)).containsExactly(4, 2);
       }
-      try (Transport other = open(1, 0)) {
-        assertThat(other.ask(updated.self(), CALL, PATIENCE)).containsExactly(4, 2);
+      try (MemberTransport other = open(1, 0)) {
+        assertThat(other.request(updated.self(), CALL, PATIENCE)).containsExactly(4, 2);
       }
       int before = calls.get();
-      try (Transport former = earlier(1)) {
-        assertThatThrownBy(() -> former.ask(updated.self(), CALL, PATIENCE))
+      try (MemberTransport former = earlier(1)) {
+        assertThatThrownBy(() -> former.request(updated.self(), CALL, PATIENCE))
             .isInstanceOf(IOException.class);
       }
       assertThat(calls).hasValue(before);

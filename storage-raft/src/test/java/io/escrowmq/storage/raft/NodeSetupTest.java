@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.storage.raft.library.MemberParts;
+import io.escrowmq.storage.raft.library.MemberServiceFactory;
 import io.escrowmq.storage.raft.library.SyncTimes;
 import io.escrowmq.storage.raft.library.ThreadSignal;
 import java.time.Duration;
@@ -39,7 +39,7 @@ final class NodeSetupTest {
     @Override
     public NodeOptions getOptions() {
       NodeOptions options = new NodeOptions();
-      options.setServiceFactory(new MemberParts(new SyncTimes(TimeSource.system())));
+      options.setServiceFactory(new MemberServiceFactory(new SyncTimes(TimeSource.system())));
       return options;
     }
   }
@@ -47,7 +47,7 @@ final class NodeSetupTest {
   @Test
   void aMemberIsOpenedAgainAlsoIfTheLibraryNeverEndsItsNode() {
     EndlessNode node = new EndlessNode();
-    NodeSetup.end(node, Duration.ofMillis(20));
+    NodeSetup.shutDown(node, Duration.ofMillis(20));
     assertThat(node.lost.getCount()).isOne();
     node.lost.countDown();
   }

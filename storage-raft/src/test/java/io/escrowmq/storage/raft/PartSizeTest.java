@@ -19,7 +19,7 @@ final class PartSizeTest {
     for (int part = 0; part < 20; part++) {
       Duration took = Duration.ofMillis(5 + 1_000L * size.bytes() / bytesPerSecond);
       longest = Collections.max(List.of(longest, took));
-      size.came(size.bytes(), took);
+      size.onReceived(size.bytes(), took);
     }
     return longest;
   }

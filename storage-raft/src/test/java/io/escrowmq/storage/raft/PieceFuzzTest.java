@@ -29,7 +29,7 @@ final class PieceFuzzTest {
 
   private static void check(ByteBuffer entry) {
     try {
-      Assertions.assertEquals(entry, PieceCodec.encode(PieceCodec.decode(entry)));
+      Assertions.assertEquals(entry, LogChunkCodec.encode(LogChunkCodec.decode(entry)));
     } catch (StorageException.Corrupt expected) {
       Assertions.assertNotNull(expected.getMessage());
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.storage.raft.library.LoyalNode;
+import io.escrowmq.storage.raft.library.LeaderStickyNode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -19,9 +19,9 @@ final class ThreadSignalTest {
   @Test
   void profilersSeeThreadsBesideTheLibrary() throws InterruptedException {
     CountDownLatch seen = new CountDownLatch(1);
-    try (Transport _ = new Transport(new Endpoint("127.0.0.1", 1), Optional.empty());
+    try (MemberTransport _ = new MemberTransport(new Endpoint("127.0.0.1", 1), Optional.empty());
         RecordingStream recording = new RecordingStream()) {
-      assertThat(new LoyalNode("test", PeerId.parsePeer("127.0.0.1:1"), TimeSource.system()))
+      assertThat(new LeaderStickyNode("test", PeerId.parsePeer("127.0.0.1:1"), TimeSource.system()))
           .isNotNull();
       recording.enable("jdk.ExecutionSample").withPeriod(Duration.ofMillis(10));
       recording.onEvent("jdk.ExecutionSample", _ -> seen.countDown());

@@ -6,21 +6,25 @@ import java.util.function.Consumer;
 import org.rocksdb.RocksDBException;
 
 /**
- * Writes groups and records the durable sequence number. The committer writes; a background task calls {@link #syncWritten}.
+ * Writes groups and records the durable sequence number. The committer writes; a background task
+ * calls {@link #syncWritten}.
  */
 final class MarkingSink implements GroupSink {
 
   private final GroupSink sink;
-  private final Database database;
-  private final DurableMark mark;
+  private final RocksDbDatabase rocksDbDatabase;
+  private final SyncedSequenceMark mark;
   private final Consumer<StorageException> onFailure;
   private volatile boolean isSyncDue;
   private long backgroundErrors;
 
   MarkingSink(
-      GroupSink sink, Database database, DurableMark mark, Consumer<StorageException> onFailure) {
+      GroupSink sink,
+      RocksDbDatabase rocksDbDatabase,
+      SyncedSequenceMark mark,
+      Consumer<StorageException> onFailure) {
     this.sink = sink;
-    this.database = database;
+    this.rocksDbDatabase = rocksDbDatabase;
     this.mark = mark;
     this.onFailure = onFailure;
   }
@@ -29,36 +33,35 @@ final class MarkingSink implements GroupSink {
   public void write(byte[] serialized, boolean sync) throws RocksDBException {
     sink.write(serialized, sync);
     if (sync) {
-      mark.advance(database.sequence());
+      mark.advance(rocksDbDatabase.sequence());
     } else {
       isSyncDue = true;
     }
   }
 
-  /**
-   * Syncs the data that was written without a sync, so that a power loss loses little of it.
-   */
+  /** Syncs the data that was written without a sync, so that a power loss loses little of it. */
   void syncWritten() {
     try {
       if (isSyncDue) {
         isSyncDue = false;
-        database.syncWritten();
+        rocksDbDatabase.syncWritten();
       }
       checkBackground();
     } catch (RocksDBException e) {
-      onFailure.accept(Failures.writing(e));
+      onFailure.accept(RocksDbFailures.writing(e));
     }
   }
 
   /**
-   * Fails the store as soon as a background flush has failed, before the next write runs into the error.
+   * Fails the store as soon as a background flush has failed, before the next write runs into the
+   * error.
    */
   private void checkBackground() throws RocksDBException {
-    long errors = database.backgroundErrors();
+    long errors = rocksDbDatabase.backgroundErrors();
     if (errors != backgroundErrors) {
       backgroundErrors = errors;
       // An empty write changes nothing, but fails whenever any other write would.
-      database.write(new BatchBuffer().take(), false);
+      rocksDbDatabase.write(new BatchBuffer().take(), false);
     }
   }
 }

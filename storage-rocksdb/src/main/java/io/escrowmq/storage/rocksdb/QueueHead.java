@@ -5,10 +5,11 @@ import java.nio.ByteBuffer;
 
 /**
  * The stored state of a queue.
+ *
  * @param uid the number that identifies the queue in keys
  * @param min the first readable offset
  * @param max the next offset
- * @param run the current run, see {@link Position}
+ * @param run the current run, see {@link MessagePositions}
  * @param runStart the first offset of that run
  * @param bucket the bucket of the newest message, or {@link #NO_BUCKET}
  * @param bucketStart the queue's first offset in that bucket
@@ -16,9 +17,7 @@ import java.nio.ByteBuffer;
 record QueueHead(
     int uid, long min, long max, int run, long runStart, long bucket, long bucketStart) {
 
-  /**
-   * The queue has no message in any bucket.
-   */
+  /** The queue has no message in any bucket. */
   static final long NO_BUCKET = -1;
 
   private static final int BYTES = 2 * Integer.BYTES + 5 * Long.BYTES;
@@ -35,16 +34,12 @@ record QueueHead(
     return new QueueHead(uid, min, newMax, run, runStart, bucket, bucketStart);
   }
 
-  /**
-   * Returns a copy in which the next message starts the given run.
-   */
+  /** Returns a copy in which the next message starts the given run. */
   QueueHead inRun(int newRun) {
     return new QueueHead(uid, min, max, newRun, max, bucket, bucketStart);
   }
 
-  /**
-   * Returns a copy in which the next message goes into the given bucket.
-   */
+  /** Returns a copy in which the next message goes into the given bucket. */
   QueueHead in(long newBucket) {
     return new QueueHead(uid, min, max, run, runStart, newBucket, max);
   }

@@ -7,47 +7,49 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Looks up queues and the buckets of their messages. Thread-safe.
- */
-record QueueReader(Database database) {
-  /**
-   * Returns the head of the queue, if the queue has ever had a message.
-   */
+/** Looks up queues and the buckets of their messages. Thread-safe. */
+record QueueReader(RocksDbDatabase rocksDbDatabase) {
+  /** Returns the head of the queue, if the queue has ever had a message. */
   Optional<QueueHead> head(QueueId queue) {
-    return Optional.ofNullable(database.get(Family.QUEUES, Keys.queue(queue)))
+    return Optional.ofNullable(rocksDbDatabase.get(StoreFamily.QUEUES, RocksDbKeys.queue(queue)))
         .map(QueueHead::decode);
   }
 
   /**
-   * Returns the bucket that holds a readable offset of the queue; null if the bucket was dropped meanwhile.
+   * Returns the bucket that holds a readable offset of the queue; null if the bucket was dropped
+   * meanwhile.
    */
-  @Nullable Bucket bucketOf(QueueHead head, long offset) {
+  @Nullable MessageBucket bucketOf(QueueHead head, long offset) {
     return offset >= head.bucketStart()
-        ? database.bucket(head.bucket())
+        ? rocksDbDatabase.bucket(head.bucket())
         : bucketOf(head.uid(), offset);
   }
 
   /**
-   * Returns the queue's first offset after the bucket in which the queue starts at the given offset.
+   * Returns the queue's first offset after the bucket in which the queue starts at the given
+   * offset.
    */
   long endInBucket(int uid, long firstInBucket) {
     long[] end = {Long.MAX_VALUE};
-    database.scan(
-        Family.SPANS,
-        RowKeys.after(Keys.span(uid, firstInBucket)),
+    rocksDbDatabase.scan(
+        StoreFamily.SPANS,
+        RowKeys.after(RocksDbKeys.span(uid, firstInBucket)),
         (key, value) -> {
-          end[0] = Keys.uidOfSpan(key) == uid ? Keys.firstOffsetOfSpan(key) : Long.MAX_VALUE;
+          end[0] =
+              RocksDbKeys.uidOfSpan(key) == uid
+                  ? RocksDbKeys.firstOffsetOfSpan(key)
+                  : Long.MAX_VALUE;
           return false;
         });
     return end[0];
   }
 
-  @Nullable Bucket bucketOf(int uid, long offset) {
-    Map.Entry<byte[], byte[]> span = database.floor(Family.SPANS, Keys.span(uid, offset));
-    if (span == null || Keys.uidOfSpan(span.getKey()) != uid) {
+  @Nullable MessageBucket bucketOf(int uid, long offset) {
+    Map.Entry<byte[], byte[]> span =
+        rocksDbDatabase.floor(StoreFamily.SPANS, RocksDbKeys.span(uid, offset));
+    if (span == null || RocksDbKeys.uidOfSpan(span.getKey()) != uid) {
       return null;
     }
-    return database.bucket(ByteBuffer.wrap(span.getValue()).getLong());
+    return rocksDbDatabase.bucket(ByteBuffer.wrap(span.getValue()).getLong());
   }
 }

@@ -1,6 +1,6 @@
 package io.escrowmq.storage.rocksdb;
 
-import io.escrowmq.rocksdb.files.Decision;
+import io.escrowmq.rocksdb.files.HoldDecision;
 import io.escrowmq.rocksdb.files.RowKeys;
 import io.escrowmq.spi.storage.DecidedHold;
 import io.escrowmq.spi.storage.Escrow;
@@ -17,38 +17,37 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Reads held messages, from one snapshot where several rows must be consistent. Thread-safe.
- */
-record RocksDbEscrow(Database database, StoreClock clock) implements Escrow {
+/** Reads held messages, from one snapshot where several rows must be consistent. Thread-safe. */
+record RocksDbEscrow(RocksDbDatabase rocksDbDatabase, RocksDbClock clock) implements Escrow {
 
   private static final HoldId FIRST_ID = new HoldId(0, 0);
 
   @Override
   public Optional<HeldMessage> get(HoldId id) {
     byte[] key = RowKeys.id(id);
-    return database.atOneMoment(moment -> {
-      byte[] row = moment.get(Family.HOLDS, key);
-      byte[] body = row == null ? null : moment.get(Family.BODIES, key);
+    return rocksDbDatabase.withSnapshot(snapshotView -> {
+      byte[] row = snapshotView.get(StoreFamily.HOLDS, key);
+      byte[] body = row == null ? null : snapshotView.get(StoreFamily.BODIES, key);
       if (row == null || body == null) {
         return Optional.empty();
       }
       return Optional.of(
-          new HeldMessage(HoldRow.decode(id, row).entry(), Message.wrap(ByteBuffer.wrap(body))));
+          new HeldMessage(
+              RocksDbHoldRow.decode(id, row).entry(), Message.wrap(ByteBuffer.wrap(body))));
     });
   }
 
   @Override
   public HoldStatus status(HoldId id) {
     byte[] key = RowKeys.id(id);
-    return database.atOneMoment(moment -> {
-      if (moment.get(Family.HOLDS, key) != null) {
+    return rocksDbDatabase.withSnapshot(snapshotView -> {
+      if (snapshotView.get(StoreFamily.HOLDS, key) != null) {
         return HoldStatus.HELD;
       }
-      return Optional.ofNullable(moment.get(Family.DECIDED, key))
-          .map(Decision::decode)
-          .filter(decision -> !clock.isForgotten(decision))
-          .map(Decision::status)
+      return Optional.ofNullable(snapshotView.get(StoreFamily.DECIDED, key))
+          .map(HoldDecision::decode)
+          .filter(holdDecision -> !clock.isExpired(holdDecision))
+          .map(HoldDecision::status)
           .orElse(HoldStatus.UNKNOWN);
     });
   }
@@ -60,27 +59,29 @@ record RocksDbEscrow(Database database, StoreClock clock) implements Escrow {
             .map(last -> RowKeys.after(RowKeys.due(kind, last.wakeAtMs(), last.id())))
             .orElseGet(() -> RowKeys.due(kind, Long.MIN_VALUE, FIRST_ID));
     byte[] end = RowKeys.due(kind, beforeMs, FIRST_ID);
-    return entries(Family.DUE, from, limit, key -> Arrays.compareUnsigned(key, end) < 0);
+    return entries(StoreFamily.DUE, from, limit, key -> Arrays.compareUnsigned(key, end) < 0);
   }
 
   @Override
   public List<HoldEntry> scan(HoldKind kind, Optional<HoldId> after, int limit) {
     byte[] from =
-        after.map(id -> RowKeys.after(RowKeys.ofKind(kind, id))).orElseGet(() -> Keys.kind(kind));
-    return entries(Family.KINDS, from, limit, key -> key[0] == kind.code());
+        after
+            .map(id -> RowKeys.after(RowKeys.ofKind(kind, id)))
+            .orElseGet(() -> RocksDbKeys.kind(kind));
+    return entries(StoreFamily.KINDS, from, limit, key -> key[0] == kind.code());
   }
 
   @Override
   public List<DecidedHold> decided(Optional<HoldId> after, int limit) {
     byte[] from = after.map(last -> RowKeys.after(RowKeys.id(last))).orElseGet(() -> new byte[0]);
     List<DecidedHold> found = new ArrayList<>();
-    database.scan(
-        Family.DECIDED,
+    rocksDbDatabase.scan(
+        StoreFamily.DECIDED,
         from,
         (key, value) -> {
-          Decision decision = Decision.decode(value);
-          if (!clock.isForgotten(decision)) {
-            found.add(new DecidedHold(RowKeys.lastId(key), decision.status()));
+          HoldDecision holdDecision = HoldDecision.decode(value);
+          if (!clock.isExpired(holdDecision)) {
+            found.add(new DecidedHold(RowKeys.lastId(key), holdDecision.status()));
           }
           return found.size() < limit;
         });
@@ -89,17 +90,15 @@ record RocksDbEscrow(Database database, StoreClock clock) implements Escrow {
 
   @Override
   public Map<HoldGroup, Long> counts() {
-    return Holds.counts(database);
+    return HoldWriter.counts(rocksDbDatabase);
   }
 
-  /**
-   * Returns the holds whose ids end the keys of an index.
-   */
+  /** Returns the holds whose ids end the keys of an index. */
   private List<HoldEntry> entries(
-      Family index, byte[] from, int limit, java.util.function.Predicate<byte[]> wanted) {
-    return database.atOneMoment(moment -> {
+      StoreFamily index, byte[] from, int limit, java.util.function.Predicate<byte[]> wanted) {
+    return rocksDbDatabase.withSnapshot(snapshotView -> {
       List<HoldEntry> found = new ArrayList<>();
-      moment.scan(
+      snapshotView.scan(
           index,
           from,
           (key, value) -> {
@@ -107,9 +106,9 @@ record RocksDbEscrow(Database database, StoreClock clock) implements Escrow {
               return false;
             }
             HoldId id = RowKeys.lastId(key);
-            byte[] row = moment.get(Family.HOLDS, RowKeys.id(id));
+            byte[] row = snapshotView.get(StoreFamily.HOLDS, RowKeys.id(id));
             if (row != null) {
-              found.add(HoldRow.decode(id, row).entry());
+              found.add(RocksDbHoldRow.decode(id, row).entry());
             }
             return true;
           });

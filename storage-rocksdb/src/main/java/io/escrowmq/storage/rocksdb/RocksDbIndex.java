@@ -10,22 +10,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Looks up messages by key, bucket by bucket, newest first. Every candidate is verified against the message itself. Thread-safe.
+ * Looks up messages by key, bucket by bucket, newest first. Every candidate is verified against the
+ * message itself. Thread-safe.
  */
-record RocksDbIndex(Database database, RocksDbLog log) implements MessageIndex {
+record RocksDbIndex(RocksDbDatabase rocksDbDatabase, RocksDbLog log) implements MessageIndex {
   @Override
   public Answer find(Query query) {
     Search search = new Search(query);
-    for (Bucket bucket : database.buckets().reversed()) {
-      if (!search.mayBeIn(bucket)) {
+    for (MessageBucket messageBucket : rocksDbDatabase.messageBuckets().reversed()) {
+      if (!search.mayBeIn(messageBucket)) {
         continue;
       }
-      search.in(bucket);
+      search.in(messageBucket);
       if (search.isOver) {
         break;
       }
     }
-    database.checkOpen();
+    rocksDbDatabase.checkOpen();
     return search.answer();
   }
 
@@ -42,40 +43,41 @@ record RocksDbIndex(Database database, RocksDbLog log) implements MessageIndex {
     private Search(Query query) {
       this.query = query;
       long hash = KeyHashes.of(query.topic(), query.field(), query.value());
-      this.prefix = Keys.indexPrefix(hash);
+      this.prefix = RocksDbKeys.indexPrefix(hash);
       this.toMs = query.toMs();
       this.after = query.continuation().map(Cursor::decode);
       this.isOver = toMs < 0;
     }
 
-    private boolean mayBeIn(Bucket bucket) {
-      boolean isLater = after.isPresent() && bucket.ordinal() > after.get().bucket();
-      return !isOver && !isLater && bucket.figures().firstMs() <= toMs;
+    private boolean mayBeIn(MessageBucket messageBucket) {
+      boolean isLater = after.isPresent() && messageBucket.ordinal() > after.get().bucket();
+      return !isOver && !isLater && messageBucket.stats().firstMs() <= toMs;
     }
 
-    private void in(Bucket bucket) {
+    private void in(MessageBucket messageBucket) {
       byte[] from =
           after
-              .filter(cursor -> cursor.bucket() == bucket.ordinal())
+              .filter(cursor -> cursor.bucket() == messageBucket.ordinal())
               .map(cursor -> RowKeys.after(cursor.key().toArray()))
               .orElseGet(this::start);
-      database.scan(bucket, from, (key, value) -> candidate(bucket, key));
+      rocksDbDatabase.scan(messageBucket, from, (key, value) -> candidate(messageBucket, key));
     }
 
     private byte[] start() {
       return ByteBuffer.allocate(prefix.length + Long.BYTES).put(prefix).putLong(~toMs).array();
     }
 
-    private boolean candidate(Bucket bucket, byte[] key) {
+    private boolean candidate(MessageBucket messageBucket, byte[] key) {
       if (!RowKeys.startsWith(key, prefix)) {
         return false;
       }
-      if (Keys.timeOfIndex(key) < query.fromMs()) {
+      if (RocksDbKeys.timeOfIndex(key) < query.fromMs()) {
         isOver = true;
         return false;
       }
       Optional<Message> message =
-          log.at(bucket, Keys.uidOfIndex(key), Keys.offsetOfIndex(key)).filter(query::matches);
+          log.at(messageBucket, RocksDbKeys.uidOfIndex(key), RocksDbKeys.offsetOfIndex(key))
+              .filter(query::matches);
       if (message.isEmpty()) {
         return true;
       }
@@ -85,7 +87,7 @@ record RocksDbIndex(Database database, RocksDbLog log) implements MessageIndex {
         return false;
       }
       found.add(message.get());
-      last = Optional.of(new Cursor(bucket.ordinal(), Bytes.wrap(key)).encode());
+      last = Optional.of(new Cursor(messageBucket.ordinal(), Bytes.wrap(key)).encode());
       return true;
     }
 
@@ -94,9 +96,7 @@ record RocksDbIndex(Database database, RocksDbLog log) implements MessageIndex {
     }
   }
 
-  /**
-   * The position at which a page ended.
-   */
+  /** The position at which a page ended. */
   private record Cursor(long bucket, Bytes key) {
     Bytes encode() {
       byte[] last = key.toArray();

@@ -18,16 +18,18 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads visible messages. A queue's head is read first. All messages within its bounds are in the database until retention raises the minimum, so a missing message means that the head must be read again. Reads call into RocksDB, which blocks the platform thread on a cold file.
+ * Reads visible messages. A queue's head is read first. All messages within its bounds are in the
+ * database until retention raises the minimum, so a missing message means that the head must be
+ * read again. Reads call into RocksDB, which blocks the platform thread on a cold file.
  */
-record RocksDbLog(Database database, QueueReader queues, AppendListeners listeners)
+record RocksDbLog(RocksDbDatabase rocksDbDatabase, QueueReader queues, AppendListeners listeners)
     implements MessageLog {
 
-  private static final int MOST_LOOKS = 100;
+  private static final int MAX_ATTEMPTS = 100;
 
   @Override
   public MessageBatch read(QueueId queue, long fromOffset, ReadLimits limits) {
-    for (int look = 0; look < MOST_LOOKS; look++) {
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       Optional<QueueHead> head = queues.head(queue);
       if (head.isEmpty()) {
         return MessageBatch.owned(List.of(), QueueBounds.EMPTY);
@@ -51,7 +53,7 @@ record RocksDbLog(Database database, QueueReader queues, AppendListeners listene
 
   @Override
   public long offsetAt(QueueId queue, long timeMs) {
-    for (int look = 0; look < MOST_LOOKS; look++) {
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       Optional<QueueHead> head = queues.head(queue);
       if (head.isEmpty()) {
         return 0;
@@ -66,34 +68,34 @@ record RocksDbLog(Database database, QueueReader queues, AppendListeners listene
 
   @Override
   public Optional<Message> at(long position) {
-    byte[] run = database.get(Family.RUNS, Keys.run(Position.run(position)));
+    byte[] run =
+        rocksDbDatabase.get(StoreFamily.RUNS, RocksDbKeys.run(MessagePositions.run(position)));
     if (run == null || position < 0) {
       return Optional.empty();
     }
     ByteBuffer fields = ByteBuffer.wrap(run);
     int uid = fields.getInt();
-    long offset = fields.getLong() + Position.index(position);
+    long offset = fields.getLong() + MessagePositions.index(position);
     return Optional.ofNullable(queues.bucketOf(uid, offset))
-        .flatMap(bucket -> at(bucket, uid, offset));
+        .flatMap(messageBucket -> at(messageBucket, uid, offset));
   }
 
-  /**
-   * Returns the message in the bucket, unless it is below its queue's minimum offset.
-   */
-  Optional<Message> at(Bucket bucket, int uid, long offset) {
-    return Optional.ofNullable(message(bucket, uid, offset))
+  /** Returns the message in the bucket, unless it is below its queue's minimum offset. */
+  Optional<Message> at(MessageBucket messageBucket, int uid, long offset) {
+    return Optional.ofNullable(message(messageBucket, uid, offset))
         .filter(message -> offset >= bounds(message.queueId()).min());
   }
 
   @Override
   public List<QueueId> queues(Optional<QueueId> after, int limit) {
-    byte[] from = after.map(last -> RowKeys.after(Keys.queue(last))).orElseGet(() -> new byte[0]);
+    byte[] from =
+        after.map(last -> RowKeys.after(RocksDbKeys.queue(last))).orElseGet(() -> new byte[0]);
     List<QueueId> found = new ArrayList<>();
-    database.scan(
-        Family.QUEUES,
+    rocksDbDatabase.scan(
+        StoreFamily.QUEUES,
         from,
         (key, value) -> {
-          found.add(Keys.queueOf(key));
+          found.add(RocksDbKeys.queueOf(key));
           return found.size() < limit;
         });
     return found;
@@ -106,22 +108,22 @@ record RocksDbLog(Database database, QueueReader queues, AppendListeners listene
 
   private List<Message> take(QueueHead head, long from, ReadLimits limits) {
     List<Message> taken = new ArrayList<>();
-    Bucket bucket = queues.bucketOf(head, from);
-    if (bucket == null) {
+    MessageBucket messageBucket = queues.bucketOf(head, from);
+    if (messageBucket == null) {
       return taken;
     }
     if (limits.maxMessages() == 1) {
-      Message only = message(bucket, head.uid(), from);
+      Message only = message(messageBucket, head.uid(), from);
       return only == null ? taken : List.of(only);
     }
     long[] bytes = {0};
-    database.scan(
-        bucket,
-        Keys.message(head.uid(), from),
+    rocksDbDatabase.scan(
+        messageBucket,
+        RocksDbKeys.message(head.uid(), from),
         (key, value) -> {
           boolean next =
-              Keys.isMessageOf(key, head.uid())
-                  && Keys.offsetOfMessage(key) == from + taken.size()
+              RocksDbKeys.isMessageOf(key, head.uid())
+                  && RocksDbKeys.offsetOfMessage(key) == from + taken.size()
                   && from + taken.size() < head.max();
           bytes[0] += value.length;
           if (!next || !taken.isEmpty() && bytes[0] > limits.maxBytes()) {
@@ -134,15 +136,16 @@ record RocksDbLog(Database database, QueueReader queues, AppendListeners listene
   }
 
   /**
-   * Returns the first offset stored at or after the time; -1 if the queue changed during the search.
+   * Returns the first offset stored at or after the time; -1 if the queue changed during the
+   * search.
    */
   private long search(QueueHead head, long timeMs) {
     long low = head.min();
     long high = head.max();
     while (low < high) {
       long middle = low + (high - low) / 2;
-      Bucket bucket = queues.bucketOf(head, middle);
-      Message message = bucket == null ? null : message(bucket, head.uid(), middle);
+      MessageBucket messageBucket = queues.bucketOf(head, middle);
+      Message message = messageBucket == null ? null : message(messageBucket, head.uid(), middle);
       if (message == null) {
         return -1;
       }
@@ -155,8 +158,8 @@ record RocksDbLog(Database database, QueueReader queues, AppendListeners listene
     return low;
   }
 
-  private @Nullable Message message(Bucket bucket, int uid, long offset) {
-    byte[] value = database.get(bucket, Keys.message(uid, offset));
+  private @Nullable Message message(MessageBucket messageBucket, int uid, long offset) {
+    byte[] value = rocksDbDatabase.get(messageBucket, RocksDbKeys.message(uid, offset));
     return value == null ? null : wrap(value);
   }
 

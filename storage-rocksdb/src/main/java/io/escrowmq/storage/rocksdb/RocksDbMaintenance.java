@@ -15,16 +15,14 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The maintenance operations of an open store. Thread-safe.
- */
+/** The maintenance operations of an open store. Thread-safe. */
 record RocksDbMaintenance(
-    Database database,
-    Committer committer,
-    Intake intake,
-    AdmissionControl admission,
-    DiskPressure pressure,
-    Retention retention)
+    RocksDbDatabase rocksDbDatabase,
+    GroupCommitter groupCommitter,
+    RocksDbBatchSubmitter rocksDbBatchSubmitter,
+    RocksDbAdmissionControl admission,
+    RocksDbDiskPressure pressure,
+    BucketRetention bucketRetention)
     implements Maintenance {
 
   private static final Logger LOG = LoggerFactory.getLogger(RocksDbMaintenance.class);
@@ -32,22 +30,20 @@ record RocksDbMaintenance(
   @Override
   public void retain() {
     admission.checkOpen();
-    retention.run();
+    bucketRetention.run();
   }
 
   @Override
   public Registration readBy(QueueReaders readers) {
-    return retention.readers().tell(readers);
+    return bucketRetention.readers().tell(readers);
   }
 
   @Override
   public Optional<RetentionClock> clock() {
-    return Optional.of(retention.clock());
+    return Optional.of(bucketRetention.clock());
   }
 
-  /**
-   * Runs {@link #retain()} as a background task: a failure is logged, and the next run retries.
-   */
+  /** Runs {@link #retain()} as a background task: a failure is logged, and the next run retries. */
   void retainQuietly() {
     try {
       if (admission.failure().isEmpty()) {
@@ -63,24 +59,24 @@ record RocksDbMaintenance(
   @Override
   public void checkpoint() {
     admission.checkOpen();
-    database.flush();
+    rocksDbDatabase.flush();
   }
 
   @Override
   public Verification verify() {
     admission.checkOpen();
-    database.verifyFiles();
+    rocksDbDatabase.verifyFiles();
     long[] figures = new long[2];
-    for (Bucket bucket : database.buckets()) {
-      database.scanUncached(
-          bucket,
-          new byte[] {Keys.MESSAGE},
+    for (MessageBucket messageBucket : rocksDbDatabase.messageBuckets()) {
+      rocksDbDatabase.scanUncached(
+          messageBucket,
+          new byte[] {RocksDbKeys.MESSAGE},
           (key, value) -> {
             admission.checkOpen();
-            if (key[0] != Keys.MESSAGE) {
+            if (key[0] != RocksDbKeys.MESSAGE) {
               return false;
             }
-            check(bucket, key, value);
+            check(messageBucket, key, value);
             figures[0]++;
             figures[1] += value.length;
             return true;
@@ -92,21 +88,22 @@ record RocksDbMaintenance(
   @Override
   public Map<String, Long> statistics() {
     admission.checkOpen();
-    Map<String, Long> figures = new HashMap<>(database.statistics());
+    Map<String, Long> figures = new HashMap<>(rocksDbDatabase.statistics());
     long messages = 0;
     long bytes = 0;
-    for (Bucket bucket : database.buckets()) {
-      messages += bucket.figures().messages();
-      bytes += bucket.figures().bytes();
+    for (MessageBucket messageBucket : rocksDbDatabase.messageBuckets()) {
+      messages += messageBucket.stats().messages();
+      bytes += messageBucket.stats().bytes();
     }
     figures.put("used-bytes", figures.getOrDefault("files-bytes", 0L));
     figures.put("messages", messages);
     figures.put("messages-bytes", bytes);
-    figures.put("holds", Holds.counts(database).values().stream().mapToLong(n -> n).sum());
-    figures.put("groups", committer.counters().groups());
-    figures.put("syncs", committer.counters().syncs());
-    figures.put("batches", committer.counters().batches());
-    figures.put("pending-bytes", intake.pendingBytes());
+    figures.put(
+        "holds", HoldWriter.counts(rocksDbDatabase).values().stream().mapToLong(n -> n).sum());
+    figures.put("groups", groupCommitter.counters().groups());
+    figures.put("syncs", groupCommitter.counters().syncs());
+    figures.put("batches", groupCommitter.counters().batches());
+    figures.put("pending-bytes", rocksDbBatchSubmitter.pendingBytes());
     DiskUse disk = pressure.use();
     figures.put("disk-used-percent", (long) disk.percent());
     if (disk.totalBytes() > 0) {
@@ -121,20 +118,22 @@ record RocksDbMaintenance(
   }
 
   /**
-   * RocksDB has verified its blocks; this method verifies the checksum of the body that the client sent.
+   * RocksDB has verified its blocks; this method verifies the checksum of the body that the client
+   * sent.
    */
-  private static void check(Bucket bucket, byte[] key, byte[] value) {
-    String what = "message " + Keys.offsetOfMessage(key) + " in bucket " + bucket.ordinal();
+  private static void check(MessageBucket messageBucket, byte[] key, byte[] value) {
+    String description =
+        "message " + RocksDbKeys.offsetOfMessage(key) + " in bucket " + messageBucket.ordinal();
     try {
       Message message = Message.wrap(ByteBuffer.wrap(value));
       boolean isRight =
-          message.queueOffset() == Keys.offsetOfMessage(key)
+          message.queueOffset() == RocksDbKeys.offsetOfMessage(key)
               && message.bodyCrc() == Message.crcOf(message.body());
       if (!isRight) {
-        throw new StorageException.Corrupt(what + " does not match its checksum");
+        throw new StorageException.Corrupt(description + " does not match its checksum");
       }
     } catch (IllegalArgumentException e) {
-      throw new StorageException.Corrupt(what + " is not a message", e);
+      throw new StorageException.Corrupt(description + " is not a message", e);
     }
   }
 }

@@ -9,10 +9,12 @@ import java.util.List;
 
 /**
  * The tunable settings with their defaults. Those with a published option are described there.
+ *
  * @param writeBufferBytes the part of the memory that memtables may use before they are flushed
  * @param bucketBytes the message bytes after which a new bucket is started
  * @param bucketMs the age at which a new bucket is started
- * @param releaseBytes the maximum message bytes that one batch may release, because a group is built on the heap
+ * @param releaseBytes the maximum message bytes that one batch may release, because a group is
+ *     built on the heap
  */
 record RocksDbOptions(
     long memoryBytes,
@@ -22,7 +24,7 @@ record RocksDbOptions(
     int groupBytes,
     long releaseBytes,
     long retentionIntervalMs,
-    DiskPressure.Limits disk) {
+    RocksDbDiskPressure.Limits disk) {
 
   private static final long MIB = 1024 * 1024;
   private static final long HOUR_MS = 3_600_000;
@@ -43,9 +45,7 @@ record RocksDbOptions(
   private static final StorageOption GROUP =
       StorageOption.size("group-bytes", MIB, "Maximum number of bytes written as one group.");
 
-  /**
-   * The options that operators can set, in the order of the reference page.
-   */
+  /** The options that operators can set, in the order of the reference page. */
   static final List<StorageOption> ALL =
       List.of(
           MEMORY,
@@ -54,9 +54,7 @@ record RocksDbOptions(
           FileStoreOptions.DISK_EXPIRE,
           FileStoreOptions.DISK_READ_ONLY);
 
-  /**
-   * Parses a store's options. An unknown key or an invalid value is an illegal argument.
-   */
+  /** Parses a store's options. An unknown key or an invalid value is an illegal argument. */
   static RocksDbOptions of(StorageSettings settings) {
     OptionReader reader = new OptionReader("rocksdb", settings.options());
     long memoryBytes = reader.number(MEMORY, 8 * MIB, Long.MAX_VALUE);
@@ -70,7 +68,7 @@ record RocksDbOptions(
             (int) reader.number(GROUP, 4096, 64 * MIB),
             reader.number(RELEASE, defaultReleaseBytes(), MIB, 1024 * MIB),
             reader.number(FileStoreOptions.RETENTION_INTERVAL, 0, Long.MAX_VALUE),
-            new DiskPressure.Limits(
+            new RocksDbDiskPressure.Limits(
                 reader.integer(FileStoreOptions.DISK_EXPIRE, 1, 101),
                 reader.integer(FileStoreOptions.DISK_READ_ONLY, 1, 101),
                 reader.number(DISK_RESERVE, 256 * MIB, 0, Long.MAX_VALUE)));
@@ -79,7 +77,8 @@ record RocksDbOptions(
   }
 
   /**
-   * Coarse enough to keep the number of column families low, and fine enough to stay close to the configured retention.
+   * Coarse enough to keep the number of column families low, and fine enough to stay close to the
+   * configured retention.
    */
   private static long defaultBucketMs(RetentionPolicy retention) {
     return Math.clamp(

@@ -13,15 +13,17 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.RocksDBException;
 
 /**
- * Takes snapshots of an open store as RocksDB checkpoints: hard links to the table files, and the tail of the write-ahead log, which contains only complete groups.
+ * Takes snapshots of an open store as RocksDB checkpoints: hard links to the table files, and the
+ * tail of the write-ahead log, which contains only complete groups.
  */
-record RocksDbSnapshots(Database database, DiskPressure pressure) implements Snapshots.OfFiles {
+record RocksDbSnapshots(RocksDbDatabase rocksDbDatabase, RocksDbDiskPressure pressure)
+    implements Snapshots.OfFiles {
 
   private static final String TABLE = ".sst";
 
   @Override
   public Set<Path> write(Path directory) throws IOException {
-    database.checkOpen();
+    rocksDbDatabase.checkOpen();
     Optional<StorageException> full = pressure.refusal();
     if (full.isPresent()) {
       // RocksDB flushes its memtables first, and must not run out of space doing so.
@@ -29,10 +31,10 @@ record RocksDbSnapshots(Database database, DiskPressure pressure) implements Sna
     }
     Files.createDirectories(directory);
     StoreFormat.check(directory);
-    Path files = directory.resolve(Engine.DATABASE);
+    Path files = directory.resolve(RocksDbRuntime.DATABASE);
     try {
       boolean _ =
-          database.whole(rocks -> {
+          rocksDbDatabase.withBucketLock(rocks -> {
             // No bucket may be created or dropped meanwhile, because the write-ahead log does not
             // record that.
             try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
@@ -41,7 +43,7 @@ record RocksDbSnapshots(Database database, DiskPressure pressure) implements Sna
             }
           });
     } catch (RocksDBException e) {
-      throw Failures.reading("copying the database", e);
+      throw RocksDbFailures.reading("copying the database", e);
     }
     try (Stream<Path> all = Files.list(files)) {
       return all.filter(file -> file.toString().endsWith(TABLE)).collect(Collectors.toSet());

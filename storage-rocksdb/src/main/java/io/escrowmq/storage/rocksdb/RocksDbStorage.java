@@ -11,40 +11,36 @@ import java.util.function.UnaryOperator;
 /** An open RocksDB store. Thread-safe. */
 final class RocksDbStorage extends AssembledStorage {
 
-  private final Engine engine;
+  private final RocksDbRuntime rocksDbRuntime;
 
-  private RocksDbStorage(Engine engine, StorageContext context) {
-    super(engine.parts(), context.time());
-    this.engine = engine;
+  private RocksDbStorage(RocksDbRuntime rocksDbRuntime, StorageContext context) {
+    super(rocksDbRuntime.parts(), context.time());
+    this.rocksDbRuntime = rocksDbRuntime;
   }
 
-  /**
-   * Opens a store as specified by {@link io.escrowmq.spi.storage.StorageProvider#open}.
-   */
+  /** Opens a store as specified by {@link io.escrowmq.spi.storage.StorageProvider#open}. */
   static RocksDbStorage open(StorageSettings settings, StorageContext context) {
     return open(settings, context, UnaryOperator.identity());
   }
 
-  /**
-   * Opens a store with a decorator around the sink of its groups, for tests.
-   */
+  /** Opens a store with a decorator around the sink of its groups, for tests. */
   static RocksDbStorage open(
       StorageSettings settings, StorageContext context, UnaryOperator<GroupSink> detour) {
     requireLocal("rocksdb", settings.durability());
-    return new RocksDbStorage(Engine.open(settings, context, detour), context);
+    return new RocksDbStorage(RocksDbRuntime.open(settings, context, detour), context);
   }
 
-  Engine engine() {
-    return engine;
+  RocksDbRuntime rocksDbRuntime() {
+    return rocksDbRuntime;
   }
 
   @Override
   public CompletionStage<WriteReceipt> write(WriteBatch batch) {
-    return engine.intake().write(batch);
+    return rocksDbRuntime.rocksDbBatchSubmitter().write(batch);
   }
 
   @Override
   public void close() {
-    engine.close();
+    rocksDbRuntime.close();
   }
 }

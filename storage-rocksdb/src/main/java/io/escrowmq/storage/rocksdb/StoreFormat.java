@@ -11,14 +11,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/**
- * The file that records a store's format version, as one line: {@code escrowmq-rocksdb 1}.
- */
+/** The file that records a store's format version, as one line: {@code escrowmq-rocksdb 1}. */
 final class StoreFormat {
 
-  /**
-   * The format version that this code reads and writes.
-   */
+  /** The format version that this code reads and writes. */
   static final int VERSION = 1;
 
   private static final String FILE = "format";
@@ -27,22 +23,21 @@ final class StoreFormat {
 
   private StoreFormat() {}
 
-  /**
-   * Returns whether the directory contains a store of any format version.
-   */
+  /** Returns whether the directory contains a store of any format version. */
   static boolean exists(Path directory) {
     return Files.exists(directory.resolve(FILE));
   }
 
   /**
    * Checks the format version of an existing store, or creates the file for a new store.
+   *
    * @throws StorageException if this code cannot read the store
    */
   static void check(Path directory) throws IOException {
     Path file = directory.resolve(FILE);
     if (Files.exists(file)) {
       check(directory, file);
-    } else if (Files.exists(directory.resolve(Engine.DATABASE).resolve("CURRENT"))) {
+    } else if (Files.exists(directory.resolve(RocksDbRuntime.DATABASE).resolve("CURRENT"))) {
       throw new StorageException.Corrupt(
           "the store in " + directory + " has a database but no file named " + FILE);
     } else {

@@ -3,24 +3,22 @@ package io.escrowmq.storage.rocksdb;
 import io.escrowmq.rocksdb.files.BatchBuffer;
 import java.nio.ByteBuffer;
 
-/**
- * The store's counters, persisted as one row. Confined to the committer.
- */
+/** The store's counters, persisted as one row. Confined to the committer. */
 final class StoreState {
 
   private static final int BYTES = 3 * Long.BYTES + 2 * Integer.BYTES;
 
-  private final Database database;
-  private final StoreClock clock;
+  private final RocksDbDatabase rocksDbDatabase;
+  private final RocksDbClock clock;
   private long lastVersion;
   private long lastBucket;
   private int lastUid;
   private int lastRun;
 
-  StoreState(Database database, StoreClock clock) {
-    this.database = database;
+  StoreState(RocksDbDatabase rocksDbDatabase, RocksDbClock clock) {
+    this.rocksDbDatabase = rocksDbDatabase;
     this.clock = clock;
-    byte[] row = database.get(Family.STORE, Keys.state());
+    byte[] row = rocksDbDatabase.get(StoreFamily.STORE, RocksDbKeys.state());
     if (row != null) {
       ByteBuffer fields = ByteBuffer.wrap(row);
       clock.advanceTo(fields.getLong());
@@ -31,9 +29,7 @@ final class StoreState {
     }
   }
 
-  /**
-   * Returns a row version that has never been used.
-   */
+  /** Returns a row version that has never been used. */
   long nextVersion() {
     return ++lastVersion;
   }
@@ -42,9 +38,7 @@ final class StoreState {
     return ++lastBucket;
   }
 
-  /**
-   * Returns the number that identifies a new queue in keys.
-   */
+  /** Returns the number that identifies a new queue in keys. */
   int nextUid() {
     return ++lastUid;
   }
@@ -63,6 +57,6 @@ final class StoreState {
             .putInt(lastUid)
             .putInt(lastRun)
             .array();
-    out.put(database.number(Family.STORE), Keys.state(), row);
+    out.put(rocksDbDatabase.number(StoreFamily.STORE), RocksDbKeys.state(), row);
   }
 }

@@ -3,7 +3,7 @@ package io.escrowmq.storage.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.escrowmq.rocksdb.files.EndlessRecords;
+import io.escrowmq.rocksdb.files.RecycledRecordRepair;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.testkit.EngineUnderTest;
@@ -62,7 +62,7 @@ class EndlessRecordsTest extends StorageContract {
     long end = Files.size(log());
     Files.write(log(), tail, StandardOpenOption.APPEND);
     assertThat(records().find())
-        .containsExactly(new EndlessRecords.Found(log(), end + TYPE_AT, type));
+        .containsExactly(new RecycledRecordRepair.Found(log(), end + TYPE_AT, type));
     assertThat(openAndCount()).isEqualTo(MESSAGES);
     assertThat(openAndCount()).isEqualTo(MESSAGES);
   }
@@ -93,13 +93,13 @@ class EndlessRecordsTest extends StorageContract {
   void aStoreInUseIsNotTouched() throws IOException {
     Path log = fixture().directory().resolve("db").resolve(log().getFileName());
     byte[] before = Files.readAllBytes(log);
-    new EndlessRecords(fixture().directory().resolve("db")).defuse();
+    new RecycledRecordRepair(fixture().directory().resolve("db")).repair();
     assertThat(log).hasBinaryContent(before);
     assertThat(readAll(ORDERS)).hasSize(MESSAGES);
   }
 
-  private EndlessRecords records() {
-    return new EndlessRecords(image.resolve("db"));
+  private RecycledRecordRepair records() {
+    return new RecycledRecordRepair(image.resolve("db"));
   }
 
   private long openAndCount() {

@@ -44,12 +44,14 @@ class LifeCycleTest extends StorageContract {
   @Test
   void everyNativeObjectIsClosedHoweverOftenAStoreIsOpened() throws IOException {
     for (int round = 0; round < 20; round++) {
-      Database database = database();
+      RocksDbDatabase rocksDbDatabase = database();
       useEverything(round);
-      assertThat(database.openReads()).as("iterators and snapshots in round %s", round).isZero();
-      assertThat(database.isEverythingClosed()).isFalse();
+      assertThat(rocksDbDatabase.openReads())
+          .as("iterators and snapshots in round %s", round)
+          .isZero();
+      assertThat(rocksDbDatabase.isEverythingClosed()).isFalse();
       fixture().reopen();
-      assertThat(database.isEverythingClosed()).as("round %s", round).isTrue();
+      assertThat(rocksDbDatabase.isEverythingClosed()).as("round %s", round).isTrue();
     }
     fixture().close();
     assertThat(openFiles()).as("files of the store that are still open").isZero();
@@ -70,7 +72,7 @@ class LifeCycleTest extends StorageContract {
     for (int i = 0; i < 40; i++) {
       apply(new Mutation.Append(ORDERS, SampleMessages.sized(ORDERS, 32 * 1024)));
     }
-    Database database = database();
+    RocksDbDatabase rocksDbDatabase = database();
     try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
       List<Future<?>> readers = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
@@ -84,7 +86,7 @@ class LifeCycleTest extends StorageContract {
         assertThat(reader).succeedsWithin(Duration.ofMinutes(1));
       }
     }
-    assertThat(database.isEverythingClosed()).isTrue();
+    assertThat(rocksDbDatabase.isEverythingClosed()).isTrue();
   }
 
   @Test
@@ -207,8 +209,8 @@ class LifeCycleTest extends StorageContract {
     storage().maintenance().statistics();
   }
 
-  private Database database() {
-    return ((RocksDbStorage) storage()).engine().database();
+  private RocksDbDatabase database() {
+    return ((RocksDbStorage) storage()).rocksDbRuntime().rocksDbDatabase();
   }
 
   private long openFiles() throws IOException {

@@ -1,8 +1,8 @@
 package io.escrowmq.compatibility;
 
-import io.escrowmq.dev.mqtt.Device;
-import io.escrowmq.dev.mqtt.Frame;
-import io.escrowmq.dev.mqtt.Greeting;
+import io.escrowmq.dev.mqtt.ConnectBuilder;
+import io.escrowmq.dev.mqtt.MqttTestClient;
+import io.escrowmq.dev.mqtt.ServerPacket;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,8 +38,8 @@ final class MqttTranscript {
   }
 
   private void publishAndSubscribe() {
-    try (Device meter = connect("connect", greeting("meter"));
-        Device panel = connect("connect", greeting("panel"))) {
+    try (MqttTestClient meter = connect("connect", greeting("meter"));
+        MqttTestClient panel = connect("connect", greeting("panel"))) {
       add("publish retained", meter.retain(path("kept"), "on"));
       add("subscribe", panel.subscribe(path("#"), 2));
       add("receive retained", panel.take());
@@ -48,7 +48,7 @@ final class MqttTranscript {
           meter.publish(
               path("temp"), "21.5", CONTENT_TYPE, "text/plain", USER_PROPERTY, "unit", "C"));
       add("receive with QoS 1", panel.take());
-      meter.publishOnce(path("temp"), "22");
+      meter.publishQos2(path("temp"), "22");
       add("receive with QoS 2", panel.take());
       meter.send(meter.message(0, 0, path("temp"), "23"));
       add("receive with QoS 0", panel.take());
@@ -58,50 +58,52 @@ final class MqttTranscript {
   }
 
   private void resumeSession() {
-    try (Device first = connect("connect to a new session", greeting("lasting").durable())) {
+    try (MqttTestClient first =
+        connect("connect to a new session", greeting("lasting").durable())) {
       first.subscribe(path("session"), 1);
       first.disconnect();
     }
-    try (Device meter = connect("connect", greeting("meter"))) {
+    try (MqttTestClient meter = connect("connect", greeting("meter"))) {
       meter.publish(path("session"), "meanwhile");
     }
-    try (Device second = connect("resume the session", greeting("lasting").durable())) {
+    try (MqttTestClient second = connect("resume the session", greeting("lasting").durable())) {
       add("receive in the resumed session", second.take());
     }
   }
 
   private void will() {
-    try (Device panel = connect("connect", greeting("panel"));
-        Device meter = connect("connect", greeting("meter").will(path("will"), "gone", false))) {
+    try (MqttTestClient panel = connect("connect", greeting("panel"));
+        MqttTestClient meter =
+            connect("connect", greeting("meter").will(path("will"), "gone", false))) {
       panel.subscribe(path("will"), 1);
-      meter.hangUp();
+      meter.closeWithoutDisconnect();
       add("receive the will", panel.take());
     }
   }
 
   private void sharedSubscription() {
-    try (Device worker = connect("connect", greeting("worker"))) {
+    try (MqttTestClient worker = connect("connect", greeting("worker"))) {
       add("share", worker.subscribe("$share/workers/work/" + level, 2));
       worker.publish("work/" + level, "job");
       add("receive as a group member", worker.take());
     }
   }
 
-  private Greeting greeting(String name) {
-    return new Greeting(level, name + "-" + level);
+  private ConnectBuilder greeting(String name) {
+    return new ConnectBuilder(level, name + "-" + level);
   }
 
   private String path(String lastLevel) {
     return "plant/" + level + "/" + lastLevel;
   }
 
-  private Device connect(String step, Greeting greeting) {
-    Device device = Device.greeting(server, greeting);
-    add(step, device.welcome());
-    return device;
+  private MqttTestClient connect(String step, ConnectBuilder connectBuilder) {
+    MqttTestClient mqttTestClient = MqttTestClient.connect(server, connectBuilder);
+    add(step, mqttTestClient.expectAccepted());
+    return mqttTestClient;
   }
 
-  private void add(String step, Frame packet) {
+  private void add(String step, ServerPacket packet) {
     String prefix = (level == MQTT_5 ? "5.0 " : "3.1.1 ") + step;
     lines.add(prefix + " -> " + describe(packet));
     for (int property : packet.properties()) {
@@ -113,12 +115,13 @@ final class MqttTranscript {
     }
   }
 
-  private static String describe(Frame packet) {
+  private static String describe(ServerPacket packet) {
     return switch (packet.type()) {
-      case Frame.PUBLISH ->
+      case ServerPacket.PUBLISH ->
           "%s '%s', QoS %d, retain %b"
               .formatted(packet.path(), packet.text(), packet.qos(), packet.retain());
-      case Frame.CONNACK -> "code " + packet.code() + ", session present " + packet.resumed();
+      case ServerPacket.CONNACK ->
+          "code " + packet.code() + ", session present " + packet.sessionPresent();
       default -> "packet type " + packet.type() + ", codes " + packet.codes();
     };
   }

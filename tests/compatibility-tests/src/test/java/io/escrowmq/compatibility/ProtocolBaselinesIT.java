@@ -37,7 +37,7 @@ final class ProtocolBaselinesIT {
             "--escrowmq.coap.enabled=true",
             "--escrowmq.coap.port=0");
     for (String topic : List.of("orders", "events", "sdk", "plant", "work", "valves", "jobs")) {
-      server.ask("PUT", "/api/v1/topics/" + topic, "{\"queues\":1}");
+      server.request("PUT", "/api/v1/topics/" + topic, "{\"queues\":1}");
     }
   }
 

@@ -2,9 +2,9 @@ package io.escrowmq.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.dev.mqtt.Device;
-import io.escrowmq.dev.mqtt.Frame;
-import io.escrowmq.dev.mqtt.Greeting;
+import io.escrowmq.dev.mqtt.ConnectBuilder;
+import io.escrowmq.dev.mqtt.MqttTestClient;
+import io.escrowmq.dev.mqtt.ServerPacket;
 import io.escrowmq.server.process.ServerProcess;
 import java.util.Properties;
 
@@ -21,10 +21,10 @@ record StoredDevices(ServerProcess server, Door door) implements StoredFeature {
   public void write(Properties remembered) throws Exception {
     door.createTopic("plant");
     door.createTopic("valves");
-    try (Device meter = connect(Greeting.of("meter"));
-        Device panel = connect(Greeting.of("panel").durable())) {
-      meter.welcome();
-      panel.welcome();
+    try (MqttTestClient meter = connect(ConnectBuilder.of("meter"));
+        MqttTestClient panel = connect(ConnectBuilder.of("panel").durable())) {
+      meter.expectAccepted();
+      panel.expectAccepted();
       assertThat(panel.subscribe("plant/+/temp", 1).codes()).containsExactly(1);
       assertThat(meter.publish("plant/7/temp", "delivered").code()).isZero();
       assertThat(panel.take().text()).isEqualTo("delivered");
@@ -37,14 +37,14 @@ record StoredDevices(ServerProcess server, Door door) implements StoredFeature {
 
   @Override
   public void verify(Properties remembered) {
-    try (Device panel = connect(Greeting.of("panel").durable())) {
-      assertThat(panel.welcome().resumed()).as("the session is present").isTrue();
-      Frame waiting = panel.take();
+    try (MqttTestClient panel = connect(ConnectBuilder.of("panel").durable())) {
+      assertThat(panel.expectAccepted().sessionPresent()).as("the session is present").isTrue();
+      ServerPacket waiting = panel.take();
       assertThat(waiting.path()).isEqualTo("plant/7/temp");
       assertThat(waiting.text()).isEqualTo("waiting");
 
       assertThat(panel.subscribe("valves/#", 1).codes()).containsExactly(1);
-      Frame retained = panel.take();
+      ServerPacket retained = panel.take();
       assertThat(retained.retain()).isTrue();
       assertThat(retained.path()).isEqualTo("valves/7");
       assertThat(retained.text()).isEqualTo("open");
@@ -53,8 +53,8 @@ record StoredDevices(ServerProcess server, Door door) implements StoredFeature {
     }
   }
 
-  private Device connect(Greeting greeting) {
-    return Device.greeting(
-        Endpoints.address(server, "mqtt"), greeting.as(Engine.USER, Engine.SECRET));
+  private MqttTestClient connect(ConnectBuilder connectBuilder) {
+    return MqttTestClient.connect(
+        Endpoints.address(server, "mqtt"), connectBuilder.as(Engine.USER, Engine.SECRET));
   }
 }

@@ -3,11 +3,11 @@ package io.escrowmq.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.escrowmq.dev.mqtt.Collector;
-import io.escrowmq.dev.mqtt.Device;
-import io.escrowmq.dev.mqtt.Greeting;
-import io.escrowmq.dev.mqtt.Meter;
-import io.escrowmq.dev.mqtt.Persistent;
+import io.escrowmq.dev.mqtt.ConnectBuilder;
+import io.escrowmq.dev.mqtt.MqttTestClient;
+import io.escrowmq.dev.mqtt.ReconnectingClient;
+import io.escrowmq.dev.mqtt.SequencePublisher;
+import io.escrowmq.dev.mqtt.SequenceSubscriber;
 import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.server.process.ServerProcess;
 import java.io.UncheckedIOException;
@@ -118,14 +118,14 @@ final class DeviceCampaignIT {
     return Awaitility.await(what).atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(10));
   }
 
-  private Device connect(Greeting greeting) {
+  private MqttTestClient connect(ConnectBuilder connectBuilder) {
     return await("a connection")
         .ignoreException(UncheckedIOException.class)
         .until(
             () -> {
-              Device device = Device.greeting(any(), greeting);
-              device.welcome();
-              return device;
+              MqttTestClient mqttTestClient = MqttTestClient.connect(any(), connectBuilder);
+              mqttTestClient.expectAccepted();
+              return mqttTestClient;
             },
             Objects::nonNull);
   }
@@ -136,27 +136,35 @@ final class DeviceCampaignIT {
    * @param awaitsWill whether to wait the half minute until the will of a client that stays away
    */
   private void run(int rounds, boolean awaitsWill, Runnable kill) {
-    try (Collector exact = new Collector(this::any, Greeting.of("exact").durable(), "meters/#", 2);
-        Collector plain =
-            new Collector(this::any, new Greeting(4, "plain").durable(), "meters/+", 1);
-        Collector away = new Collector(this::any, Greeting.of("away").durable(), "meters/once", 2);
-        Meter once = new Meter(this::any, new Greeting(4, "once").durable(), "meters/once", 2);
-        Meter often = new Meter(this::any, Greeting.of("often").durable(), "meters/often", 1);
-        Device absent = connect(Greeting.of("away").resuming().with(0x11, 86_400L));
-        Device vanishing =
-            connect(Greeting.of("vanishing").will("wills/vanishing", "gone", true))) {
+    try (SequenceSubscriber exact =
+            new SequenceSubscriber(this::any, ConnectBuilder.of("exact").durable(), "meters/#", 2);
+        SequenceSubscriber plain =
+            new SequenceSubscriber(
+                this::any, new ConnectBuilder(4, "plain").durable(), "meters/+", 1);
+        SequenceSubscriber away =
+            new SequenceSubscriber(
+                this::any, ConnectBuilder.of("away").durable(), "meters/once", 2);
+        SequencePublisher once =
+            new SequencePublisher(
+                this::any, new ConnectBuilder(4, "once").durable(), "meters/once", 2);
+        SequencePublisher often =
+            new SequencePublisher(
+                this::any, ConnectBuilder.of("often").durable(), "meters/often", 1);
+        MqttTestClient absent = connect(ConnectBuilder.of("away").resuming().with(0x11, 86_400L));
+        MqttTestClient vanishing =
+            connect(ConnectBuilder.of("vanishing").will("wills/vanishing", "gone", true))) {
       assertThat(absent.subscribe("meters/once", 0x22).code()).isEqualTo(2);
       absent.disconnect();
       vanishing.retain("state/before", "kept");
-      List.of(exact, plain).forEach(Persistent::start);
+      List.of(exact, plain).forEach(ReconnectingClient::start);
       await("subscriptions").until(() -> exact.isSubscribed() && plain.isSubscribed());
-      List.of(once, often).forEach(Persistent::start);
+      List.of(once, often).forEach(ReconnectingClient::start);
       for (int round = 0; round < rounds; round++) {
         int before = 50 + ThreadLocalRandom.current().nextInt(300);
         int goal = once.acknowledged() + before;
         // The kill meets them at full speed; the start that follows needs the processor.
-        once.hurryFor(before + 300);
-        often.hurryFor(3 * (before + 300));
+        once.throttleAfter(before + 300);
+        often.throttleAfter(3 * (before + 300));
         await("messages in round " + round)
             .until(() -> once.acknowledged() >= goal || !once.faults().isEmpty());
         kill.run();
@@ -164,14 +172,16 @@ final class DeviceCampaignIT {
       List<Integer> ofOnce = IntStream.range(0, once.finish()).boxed().toList();
       List<Integer> ofOften = IntStream.range(0, often.finish()).boxed().toList();
       away.resume();
-      for (Collector collector : List.of(exact, plain, away)) {
-        assertHas(collector, "meters/once", ofOnce);
+      for (SequenceSubscriber sequenceSubscriber : List.of(exact, plain, away)) {
+        assertHas(sequenceSubscriber, "meters/once", ofOnce);
       }
       assertHas(exact, "meters/often", ofOften);
       assertHas(plain, "meters/often", ofOften);
       assertThat(List.of(exact.numbers("meters/once").size(), away.numbers("meters/once").size()))
           .containsOnly(ofOnce.size());
-      assertThat(List.of(exact, plain, away, once, often)).flatMap(Persistent::faults).isEmpty();
+      assertThat(List.of(exact, plain, away, once, often))
+          .flatMap(ReconnectingClient::faults)
+          .isEmpty();
       assertRetained(ofOnce.getLast(), awaitsWill);
       System.out.println(
           rounds
@@ -183,12 +193,14 @@ final class DeviceCampaignIT {
     }
   }
 
-  private static void assertHas(Collector collector, String path, List<Integer> all) {
+  private static void assertHas(
+      SequenceSubscriber sequenceSubscriber, String path, List<Integer> all) {
     await("the last message to " + path)
         .pollInterval(Duration.ofMillis(100))
-        .until(() -> collector.has(path, all.getLast()) || !collector.faults().isEmpty());
-    assertThat(collector.faults()).isEmpty();
-    assertThat(collector.numbers(path).stream().distinct().toList()).isEqualTo(all);
+        .until(() ->
+            sequenceSubscriber.has(path, all.getLast()) || !sequenceSubscriber.faults().isEmpty());
+    assertThat(sequenceSubscriber.faults()).isEmpty();
+    assertThat(sequenceSubscriber.numbers(path).stream().distinct().toList()).isEqualTo(all);
   }
 
   private void assertRetained(int last, boolean awaitsWill) {
@@ -198,9 +210,9 @@ final class DeviceCampaignIT {
       expected.put("wills/vanishing", "gone");
     }
     expected.forEach((path, text) -> {
-      try (Device device = connect(Greeting.of(""))) {
-        device.subscribe(path, 1);
-        assertThat(device.take().text()).as(path).isEqualTo(text);
+      try (MqttTestClient mqttTestClient = connect(ConnectBuilder.of(""))) {
+        mqttTestClient.subscribe(path, 1);
+        assertThat(mqttTestClient.take().text()).as(path).isEqualTo(text);
       }
     });
   }

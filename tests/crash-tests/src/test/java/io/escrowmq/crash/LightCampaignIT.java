@@ -54,7 +54,7 @@ final class LightCampaignIT {
       for (String topic : List.of(MixedLoad.PLAIN, MixedLoad.DELAYED, MixedLoad.TRANSACTIONAL)) {
         servers
             .server(0)
-            .ask("POST", "/api/v1/topics", "{\"name\":\"" + topic + "\",\"queues\":2}");
+            .request("POST", "/api/v1/topics", "{\"name\":\"" + topic + "\",\"queues\":2}");
       }
       LightCampaign campaign = new LightCampaign(servers.nameServers());
       assertThat(

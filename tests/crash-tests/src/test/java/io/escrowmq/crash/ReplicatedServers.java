@@ -60,7 +60,7 @@ final class ReplicatedServers implements AutoCloseable {
 
   /** As {@code ./mq cluster drain} does: until it serves nothing and the others are well. */
   void drain(int member) {
-    assertThat(servers.get(member).ask("POST", "/api/v1/cluster/drain", ""))
+    assertThat(servers.get(member).request("POST", "/api/v1/cluster/drain", ""))
         .contains("\"drained\":true");
     Awaitility.await("server " + member + " to serve nothing")
         .atMost(PATIENCE)

@@ -36,7 +36,8 @@ final class RollingUpdateIT {
   void noSendFailsWhileEachServerIsDrainedAndRestarted() throws Exception {
     try (ReplicatedServers servers = ReplicatedServers.start(directory)) {
       servers.awaitEachAtItsMember();
-      assertThat(servers.server(0).ask("POST", "/api/v1/topics", "{\"name\":\"t\",\"queues\":2}"))
+      assertThat(
+              servers.server(0).request("POST", "/api/v1/topics", "{\"name\":\"t\",\"queues\":2}"))
           .contains("\"name\":\"t\"");
       DefaultMQProducer producer = new DefaultMQProducer("updates");
       producer.setNamesrvAddr(servers.nameServers());

@@ -56,7 +56,7 @@ final class SharedDatabaseIT {
 
   @Test
   void eitherServerAnswersForBothBrokers() {
-    assertThat(one.ask("POST", "/api/v1/topics", "{\"name\":\"rest\",\"queues\":3}"))
+    assertThat(one.request("POST", "/api/v1/topics", "{\"name\":\"rest\",\"queues\":3}"))
         .contains("\"name\":\"rest\"");
 
     for (ServerProcess server : new ServerProcess[] {one, two}) {
@@ -76,11 +76,11 @@ final class SharedDatabaseIT {
 
   @Test
   void eitherServerSaysWhatBothBrokersWouldLose() throws Exception {
-    assertThat(one.ask("POST", "/api/v1/topics", "{\"name\":\"doomed\",\"queues\":1}"))
+    assertThat(one.request("POST", "/api/v1/topics", "{\"name\":\"doomed\",\"queues\":1}"))
         .contains("\"name\":\"doomed\"");
     for (String broker : new String[] {"escrowmq-0", "escrowmq-1"}) {
       assertThat(
-              two.ask(
+              two.request(
                   "POST",
                   "/api/v1/messages?broker=" + broker,
                   "{\"topic\":\"doomed\",\"body\":\"b\"}"))
@@ -91,11 +91,11 @@ final class SharedDatabaseIT {
       }
     }
     String topic = "/api/v1/topics/doomed";
-    assertThat(one.ask("DELETE", topic + "?preview=true", ""))
+    assertThat(one.request("DELETE", topic + "?preview=true", ""))
         .isEqualTo("{\"messages\":2,\"unread\":2,\"groups\":[]}");
-    assertThat(two.ask("DELETE", topic + "?expected=1", "")).contains("MORE_THAN_EXPECTED");
+    assertThat(two.request("DELETE", topic + "?expected=1", "")).contains("MORE_THAN_EXPECTED");
     assertThat(one.get(topic + "?broker=escrowmq-0")).contains("\"messages\":1");
-    assertThat(two.ask("DELETE", topic + "?expected=2", "")).isEmpty();
+    assertThat(two.request("DELETE", topic + "?expected=2", "")).isEmpty();
     assertThat(one.get(topic + "?broker=escrowmq-1")).contains("TOPIC_NOT_FOUND");
   }
 
@@ -111,22 +111,22 @@ final class SharedDatabaseIT {
   @Test
   void eitherServerDecidesAndExportsForBothBrokers() {
     String api = "/api/v1/transactions";
-    assertThat(one.ask("POST", "/api/v1/topics", "{\"name\":\"exported\",\"queues\":1}"))
+    assertThat(one.request("POST", "/api/v1/topics", "{\"name\":\"exported\",\"queues\":1}"))
         .contains("\"name\":\"exported\"");
     for (String broker : new String[] {"escrowmq-0", "escrowmq-1"}) {
       String named = "?broker=" + broker;
       String opened =
-          two.ask("POST", api + named, "{\"group\":\"g\",\"key\":\"on-" + broker + "\"}");
+          two.request("POST", api + named, "{\"group\":\"g\",\"key\":\"on-" + broker + "\"}");
       String id = opened.replaceFirst(".*\"id\":\"(\\w+)\".*", "$1");
       assertThat(id).as(opened).hasSize(32);
       assertThat(
-              one.ask(
+              one.request(
                   "POST",
                   api + "/" + id + "/messages" + named,
                   "{\"group\":\"g\",\"sequence\":0,\"topic\":\"exported\",\"body\":\"b\"}"))
           .contains("\"repeated\":false");
       assertThat(
-              two.ask(
+              two.request(
                   "POST", api + "/" + id + "/commit" + named, "{\"group\":\"g\",\"messages\":[0]}"))
           .contains("\"decision\":\"COMMIT\"");
     }
@@ -150,7 +150,7 @@ final class SharedDatabaseIT {
 
   @Test
   void anOrderedGroupOfTwoClientsHasTheQueuesOfBothBrokers() throws Exception {
-    assertThat(two.ask("POST", "/api/v1/topics", "{\"name\":\"ordered\",\"queues\":4}"))
+    assertThat(two.request("POST", "/api/v1/topics", "{\"name\":\"ordered\",\"queues\":4}"))
         .contains("\"name\":\"ordered\"");
     Set<String> seen = ConcurrentHashMap.newKeySet();
     Set<MessageQueue> first = ConcurrentHashMap.newKeySet();

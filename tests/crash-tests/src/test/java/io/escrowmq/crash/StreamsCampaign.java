@@ -67,11 +67,14 @@ final class StreamsCampaign {
   List<String> run(int rounds, Servers servers) throws Exception {
     servers
         .any(0)
-        .ask("POST", "/api/v1/topics", "{\"name\":\"" + StreamsMain.EVENTS + "\",\"queues\":2}");
+        .request(
+            "POST", "/api/v1/topics", "{\"name\":\"" + StreamsMain.EVENTS + "\",\"queues\":2}");
     try (EscrowClient client = EscrowClient.at(nameServers).timeout(PATIENCE).start()) {
       for (String topic : List.of(StreamsMain.EVENTS, StreamsMain.COUNTED, StreamsMain.WINDOWS)) {
         if (!topic.equals(StreamsMain.EVENTS)) {
-          servers.any(0).ask("POST", "/api/v1/topics", "{\"name\":\"" + topic + "\",\"queues\":2}");
+          servers
+              .any(0)
+              .request("POST", "/api/v1/topics", "{\"name\":\"" + topic + "\",\"queues\":2}");
         }
         heard.put(topic, new ConcurrentHashMap<>());
         client.listen(

@@ -130,7 +130,7 @@ final class StreamsIT {
           () -> assertThat(streams.tasks().stream().mapToLong(Task::failed).sum()).isEqualTo(2));
       eventually(() -> assertThat(streams.get(sums, "total")).contains(40L));
       broken.clear();
-      server.ask(
+      server.request(
           "POST",
           "/api/v1/dead-letters/summing/resends",
           "{\"messages\":[{\"queue\":0,\"offset\":0},{\"queue\":0,\"offset\":1}],\"reason\":\"mended\"}");

@@ -66,7 +66,7 @@ final class WitnessCampaignIT {
       assertThat(
               servers
                   .server(0)
-                  .ask("POST", "/api/v1/topics", "{\"name\":\"crash-pulse\",\"queues\":1}"))
+                  .request("POST", "/api/v1/topics", "{\"name\":\"crash-pulse\",\"queues\":1}"))
           .contains("crash-pulse");
       String nameServers = servers.nameServers();
       try (MixedLoad load = new MixedLoad(nameServers, ledger, seed);

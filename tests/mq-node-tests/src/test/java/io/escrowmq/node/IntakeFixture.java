@@ -122,7 +122,7 @@ final class IntakeFixture implements AutoCloseable {
         change.apply(NodeSettings.defaults(directory).withBroker(broker).withIntakes(intakes));
     Storage storage = engine.open(store, StorageContext.system());
     EscrowNode node =
-        new NodeParts(all, StorageContext.system())
+        new NodeBootstrap(all, StorageContext.system())
             .start(() -> storage, List.of(), Optional.empty(), () -> true);
     return new IntakeFixture(node, storage);
   }

@@ -3,8 +3,8 @@ package io.escrowmq.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.commandline.Cli;
-import io.escrowmq.dev.mqtt.Device;
-import io.escrowmq.dev.mqtt.Greeting;
+import io.escrowmq.dev.mqtt.ConnectBuilder;
+import io.escrowmq.dev.mqtt.MqttTestClient;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -26,10 +26,11 @@ final class DevicesIT {
     return code + "\n" + out;
   }
 
-  private static Device connect(RunningServer server, Greeting greeting) {
-    Device device = Device.greeting(server.node().endpoints().get("mqtt"), greeting);
-    device.welcome();
-    return device;
+  private static MqttTestClient connect(RunningServer server, ConnectBuilder connectBuilder) {
+    MqttTestClient mqttTestClient =
+        MqttTestClient.connect(server.node().endpoints().get("mqtt"), connectBuilder);
+    mqttTestClient.expectAccepted();
+    return mqttTestClient;
   }
 
   @Test
@@ -37,8 +38,8 @@ final class DevicesIT {
     try (RunningServer server =
             RunningServer.start(
                 directory, "--escrowmq.coap.enabled=true", "--escrowmq.coap.port=0");
-        Device away = connect(server, Greeting.of("hall/7").durable());
-        Device sender = connect(server, Greeting.of("sender"))) {
+        MqttTestClient away = connect(server, ConnectBuilder.of("hall/7").durable());
+        MqttTestClient sender = connect(server, ConnectBuilder.of("sender"))) {
       away.subscribe("valves/7", 1);
       away.disconnect();
       sender.publish("valves/7", "shut");
@@ -69,8 +70,8 @@ final class DevicesIT {
           .contains("hall/7", "scrapped");
 
       for (int i = 0; i < 3; i++) {
-        try (Device _ = connect(server, Greeting.of("Bob's"));
-            Device _ = connect(server, Greeting.of("Bob's"))) {
+        try (MqttTestClient _ = connect(server, ConnectBuilder.of("Bob's"));
+            MqttTestClient _ = connect(server, ConnectBuilder.of("Bob's"))) {
           sender.ping();
         }
       }

@@ -329,7 +329,7 @@ final class MessagesIT {
   }
 
   private static BrokerServices broker() {
-    return server.node().broker();
+    return server.node().messageBroker();
   }
 
   private static void topic(String name, int queues) throws Exception {

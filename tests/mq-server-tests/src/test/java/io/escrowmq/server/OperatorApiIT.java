@@ -3,8 +3,8 @@ package io.escrowmq.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.commandline.CliRun;
+import io.escrowmq.server.overview.BrokerInspection;
 import io.escrowmq.server.overview.Finding.Code;
-import io.escrowmq.server.overview.Inspection;
 import io.escrowmq.server.overview.Overview;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.GroupConfig;
@@ -47,7 +47,7 @@ final class OperatorApiIT {
   @BeforeAll
   static void start() {
     server = RunningServer.start(directory);
-    broker = server.node().broker();
+    broker = server.node().messageBroker();
   }
 
   @AfterAll
@@ -174,7 +174,7 @@ final class OperatorApiIT {
 
   private static Overview inDays(int days) {
     long then = Instant.now().plus(Duration.ofDays(days)).toEpochMilli();
-    return Inspection.of(broker, server.node().health(), List.of(), then, Optional.of("b"));
+    return BrokerInspection.of(broker, server.node().health(), List.of(), then, Optional.of("b"));
   }
 
   private static JsonNode finding(JsonNode overview, String code, String subject) {

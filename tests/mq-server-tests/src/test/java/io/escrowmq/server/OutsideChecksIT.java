@@ -242,6 +242,6 @@ final class OutsideChecksIT {
   }
 
   private static BrokerServices door() {
-    return server.node().broker();
+    return server.node().messageBroker();
   }
 }

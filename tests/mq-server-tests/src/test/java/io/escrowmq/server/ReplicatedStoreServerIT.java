@@ -2,7 +2,7 @@ package io.escrowmq.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.broker.Broker;
+import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.commandline.CliRun;
 import io.escrowmq.node.EscrowCluster;
 import io.escrowmq.spi.storage.QueueId;
@@ -44,21 +44,22 @@ final class ReplicatedStoreServerIT {
         "--escrowmq.cluster.shards=2");
   }
 
-  private static Broker firstShard(RunningServer server) {
+  private static MessageBroker firstShard(RunningServer server) {
     return broker(server, "escrowmq-0");
   }
 
-  private static Broker broker(RunningServer server, String name) {
+  private static MessageBroker broker(RunningServer server, String name) {
     EscrowCluster cluster = (EscrowCluster) server.context().getBean(NodeLifecycle.class).require();
-    return (Broker)
+    return (MessageBroker)
         Awaitility.await()
             .atMost(PATIENCE)
-            .until(() -> cluster.brokerHere(name), found -> found.isPresent())
+            .until(() -> cluster.localBroker(name), found -> found.isPresent())
             .orElseThrow();
   }
 
-  private static void send(Broker broker, String key) throws Exception {
-    SampleSend.send(broker, QUEUE.topic(), key, "b").get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+  private static void send(MessageBroker messageBroker, String key) throws Exception {
+    SampleSend.send(messageBroker, QUEUE.topic(), key, "b")
+        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
   }
 
   private static CliRun run(String... command) {
@@ -68,7 +69,7 @@ final class ReplicatedStoreServerIT {
   }
 
   private static void transactionsAreDecidedWhereverTheyAre(
-      Broker first, Broker second, String data) {
+      MessageBroker first, MessageBroker second, String data) {
     String here = SampleSend.half(first, QUEUE.topic(), "transfer-1");
     String there = SampleSend.half(second, QUEUE.topic(), "transfer-2");
     assertThat(run("tx", "list", "--key=transfer-2", data).out()).contains(there);
@@ -84,7 +85,7 @@ final class ReplicatedStoreServerIT {
   void dataGoesToServersThatReplicateIntoABackupAndBack() throws Exception {
     Path data = directory.resolve("data");
     try (RunningServer single = RunningServer.start(data, "--escrowmq.storage.type=commitlog")) {
-      send(single.node().broker(), "alone");
+      send(single.node().messageBroker(), "alone");
     }
     CliRun copied = run("storage", "copy", "--from", "commitlog:" + data, "--to", "raft:" + data);
     assertThat(copied.out()).contains(" 1 messages ", "start this server on raft:" + data);
@@ -96,7 +97,7 @@ final class ReplicatedStoreServerIT {
       send(firstShard(server), "later");
 
       // What the single server had is on the first broker, until somebody says more.
-      Broker second = broker(server, "escrowmq-1");
+      MessageBroker second = broker(server, "escrowmq-1");
       assertThat(second.topics().configured(QUEUE.topic())).isEmpty();
       run("topic", "create", QUEUE.topic(), "--data=" + data);
       assertThat(second.topics().configured(QUEUE.topic())).isPresent();

@@ -10,8 +10,8 @@ import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outcome;
 import io.escrowmq.light.Outgoing;
+import io.escrowmq.server.overview.BrokerInspection;
 import io.escrowmq.server.overview.Finding;
-import io.escrowmq.server.overview.Inspection;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
@@ -63,7 +63,7 @@ final class SagasIT {
   }
 
   private BrokerServices broker() {
-    return server.node().broker();
+    return server.node().messageBroker();
   }
 
   private void user(
@@ -152,7 +152,8 @@ final class SagasIT {
     assertThat(as("bob", saga + "/withdraw", "{\"reason\":\"it is booked\"}").statusCode())
         .isEqualTo(200);
     assertThat(as("ann", saga + "/answer", done).statusCode()).isEqualTo(202);
-    assertThat(as("ann", saga + "/answer", done).body()).contains("a second operator must confirm it");
+    assertThat(as("ann", saga + "/answer", done).body())
+        .contains("a second operator must confirm it");
     assertThat(as("bob", saga + "/answer", done.replace("{}", "7")).statusCode()).isEqualTo(409);
     assertThat(as("bob", saga + "/answer", done).statusCode()).isEqualTo(200);
     assertThat(JSON.readTree(as("bob", saga, "").body()).at("/saga/steps/1/state").asString())
@@ -196,7 +197,8 @@ final class SagasIT {
 
   private List<@Nullable String> unserved(Duration later) {
     long thenMs = TimeSource.system().nowMs() + later.toMillis();
-    return Inspection.of(broker(), server.node().health(), List.of(), thenMs, Optional.empty())
+    return BrokerInspection.of(
+            broker(), server.node().health(), List.of(), thenMs, Optional.empty())
         .findings()
         .stream()
         .filter(it -> it.code() == Finding.Code.SAGA_STEP_UNSERVED)

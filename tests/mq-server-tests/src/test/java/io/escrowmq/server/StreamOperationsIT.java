@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.escrowmq.commandline.CliRun;
 import io.escrowmq.commandline.ExitCode;
 import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.server.overview.BrokerInspection;
 import io.escrowmq.server.overview.Finding;
-import io.escrowmq.server.overview.Inspection;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.streams.Format;
@@ -71,7 +71,7 @@ final class StreamOperationsIT {
   }
 
   private static BrokerServices broker(String name) {
-    return cluster().brokerHere(name).orElseThrow();
+    return cluster().localBroker(name).orElseThrow();
   }
 
   private static void soon(ThrowingRunnable assertion) {
@@ -143,7 +143,8 @@ final class StreamOperationsIT {
 
   private static List<String> findings(String broker, String subject, Duration later) {
     long thenMs = TimeSource.system().nowMs() + later.toMillis();
-    return Inspection.of(broker(broker), cluster().health(), List.of(), thenMs, Optional.of(broker))
+    return BrokerInspection.of(
+            broker(broker), cluster().health(), List.of(), thenMs, Optional.of(broker))
         .findings()
         .stream()
         .filter(it -> subject.equals(it.subject()))

@@ -374,6 +374,6 @@ final class TransactionsIT {
   }
 
   private static BrokerServices door() {
-    return server.node().broker();
+    return server.node().messageBroker();
   }
 }

@@ -8,7 +8,7 @@ import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.testkit.ForwardingStorage;
 import io.escrowmq.tx.requests.DecisionMaker;
-import io.escrowmq.tx.requests.Handle;
+import io.escrowmq.tx.requests.TxHandle;
 import io.escrowmq.tx.rules.CheckPolicy;
 import java.time.Duration;
 import java.util.HashSet;
@@ -44,16 +44,16 @@ final class AbsentGroupIT {
 
   @Test
   void aGroupAwayForADayCountsNoAttemptAndIsSettledWhenOneInstanceReturns() {
-    List<Handle> handles =
+    List<TxHandle> txHandles =
         IntStream.range(0, COUNT).mapToObj(i -> scene.prepared("away-" + i)).toList();
     writes.set(0);
     passADay();
-    assertThat(handles).allMatch(handle -> scene.attributes(handle).attempts() == 0);
+    assertThat(txHandles).allMatch(txHandle -> scene.attributes(txHandle).attempts() == 0);
     assertThat(writes).as("a group that is away costs no writes").hasValue(0);
 
     scene.producers.join(Scene.GROUP, "returned");
     scene.coordinator().memberArrived(Scene.GROUP);
-    Set<Handle> answered = new HashSet<>();
+    Set<TxHandle> answered = new HashSet<>();
     for (int i = 0; i < 100 && answered.size() < COUNT; i++) {
       scene.pass(Duration.ofMillis(100));
       scene.producers.delivered().stream()
@@ -62,7 +62,7 @@ final class AbsentGroupIT {
           .forEach(this::commit);
     }
 
-    assertThat(answered).containsExactlyInAnyOrderElementsOf(handles);
+    assertThat(answered).containsExactlyInAnyOrderElementsOf(txHandles);
     assertThat(scene.audits("DECIDED"))
         .as("one question counted for each, and one decision")
         .hasSize(COUNT)
@@ -82,8 +82,8 @@ final class AbsentGroupIT {
     }
   }
 
-  private void commit(Handle handle) {
-    scene.end(handle, Scene.GROUP, Decision.COMMIT, DecisionMaker.member("returned", "", true));
+  private void commit(TxHandle txHandle) {
+    scene.end(txHandle, Scene.GROUP, Decision.COMMIT, DecisionMaker.member("returned", "", true));
   }
 
   private Storage counted(Storage store) {

@@ -10,7 +10,7 @@ import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.testkit.ForwardingStorage;
 import io.escrowmq.tx.requests.HalfOutcome;
-import io.escrowmq.tx.requests.Handle;
+import io.escrowmq.tx.requests.TxHandle;
 import io.escrowmq.tx.rules.CheckPolicy;
 import java.time.Duration;
 import java.util.Random;
@@ -53,7 +53,7 @@ final class BodyWrittenOnceIT {
     byte[] body = body();
     String text = new String(body, ISO_8859_1);
     double before = scene.written(body);
-    Handle handle =
+    TxHandle txHandle =
         ((HalfOutcome.Prepared)
                 scene.prepare(scene.half(Scene.GROUP, "sender", Scene.QUEUE, "k", 0, text)))
             .handle();
@@ -62,9 +62,9 @@ final class BodyWrittenOnceIT {
     for (int i = 0; i < CHECKS; i++) {
       scene.pass(Duration.ofSeconds(30));
     }
-    assertThat(scene.attributes(handle).attempts()).isEqualTo(CHECKS);
+    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(CHECKS);
     double asked = scene.written(body);
-    scene.end(handle, Decision.COMMIT);
+    scene.end(txHandle, Decision.COMMIT);
     double committed = scene.written(body);
 
     System.out.printf(

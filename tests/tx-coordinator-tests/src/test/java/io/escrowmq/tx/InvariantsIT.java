@@ -14,7 +14,7 @@ import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.tx.audit.AuditTrail;
 import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.HalfOutcome;
-import io.escrowmq.tx.requests.Handle;
+import io.escrowmq.tx.requests.TxHandle;
 import io.escrowmq.tx.rules.CheckPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,16 +61,16 @@ final class InvariantsIT {
 
   @Test
   void i1_visibleIffCommitted() {
-    Map<String, Handle> handles = prepare(30);
-    handles.forEach((key, handle) -> {
+    Map<String, TxHandle> txHandles = prepare(30);
+    txHandles.forEach((key, txHandle) -> {
       switch (key.hashCode() % 3) {
-        case 0 -> scene.end(handle, Decision.COMMIT);
-        case 1 -> scene.end(handle, Decision.ROLLBACK);
-        default -> assertThat(scene.hold(handle)).isNotNull();
+        case 0 -> scene.end(txHandle, Decision.COMMIT);
+        case 1 -> scene.end(txHandle, Decision.ROLLBACK);
+        default -> assertThat(scene.hold(txHandle)).isNotNull();
       }
     });
     List<String> committed =
-        handles.keySet().stream().filter(key -> key.hashCode() % 3 == 0).toList();
+        txHandles.keySet().stream().filter(key -> key.hashCode() % 3 == 0).toList();
 
     assertThat(scene.visibleKeys(Scene.QUEUE)).containsExactlyInAnyOrderElementsOf(committed);
     scene.restart();
@@ -79,9 +79,9 @@ final class InvariantsIT {
 
   @Test
   void i2_atMostOneVisibleCopyPerHold() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     for (int i = 0; i < 5; i++) {
-      scene.end(handle, Decision.COMMIT);
+      scene.end(txHandle, Decision.COMMIT);
       scene.prepare(scene.half("k"));
       scene.restart();
     }
@@ -91,14 +91,14 @@ final class InvariantsIT {
 
   @Test
   void i3_aDecisionIsNeverReversedAndEveryReplyTellsTheSame() {
-    Map<String, Handle> handles = prepare(20);
-    handles.values().forEach(handle -> assertOneDecision(handle, 6));
+    Map<String, TxHandle> txHandles = prepare(20);
+    txHandles.values().forEach(txHandle -> assertOneDecision(txHandle, 6));
   }
 
   @Test
   void i4_anAcknowledgedDecisionSurvivesARestart() {
-    Handle committed = scene.prepared("c");
-    Handle rolledBack = scene.prepared("r");
+    TxHandle committed = scene.prepared("c");
+    TxHandle rolledBack = scene.prepared("r");
     scene.end(committed, Decision.COMMIT);
     scene.end(rolledBack, Decision.ROLLBACK);
 
@@ -111,17 +111,17 @@ final class InvariantsIT {
 
   @Test
   void i5_anAcknowledgedHalfIsHeldOrDecidedAfterARestart() {
-    Map<String, Handle> handles = prepare(10);
-    scene.end(handles.get("key-3"), Decision.COMMIT);
+    Map<String, TxHandle> txHandles = prepare(10);
+    scene.end(txHandles.get("key-3"), Decision.COMMIT);
 
     scene.restart();
 
-    handles
+    txHandles
         .values()
-        .forEach(handle ->
-            assertThat(scene.storage().escrow().status(handle.holdId()).state())
+        .forEach(txHandle ->
+            assertThat(scene.storage().escrow().status(txHandle.holdId()).state())
                 .isNotEqualTo(HoldStatus.State.UNKNOWN));
-    assertThat(scene.end(handles.get("key-4"), Decision.COMMIT))
+    assertThat(scene.end(txHandles.get("key-4"), Decision.COMMIT))
         .isEqualTo(Scene.decided(Decision.COMMIT));
   }
 
@@ -184,7 +184,7 @@ final class InvariantsIT {
           return looks;
         });
     for (int i = 0; i < 50 && !reader.isDone(); i++) {
-      Handle transaction = joint.opened("t" + i);
+      TxHandle transaction = joint.opened("t" + i);
       joint.add(transaction, 0, DEBITS, "m" + i);
       joint.add(transaction, 1, CREDITS, "m" + i);
       joint.commit(transaction, 0, 1);
@@ -197,13 +197,13 @@ final class InvariantsIT {
 
   @Test
   void i8_whereAMemberTellsTheTruthEverythingIsDecidedInTime() {
-    Map<String, Handle> handles = prepare(20);
+    Map<String, TxHandle> txHandles = prepare(20);
     scene.producers.join(Scene.GROUP, "deaf");
     scene.producers.makeDeaf(Scene.GROUP);
     scene.pass(Duration.ofMinutes(10));
     scene.restart();
     scene.producers.makeHear(Scene.GROUP);
-    Set<Handle> open = new HashSet<>(handles.values());
+    Set<TxHandle> open = new HashSet<>(txHandles.values());
     for (int round = 0; round < 20 && !open.isEmpty(); round++) {
       int answered = scene.producers.delivered().size();
       scene.pass(Duration.ofMinutes(1));
@@ -217,12 +217,12 @@ final class InvariantsIT {
 
     assertThat(open).isEmpty();
     assertThat(scene.visibleKeys(Scene.QUEUE))
-        .containsExactlyInAnyOrderElementsOf(handles.keySet());
+        .containsExactlyInAnyOrderElementsOf(txHandles.keySet());
   }
 
   @Test
   void i9_timeMembersAndClockStepsDecideNothing() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     scene.pass(Duration.ofDays(30));
     scene.time.stepWallTo(scene.time.nowMs() - Duration.ofDays(60).toMillis());
     scene.producers.join(Scene.GROUP, "sender");
@@ -232,37 +232,37 @@ final class InvariantsIT {
     scene.restart();
     scene.runDue();
 
-    assertThat(scene.storage().escrow().status(handle.holdId())).isEqualTo(HoldStatus.HELD);
-    assertThat(scene.end(handle, Decision.COMMIT)).isEqualTo(Scene.decided(Decision.COMMIT));
+    assertThat(scene.storage().escrow().status(txHandle.holdId())).isEqualTo(HoldStatus.HELD);
+    assertThat(scene.end(txHandle, Decision.COMMIT)).isEqualTo(Scene.decided(Decision.COMMIT));
   }
 
   @Test
   void i10_attemptsAreQuestionsThatWereReallyDelivered() {
-    Handle handle = scene.prepared("k");
+    TxHandle txHandle = scene.prepared("k");
     scene.pass(Duration.ofMinutes(5));
     scene.producers.join(Scene.GROUP, "sender");
     scene.producers.makeDeaf(Scene.GROUP);
     scene.pass(Duration.ofMinutes(5));
     scene.pass(Duration.ofMinutes(5));
-    assertThat(scene.attributes(handle).attempts()).isZero();
+    assertThat(scene.attributes(txHandle).attempts()).isZero();
 
     scene.producers.makeHear(Scene.GROUP);
     scene.pass(Duration.ofMinutes(5));
     scene.pass(Duration.ofMinutes(5));
 
-    assertThat(scene.attributes(handle).attempts())
-        .isEqualTo((int) scene.producers.deliveredFor(handle))
+    assertThat(scene.attributes(txHandle).attempts())
+        .isEqualTo((int) scene.producers.deliveredFor(txHandle))
         .isPositive();
   }
 
   @Test
   void i11_offsetsAreDenseAndARestartMovesNothing() {
-    Map<String, Handle> handles = prepare(20);
-    handles.values().stream().skip(10).forEach(handle -> scene.end(handle, Decision.COMMIT));
+    Map<String, TxHandle> txHandles = prepare(20);
+    txHandles.values().stream().skip(10).forEach(txHandle -> scene.end(txHandle, Decision.COMMIT));
     List<String> seen = scene.visibleKeys(Scene.QUEUE);
 
     scene.restart();
-    handles.values().stream().limit(10).forEach(handle -> scene.end(handle, Decision.COMMIT));
+    txHandles.values().stream().limit(10).forEach(txHandle -> scene.end(txHandle, Decision.COMMIT));
 
     List<Message> all = scene.visible(Scene.QUEUE);
     assertThat(scene.visibleKeys(Scene.QUEUE)).hasSize(20).startsWith(seen.toArray(String[]::new));
@@ -272,23 +272,23 @@ final class InvariantsIT {
 
   @Test
   void i12_messagesOfAQueueBecomeVisibleInTheOrderOfTheirCommits() {
-    Map<String, Handle> handles = prepare(20);
-    List<String> order = new ArrayList<>(handles.keySet());
+    Map<String, TxHandle> txHandles = prepare(20);
+    List<String> order = new ArrayList<>(txHandles.keySet());
     Collections.shuffle(order, new Random(12));
-    order.forEach(key -> scene.end(handles.get(key), Decision.COMMIT));
+    order.forEach(key -> scene.end(txHandles.get(key), Decision.COMMIT));
 
     assertThat(scene.visibleKeys(Scene.QUEUE)).containsExactlyElementsOf(order);
   }
 
   @Test
   void i13_checksDoNotRewriteTheBody() {
-    Handle handle = scene.prepared("k");
-    Message before = scene.storage().escrow().get(handle.holdId()).orElseThrow().message();
+    TxHandle txHandle = scene.prepared("k");
+    Message before = scene.storage().escrow().get(txHandle.holdId()).orElseThrow().message();
     scene.producers.join(Scene.GROUP, "sender");
     for (int i = 0; i < 5; i++) {
       scene.pass(Duration.ofSeconds(30));
     }
-    scene.end(handle, Decision.COMMIT);
+    scene.end(txHandle, Decision.COMMIT);
 
     assertThat(scene.producers.delivered()).hasSize(5);
     Message visible = scene.visible(Scene.QUEUE).getFirst();
@@ -298,9 +298,9 @@ final class InvariantsIT {
 
   @Test
   void i14_everyDecisionHasOneAuditRecordWithWhoWhyAndWhen() {
-    Handle byProducer = scene.prepared("a");
-    Handle byCheck = scene.prepared("b");
-    Handle byHand = scene.prepared("say \"c\"\n");
+    TxHandle byProducer = scene.prepared("a");
+    TxHandle byCheck = scene.prepared("b");
+    TxHandle byHand = scene.prepared("say \"c\"\n");
     scene.end(byProducer, Decision.COMMIT);
     scene.end(byCheck, Scene.GROUP, Decision.ROLLBACK, DecisionMaker.member("other", "", true));
     scene.end(byHand, "", Decision.COMMIT, DecisionMaker.operator("alice", "ledger, page \\7"));
@@ -339,7 +339,7 @@ final class InvariantsIT {
             .toList();
     open.forEach(Scene::await);
     scene.pass(Duration.ofMinutes(1));
-    Handle other = scene.prepared("other");
+    TxHandle other = scene.prepared("other");
     scene.producers.join(Scene.GROUP, "sender");
 
     scene.pass(Duration.ofSeconds(6));
@@ -381,21 +381,21 @@ final class InvariantsIT {
     return visible;
   }
 
-  private Map<String, Handle> prepare(int count) {
-    Map<String, Handle> handles = new HashMap<>();
+  private Map<String, TxHandle> prepare(int count) {
+    Map<String, TxHandle> txHandles = new HashMap<>();
     IntStream.range(0, count)
         .mapToObj(i -> "key-" + i)
-        .forEach(key -> handles.put(key, scene.prepared(key)));
-    return handles;
+        .forEach(key -> txHandles.put(key, scene.prepared(key)));
+    return txHandles;
   }
 
   /** Real threads: everybody wants something, one wins, all are told the same. */
-  private void assertOneDecision(Handle handle, int deciders) {
+  private void assertOneDecision(TxHandle txHandle, int deciders) {
     List<CompletableFuture<Ended>> replies =
         IntStream.range(0, deciders)
             .mapToObj(i ->
                 CompletableFuture.supplyAsync(
-                    () -> scene.end(handle, i % 2 == 0 ? Decision.COMMIT : Decision.ROLLBACK)))
+                    () -> scene.end(txHandle, i % 2 == 0 ? Decision.COMMIT : Decision.ROLLBACK)))
             .toList();
     List<Ended> outcomes = replies.stream().map(CompletableFuture::join).toList();
     Decision decision =

@@ -2,7 +2,7 @@ package io.escrowmq.tx;
 
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.tx.requests.Handle;
+import io.escrowmq.tx.requests.TxHandle;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,7 +25,7 @@ final class JointScript {
   private final JointScene joint;
   private final String key;
   private final List<QueueId> queues;
-  private final Handle transaction;
+  private final TxHandle transaction;
   private final TreeSet<Integer> names = new TreeSet<>();
   private final boolean commits;
   private final Deque<Runnable> requests = new ArrayDeque<>();

@@ -9,7 +9,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
-import io.escrowmq.tx.requests.Handle;
+import io.escrowmq.tx.requests.TxHandle;
 import io.escrowmq.tx.rules.CheckPolicy;
 import java.time.Duration;
 import java.util.Arrays;
@@ -46,7 +46,7 @@ final class ManyOpenTransactionsIT {
       prepare(scene);
       report("held " + COUNT, start, clock);
       scene.producers.join(Scene.GROUP, "sender");
-      Handle other = scene.prepared("other");
+      TxHandle other = scene.prepared("other");
 
       askedInTime(scene, other, 1, Duration.ofSeconds(6), clock);
       walk(scene, clock);
@@ -87,7 +87,7 @@ final class ManyOpenTransactionsIT {
 
   /** Lets time pass, and measures how long the server takes to ask. */
   private static void askedInTime(
-      Scene scene, Handle other, int attempt, Duration pause, TimeSource clock) {
+      Scene scene, TxHandle other, int attempt, Duration pause, TimeSource clock) {
     scene.time.advance(pause);
     long start = clock.nanos();
     while (scene.producers.deliveredFor(other) < attempt) {
@@ -147,7 +147,7 @@ final class ManyOpenTransactionsIT {
     report("looked through all in " + pages + " pages", start, clock);
     System.out.println("longest page " + longest / 1_000_000 + " ms");
     assertThat(found).isEqualTo(1);
-    assertThat(pages).isGreaterThanOrEqualTo(COUNT / TransactionRegister.MAX_LOOKED_AT);
+    assertThat(pages).isGreaterThanOrEqualTo(COUNT / TransactionRegister.MAX_SCANNED);
   }
 
   /** One of a million, by its key: one page, in the time of a few reads. */

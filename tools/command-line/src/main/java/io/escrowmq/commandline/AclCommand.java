@@ -12,8 +12,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-@Command(name = "acl", description = "Manages users' permissions on topics, groups and the cluster.")
-final class AclCommand extends Noun {
+@Command(
+    name = "acl",
+    description = "Manages users' permissions on topics, groups and the cluster.")
+final class AclCommand extends ParentCommand {
 
   enum Action {
     PUB,
@@ -33,17 +35,15 @@ final class AclCommand extends Noun {
       return actions;
     }
 
-    /**
-     * Expands ALL into the individual actions, so that one action can be removed.
-     */
-    private static Set<Action> single(Set<Action> actions) {
+    /** Expands ALL into the individual actions, so that one action can be removed. */
+    private static Set<Action> expandAll(Set<Action> actions) {
       Set<Action> single = new LinkedHashSet<>(actions.contains(ALL) ? List.of(values()) : actions);
       single.remove(ALL);
       return single;
     }
   }
 
-  static final class Right {
+  static final class PermissionOptions {
 
     @Parameters(index = "0", paramLabel = "USER")
     String user = "";
@@ -68,36 +68,37 @@ final class AclCommand extends Noun {
         description = "Applies only to these source addresses, for example 10.0.0.0/8")
     List<String> addresses = List.of();
 
-    @Mixin Reason reason = new Reason();
+    @Mixin ReasonOption reasonOption = new ReasonOption();
   }
 
   @Command(name = "show", description = "Shows a user's access control list.")
-  int show(@Mixin Connection connection, @Parameters(paramLabel = "USER") String user) {
-    return print(connection, connection.get(path(user)));
+  int show(@Mixin AdminApiClient adminApiClient, @Parameters(paramLabel = "USER") String user) {
+    return print(adminApiClient, adminApiClient.get(path(user)));
   }
 
-  @Command(name = "allow", description = "Allows actions on a resource, replacing an earlier denial.")
-  int allow(@Mixin Connection connection, @Mixin Right right) {
-    return decide(connection, right, "ALLOW");
+  @Command(
+      name = "allow",
+      description = "Allows actions on a resource, replacing an earlier denial.")
+  int allow(@Mixin AdminApiClient adminApiClient, @Mixin PermissionOptions permissionOptions) {
+    return decide(adminApiClient, permissionOptions, "ALLOW");
   }
 
   @Command(
       name = "deny",
       description =
-          "Denies actions on a resource. Anything not allowed is denied by default; use" + " this for exceptions to a broader entry.")
-  int deny(@Mixin Connection connection, @Mixin Right right) {
-    return decide(connection, right, "DENY");
+          "Denies actions on a resource. Anything not allowed is denied by default; use"
+              + " this for exceptions to a broader entry.")
+  int deny(@Mixin AdminApiClient adminApiClient, @Mixin PermissionOptions permissionOptions) {
+    return decide(adminApiClient, permissionOptions, "DENY");
   }
 
-  @Command(
-      name = "remove",
-      description = "Removes a user's entries for exactly this resource.")
+  @Command(name = "remove", description = "Removes a user's entries for exactly this resource.")
   int remove(
-      @Mixin Connection connection,
+      @Mixin AdminApiClient adminApiClient,
       @Parameters(index = "0", paramLabel = "USER") String user,
       @Parameters(index = "1", paramLabel = "RESOURCE") String resource,
-      @Mixin Reason reason) {
-    JsonNode before = connection.get(path(user)).path("entries");
+      @Mixin ReasonOption reasonOption) {
+    JsonNode before = adminApiClient.get(path(user)).path("entries");
     List<Object> left = new ArrayList<>();
     before.forEach(entry -> {
       if (!isAbout(entry, resource)) {
@@ -110,49 +111,61 @@ final class AclCommand extends Noun {
           "the list of " + user + " says nothing about " + resource,
           "See what there is with './mq acl show " + user + "'.");
     }
-    return put(connection, user, left, reason);
+    return put(adminApiClient, user, left, reasonOption);
   }
 
-  private static int decide(Connection connection, Right right, String decision) {
-    JsonNode before = connection.get(path(right.user)).path("entries");
-    return put(connection, right.user, decided(before, right, decision), right.reason);
+  private static int decide(
+      AdminApiClient adminApiClient, PermissionOptions permissionOptions, String decision) {
+    JsonNode before = adminApiClient.get(path(permissionOptions.user)).path("entries");
+    return put(
+        adminApiClient,
+        permissionOptions.user,
+        mergeEntries(before, permissionOptions, decision),
+        permissionOptions.reasonOption);
   }
 
   /**
-   * Returns the entries with this decision for the actions. The actions are removed from opposite entries for the same resource and addresses.
+   * Returns the entries with this decision for the actions. The actions are removed from opposite
+   * entries for the same resource and addresses.
    */
-  static List<Object> decided(JsonNode before, Right right, String decision) {
+  static List<Object> mergeEntries(
+      JsonNode before, PermissionOptions permissionOptions, String decision) {
     List<Object> entries = new ArrayList<>();
-    Set<Action> actions = new LinkedHashSet<>(right.actions);
+    Set<Action> actions = new LinkedHashSet<>(permissionOptions.actions);
     for (JsonNode entry : before) {
       String old = entry.path("decision").asString();
-      if (!isAbout(entry, right.resource) || !addresses(entry).equals(right.addresses)) {
+      if (!isAbout(entry, permissionOptions.resource)
+          || !addresses(entry).equals(permissionOptions.addresses)) {
         entries.add(entry);
       } else if (old.equals(decision)) {
         actions.addAll(Action.of(entry));
       } else {
-        Set<Action> left = Action.single(Action.of(entry));
-        left.removeAll(Action.single(Set.copyOf(right.actions)));
+        Set<Action> left = Action.expandAll(Action.of(entry));
+        left.removeAll(Action.expandAll(Set.copyOf(permissionOptions.actions)));
         if (!left.isEmpty()) {
-          entries.add(entry(right, old, left));
+          entries.add(entry(permissionOptions, old, left));
         }
       }
     }
     entries.add(
-        entry(right, decision, actions.contains(Action.ALL) ? Set.of(Action.ALL) : actions));
+        entry(
+            permissionOptions,
+            decision,
+            actions.contains(Action.ALL) ? Set.of(Action.ALL) : actions));
     return entries;
   }
 
-  private static Map<String, Object> entry(Right right, String decision, Set<Action> actions) {
-    return Fields.of(
+  private static Map<String, Object> entry(
+      PermissionOptions permissionOptions, String decision, Set<Action> actions) {
+    return RestFields.of(
         "resource",
-        right.resource,
+        permissionOptions.resource,
         "actions",
         actions,
         "decision",
         decision,
         "addresses",
-        right.addresses);
+        permissionOptions.addresses);
   }
 
   private static boolean isAbout(JsonNode entry, String resource) {
@@ -163,18 +176,19 @@ final class AclCommand extends Noun {
     return entry.path("addresses").valueStream().map(JsonNode::asString).toList();
   }
 
-  private static int put(Connection connection, String user, List<Object> entries, Reason why) {
-    Map<String, Object> wish = Fields.of("entries", entries, "reason", why.text);
-    return print(connection, connection.send("PUT", path(user), wish));
+  private static int put(
+      AdminApiClient adminApiClient, String user, List<Object> entries, ReasonOption why) {
+    Map<String, Object> body = RestFields.of("entries", entries, "reason", why.text);
+    return print(adminApiClient, adminApiClient.send("PUT", path(user), body));
   }
 
-  static int print(Connection connection, JsonNode rights) {
+  static int print(AdminApiClient adminApiClient, JsonNode rights) {
     if (rights.path("entries").isEmpty() && rights.path("defaults").isEmpty()) {
-      return connection.print(rights, "no access control list");
+      return adminApiClient.print(rights, "no access control list");
     }
-    return connection.print(
+    return adminApiClient.print(
         rights,
-        new Table("RESOURCE", "DECISION", "ACTIONS", "FROM")
+        new ConsoleTable("RESOURCE", "DECISION", "ACTIONS", "FROM")
             .rows(rights.path("entries"), entry -> cells(entry, ""))
             .rows(rights.path("defaults"), entry -> cells(entry, " (default)")));
   }

@@ -10,7 +10,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code mq intake}, {@code mq inbox} and {@code mq journal}: print the DDL for the tables in applications' databases.
+ * {@code mq intake}, {@code mq inbox} and {@code mq journal}: print the DDL for the tables in
+ * applications' databases.
  */
 final class ApplicationTables {
 
@@ -22,26 +23,26 @@ final class ApplicationTables {
   @Command(
       name = "inbox",
       description = "The table with which an application processes each message only once.")
-  static final class OfInbox extends Noun {
+  static final class InboxCommand extends ParentCommand {
 
     @Command(name = "ddl", description = "Prints the script that creates the table escrow_inbox.")
     int ddl(
-        @Mixin Script script,
+        @Mixin ScriptPrinter scriptPrinter,
         @Option(names = "--vendor", required = true, description = VENDOR) String name) {
-      return script.print(() -> Inbox.ddl(vendor(this, name)));
+      return scriptPrinter.print(() -> Inbox.ddl(vendor(this, name)));
     }
   }
 
   @Command(
       name = "journal",
       description = "The table that records whether an application's transaction committed.")
-  static final class OfJournal extends Noun {
+  static final class JournalCommand extends ParentCommand {
 
     @Command(name = "ddl", description = "Prints the script that creates the table escrow_tx.")
     int ddl(
-        @Mixin Script script,
+        @Mixin ScriptPrinter scriptPrinter,
         @Option(names = "--vendor", required = true, description = VENDOR) String name) {
-      return script.print(() -> {
+      return scriptPrinter.print(() -> {
         String _ = vendor(this, name);
         return Journal.ddl();
       });
@@ -49,14 +50,16 @@ final class ApplicationTables {
   }
 
   @Command(name = "intake", description = "Prepares databases whose transactions enqueue messages.")
-  static final class OfIntake extends Noun {
+  static final class IntakeCommand extends ParentCommand {
 
     @Command(
         name = "ddl",
         description =
-            "Prints the script that creates the intake in an application's database:" + " tables, functions and the privileges that roles need. An administrator must" + " run it; servers never do.")
+            "Prints the script that creates the intake in an application's database:"
+                + " tables, functions and the privileges that roles need. An administrator must"
+                + " run it; servers never do.")
     int ddl(
-        @Mixin Script script,
+        @Mixin ScriptPrinter scriptPrinter,
         @Option(
                 names = "--vendor",
                 required = true,
@@ -69,14 +72,14 @@ final class ApplicationTables {
                 required = true,
                 description = "The schema of the application's tables, for example public.")
             String schema) {
-      return script.print(() -> IntakeSchema.script(vendor, schema));
+      return scriptPrinter.print(() -> IntakeSchema.script(vendor, schema));
     }
   }
 
-  static String vendor(Noun noun, String name) {
+  static String vendor(ParentCommand parentCommand, String name) {
     String vendor = name.strip().toLowerCase(Locale.ROOT);
     if (!VENDORS.contains(vendor)) {
-      throw noun.wrong("--vendor is " + VENDOR + " Not: '" + name + "'.");
+      throw parentCommand.usageError("--vendor is " + VENDOR + " Not: '" + name + "'.");
     }
     return vendor;
   }

@@ -17,10 +17,10 @@ final class AuditCommand implements Callable<Integer> {
 
   private static final String PATH = "/api/v1/audit";
   private static final int MAX_PAGE = 500;
-  private static final int LONGEST_CHANGE = 80;
+  private static final int MAX_CHANGE_LENGTH = 80;
 
-  @Mixin private Connection connection = new Connection();
-  @Mixin private Wanted wanted = new Wanted();
+  @Mixin private AdminApiClient adminApiClient = new AdminApiClient();
+  @Mixin private FilterOptions filterOptions = new FilterOptions();
 
   @Option(
       names = "--limit",
@@ -29,9 +29,12 @@ final class AuditCommand implements Callable<Integer> {
       description = "Maximum number of changes (${DEFAULT-VALUE})")
   private int limit;
 
-  static final class Wanted {
+  static final class FilterOptions {
 
-    @Option(names = "--from", paramLabel = "TIME", description = "Start time, for example 2026-11-23T00:00:00Z")
+    @Option(
+        names = "--from",
+        paramLabel = "TIME",
+        description = "Start time, for example 2026-11-23T00:00:00Z")
     @Nullable String from;
 
     @Option(names = "--to", paramLabel = "TIME", description = "End time, exclusive (default: now)")
@@ -53,18 +56,21 @@ final class AuditCommand implements Callable<Integer> {
     @Nullable String subject;
 
     Map<String, Object> query() {
-      return Fields.of("from", from, "to", to, "user", user, "action", action, "subject", subject);
+      return RestFields.of(
+          "from", from, "to", to, "user", user, "action", action, "subject", subject);
     }
   }
 
   @Override
   public Integer call() {
-    Map<String, Object> query = wanted.query();
-    JsonNode answer = Pages.all(connection, PATH, query, "entries", limit, MAX_PAGE);
+    Map<String, Object> query = filterOptions.query();
+    JsonNode answer =
+        PagedQueries.fetchAll(adminApiClient, PATH, query, "entries", limit, MAX_PAGE);
     JsonNode found = answer.path("entries");
-    Table table = new Table("AT", "USER", "FROM", "ACTION", "SUBJECT", "CHANGE", "REASON");
+    ConsoleTable consoleTable =
+        new ConsoleTable("AT", "USER", "FROM", "ACTION", "SUBJECT", "CHANGE", "REASON");
     for (JsonNode it : found) {
-      table.row(
+      consoleTable.row(
           it.path("at").asString(),
           it.path("user").asString("-"),
           it.path("from").asString("-"),
@@ -73,17 +79,15 @@ final class AuditCommand implements Callable<Integer> {
           change(it.path("before"), it.path("after")),
           it.path("reason").asString(""));
     }
-    return connection.print(
+    return adminApiClient.print(
         found,
         out -> {
-          table.print(out);
-          Pages.more(out, answer);
+          consoleTable.print(out);
+          PagedQueries.printMoreHint(out, answer);
         });
   }
 
-  /**
-   * Summarizes the changed fields. Empty for a creation or a deletion.
-   */
+  /** Summarizes the changed fields. Empty for a creation or a deletion. */
   private static String change(JsonNode before, JsonNode after) {
     if (before.isEmpty() || after.isEmpty()) {
       return "";
@@ -97,7 +101,7 @@ final class AuditCommand implements Callable<Integer> {
       }
     }
     String text = String.join(", ", changes);
-    return text.length() <= LONGEST_CHANGE ? text : text.substring(0, LONGEST_CHANGE) + "...";
+    return text.length() <= MAX_CHANGE_LENGTH ? text : text.substring(0, MAX_CHANGE_LENGTH) + "...";
   }
 
   private static String plain(JsonNode value) {
@@ -108,19 +112,19 @@ final class AuditCommand implements Callable<Integer> {
       name = "export",
       description = "Exports all matching changes as CSV, for spreadsheets and archives.")
   int export(
-      @Mixin Connection server,
-      @Mixin Wanted span,
+      @Mixin AdminApiClient server,
+      @Mixin FilterOptions span,
       @Option(
               names = "--bom",
               description = "Start with a byte-order mark, so that Excel detects the encoding")
           boolean bom,
-      @Mixin Output output)
+      @Mixin OutputOption outputOption)
       throws IOException {
     Map<String, Object> query = span.query();
     if (bom) {
       query.put("bom", true);
     }
-    var _ = output.write(server, PATH + "/export", query);
+    var _ = outputOption.write(server, PATH + "/export", query);
     return ExitCode.OK;
   }
 }

@@ -11,26 +11,26 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
-/**
- * {@code mq backup}: starts a backup on the running server and waits for completion.
- */
+/** {@code mq backup}: starts a backup on the running server and waits for completion. */
 @Command(
     name = "backup",
     description =
-        "Backs up the store of a running server, including every message acknowledged" + " before the backup starts. The server keeps accepting messages.")
+        "Backs up the store of a running server, including every message acknowledged"
+            + " before the backup starts. The server keeps accepting messages.")
 final class BackupCommand implements Callable<Integer> {
 
   private static final String PATH = "/api/v1/backups";
-  private static final long LEAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-  private static final long MOST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long MIN_POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long MAX_POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  @Mixin private Connection connection = new Connection();
+  @Mixin private AdminApiClient adminApiClient = new AdminApiClient();
 
   @Option(
       names = "--to",
       paramLabel = "DIR",
       description =
-          "The new folder in the server's backup directory (setting escrowmq.backup.dir);" + " by default it is named after the time.")
+          "The new folder in the server's backup directory (setting escrowmq.backup.dir);"
+              + " by default it is named after the time.")
   private @Nullable String to;
 
   @Option(
@@ -44,13 +44,13 @@ final class BackupCommand implements Callable<Integer> {
   public Integer call() {
     long start = time.nanos();
     JsonNode backup =
-        finished(connection.send("POST", PATH, Fields.of("to", to, "verify", verify)));
+        awaitFinished(adminApiClient.send("POST", PATH, RestFields.of("to", to, "verify", verify)));
     JsonNode problem = backup.path("problem");
     if (problem.isObject()) {
       throw new CliException(
           ExitCode.FAILED, problem.path("detail").asString(), problem.path("hint").asString());
     }
-    return connection.print(
+    return adminApiClient.print(
         backup,
         String.format(
             Locale.ROOT,
@@ -63,28 +63,26 @@ final class BackupCommand implements Callable<Integer> {
             backup.path("takenAt").asString()));
   }
 
-  private JsonNode finished(JsonNode begun) {
+  private JsonNode awaitFinished(JsonNode begun) {
     JsonNode backup = begun;
-    String path = PATH + "/" + Connection.encode(begun.path("id").asString());
-    long pause = LEAST_PAUSE_NANOS;
+    String path = PATH + "/" + AdminApiClient.encode(begun.path("id").asString());
+    long pause = MIN_POLL_INTERVAL_NANOS;
     String shown = "";
     while (backup.path("state").asString().equals("RUNNING")) {
       LockSupport.parkNanos(pause);
-      pause = Math.min(2 * pause, MOST_PAUSE_NANOS);
-      backup = connection.get(path);
+      pause = Math.min(2 * pause, MAX_POLL_INTERVAL_NANOS);
+      backup = adminApiClient.get(path);
       String progress = progress(backup);
-      boolean worthwhile = pause == MOST_PAUSE_NANOS && backup.has("step");
-      if (worthwhile && !connection.json && !progress.equals(shown)) {
-        connection.command.commandLine().getErr().println(progress);
+      boolean worthwhile = pause == MAX_POLL_INTERVAL_NANOS && backup.has("step");
+      if (worthwhile && !adminApiClient.json && !progress.equals(shown)) {
+        adminApiClient.command.commandLine().getErr().println(progress);
         shown = progress;
       }
     }
     return backup;
   }
 
-  /**
-   * Formats the progress in steps of ten percent, so that each step prints one line.
-   */
+  /** Formats the progress in steps of ten percent, so that each step prints one line. */
   private static String progress(JsonNode backup) {
     long total = Math.max(backup.path("total").asLong(), 1);
     return String.format(

@@ -7,7 +7,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ScopeType;
 
 /**
- * The root of the command tree, in which commands have the form noun, verb. Subcommands inherit the help options.
+ * The root of the command tree, in which commands have the form noun, verb. Subcommands inherit the
+ * help options.
  */
 @Command(
     name = "mq",
@@ -31,17 +32,15 @@ import picocli.CommandLine.ScopeType;
       StorageCommand.class,
       BackupCommand.class,
       RestoreCommand.class,
-      ApplicationTables.OfIntake.class,
-      ApplicationTables.OfInbox.class,
-      ApplicationTables.OfJournal.class,
+      ApplicationTables.IntakeCommand.class,
+      ApplicationTables.InboxCommand.class,
+      ApplicationTables.JournalCommand.class,
       ConfigCommand.class,
       DoctorCommand.class
     })
-public final class Cli extends Noun {
+public final class Cli extends ParentCommand {
 
-  /**
-   * Runs a command as the main task of this process and returns its exit code.
-   */
+  /** Runs a command as the main task of this process and returns its exit code. */
   public static int run(String... args) {
     // Set before anything logs, so that engine logs do not mix with the command's output.
     System.setProperty("logback.configurationFile", "logback-cli.xml");
@@ -55,9 +54,7 @@ public final class Cli extends Noun {
     return run(new Cli(), out, err, args);
   }
 
-  /**
-   * Runs any command with this tool's exit codes and error reporting.
-   */
+  /** Runs any command with this tool's exit codes and error reporting. */
   public static int run(Object command, PrintWriter out, PrintWriter err, String... args) {
     CommandLine line = new CommandLine(command);
     line.setOut(out);

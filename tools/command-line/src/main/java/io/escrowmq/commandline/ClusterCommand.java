@@ -14,36 +14,38 @@ import tools.jackson.databind.JsonNode;
       ClusterDrainCommand.class,
       ClusterMemberCommand.class
     })
-final class ClusterCommand extends Noun {
+final class ClusterCommand extends ParentCommand {
 
   @Command(name = "info", description = "Shows the server's identity, addresses and health.")
-  int info(@Mixin Connection connection) {
-    JsonNode answer = connection.get("/api/v1/cluster");
-    Table table = new Table("cluster", answer.path("cluster").asString());
+  int info(@Mixin AdminApiClient adminApiClient) {
+    JsonNode answer = adminApiClient.get("/api/v1/cluster");
+    ConsoleTable consoleTable = new ConsoleTable("cluster", answer.path("cluster").asString());
     for (String fact : List.of("broker", "advertised", "version", "storage")) {
-      table.row(fact, answer.path(fact).asString());
+      consoleTable.row(fact, answer.path(fact).asString());
     }
-    table.row("durability", Table.word(answer.path("durability")));
+    consoleTable.row("durability", ConsoleTable.enumLabel(answer.path("durability")));
     StringJoiner survives = new StringJoiner(", ").setEmptyValue("nothing");
-    answer.path("survives").forEach(mishap -> survives.add(Table.word(mishap)));
-    table.row("survives", survives.toString());
+    answer.path("survives").forEach(mishap -> survives.add(ConsoleTable.enumLabel(mishap)));
+    consoleTable.row("survives", survives.toString());
     boolean canSend = answer.path("health").path("canSend").asBoolean();
-    table.row(
+    consoleTable.row(
         "health", canSend ? "UP" : "DOWN: " + answer.path("health").path("reason").asString());
     for (JsonNode server : answer.path("servers")) {
-      table.row(
+      consoleTable.row(
           "server " + server.path("name").asString(),
           "name server " + server.path("nameServer").asString());
     }
     for (JsonNode broker : answer.path("brokers")) {
-      table.row(
+      consoleTable.row(
           "broker " + broker.path("name").asString(),
           broker.path("served").asBoolean()
               ? broker.path("address").asString() + " on " + broker.path("server").asString()
               : "nobody serves it now");
     }
-    answer.path("endpoints").forEachEntry((role, address) -> table.row(role, address.asString()));
-    answer.path("statistics").forEachEntry((name, value) -> table.row(name, value.asLong()));
-    return connection.print(answer, table);
+    answer
+        .path("endpoints")
+        .forEachEntry((role, address) -> consoleTable.row(role, address.asString()));
+    answer.path("statistics").forEachEntry((name, value) -> consoleTable.row(name, value.asLong()));
+    return adminApiClient.print(answer, consoleTable);
   }
 }

@@ -15,30 +15,32 @@ import tools.jackson.databind.JsonNode;
 @Command(
     name = "drain",
     description =
-        "Moves this server's shards to the other servers and waits until the server may be" + " stopped. The shards move one at a time, so that clients can reach the rest; this" + " can take minutes. The server takes no shards back until it is restarted.")
+        "Moves this server's shards to the other servers and waits until the server may be"
+            + " stopped. The shards move one at a time, so that clients can reach the rest; this"
+            + " can take minutes. The server takes no shards back until it is restarted.")
 final class ClusterDrainCommand implements Callable<Integer> {
 
   private static final String PATH = "/api/v1/cluster/drain";
 
-  @Mixin private Connection connection = new Connection();
+  @Mixin private AdminApiClient adminApiClient = new AdminApiClient();
 
   @Option(names = "--undo", description = "Lets the server take shards again, without a restart.")
   private boolean undo;
 
   @Override
   public Integer call() {
-    JsonNode begun = connection.send(undo ? "DELETE" : "POST", PATH, null);
+    JsonNode begun = adminApiClient.send(undo ? "DELETE" : "POST", PATH, null);
     JsonNode answer =
         undo
             ? begun
-            : Waiting.until(
-                ClusterDrainCommand::mayStop, begun, connection, ClusterStatusCommand.PATH);
+            : OperationPoller.until(
+                ClusterDrainCommand::mayStop, begun, adminApiClient, ClusterStatusCommand.PATH);
     boolean done = undo || mayStop(answer);
-    connection.print(answer, out -> say(answer, done, out));
+    adminApiClient.print(answer, out -> printResult(answer, done, out));
     return done ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private void say(JsonNode answer, boolean done, PrintWriter out) {
+  private void printResult(JsonNode answer, boolean done, PrintWriter out) {
     String server = answer.path("server").asString();
     if (undo) {
       out.println(server + " gets its shards again.");

@@ -9,28 +9,26 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-/**
- * {@code mq cluster member ...}: manages the members of a replicated store.
- */
+/** {@code mq cluster member ...}: manages the members of a replicated store. */
 @Command(
     name = "member",
     description = "Manages the members of a replicated store. Add or remove one member at a time.")
-final class ClusterMemberCommand extends Noun {
+final class ClusterMemberCommand extends ParentCommand {
 
   private static final String PATH = "/api/v1/cluster/members";
   private static final String ADDRESS =
       "The member's address in escrowmq.storage.raft.members, for example d.bank:9870";
 
   @Command(name = "list", description = "Lists the members and whether they vote.")
-  int list(@Mixin Connection connection) {
-    JsonNode answer = connection.get(PATH);
+  int list(@Mixin AdminApiClient adminApiClient) {
+    JsonNode answer = adminApiClient.get(PATH);
     if (answer.path("members").isEmpty()) {
-      return connection.print(
+      return adminApiClient.print(
           answer, "There are no members: this store does not replicate by itself.");
     }
-    return connection.print(
+    return adminApiClient.print(
         answer,
-        new Table("MEMBER", "SERVER", "STATE")
+        new ConsoleTable("MEMBER", "SERVER", "STATE")
             .rows(answer.path("members"), ClusterMemberCommand::cells));
   }
 
@@ -46,14 +44,16 @@ final class ClusterMemberCommand extends Noun {
   @Command(
       name = "add",
       description =
-          "Adds a server that was started with its own address in" + " escrowmq.storage.raft.members, and waits until it has caught up and votes.")
+          "Adds a server that was started with its own address in"
+              + " escrowmq.storage.raft.members, and waits until it has caught up and votes.")
   int add(
-      @Mixin Connection connection,
+      @Mixin AdminApiClient adminApiClient,
       @Parameters(paramLabel = "HOST:PORT", description = ADDRESS) String member,
-      @Mixin Reason reason) {
-    JsonNode begun = connection.send("POST", PATH + reason.query(), Map.of("member", member));
+      @Mixin ReasonOption reasonOption) {
+    JsonNode begun =
+        adminApiClient.send("POST", PATH + reasonOption.query(), Map.of("member", member));
     return finish(
-        connection,
+        adminApiClient,
         begun,
         member,
         "VOTES",
@@ -64,15 +64,16 @@ final class ClusterMemberCommand extends Noun {
   @Command(
       name = "remove",
       description =
-          "Removes a member, whether running or lost, and waits until the others have taken" + " over. A removed server that is still running may then be stopped.")
+          "Removes a member, whether running or lost, and waits until the others have taken"
+              + " over. A removed server that is still running may then be stopped.")
   int remove(
-      @Mixin Connection connection,
+      @Mixin AdminApiClient adminApiClient,
       @Parameters(paramLabel = "HOST:PORT", description = ADDRESS) String member,
-      @Mixin Reason reason) {
-    String path = PATH + "/" + Connection.encode(member) + reason.query();
-    JsonNode begun = connection.send("DELETE", path, null);
+      @Mixin ReasonOption reasonOption) {
+    String path = PATH + "/" + AdminApiClient.encode(member) + reasonOption.query();
+    JsonNode begun = adminApiClient.send("DELETE", path, null);
     return finish(
-        connection,
+        adminApiClient,
         begun,
         member,
         "",
@@ -80,20 +81,18 @@ final class ClusterMemberCommand extends Noun {
         member + " is no member any more, but the others still take over what it serves.");
   }
 
-  /**
-   * Waits until the member reaches the expected state, and reports the result.
-   */
+  /** Waits until the member reaches the expected state, and reports the result. */
   private static int finish(
-      Connection connection,
+      AdminApiClient adminApiClient,
       JsonNode begun,
       String member,
       String wanted,
       String success,
       String halfway) {
     JsonNode answer =
-        Waiting.until(it -> state(it, member).equals(wanted), begun, connection, PATH);
+        OperationPoller.until(it -> state(it, member).equals(wanted), begun, adminApiClient, PATH);
     boolean done = state(answer, member).equals(wanted);
-    connection.print(
+    adminApiClient.print(
         answer,
         done
             ? success
@@ -102,9 +101,7 @@ final class ClusterMemberCommand extends Noun {
     return done ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  /**
-   * Returns a member's state, or an empty string if the address is not a member.
-   */
+  /** Returns a member's state, or an empty string if the address is not a member. */
   private static String state(JsonNode answer, String member) {
     for (JsonNode each : answer.path("members")) {
       if (each.path("member").asString().equals(member)) {

@@ -11,37 +11,39 @@ import tools.jackson.databind.JsonNode;
 @Command(
     name = "status",
     description =
-        "Shows the leader, the replicas and their lag for each shard, and the remedy for" + " any problem; exit code 1 if there is a problem.")
+        "Shows the leader, the replicas and their lag for each shard, and the remedy for"
+            + " any problem; exit code 1 if there is a problem.")
 final class ClusterStatusCommand implements Callable<Integer> {
 
   static final String PATH = "/api/v1/cluster/status";
 
   private static final String UNKNOWN = "?";
 
-  @Mixin private Connection connection = new Connection();
+  @Mixin private AdminApiClient adminApiClient = new AdminApiClient();
 
   @Override
   public Integer call() {
-    JsonNode answer = connection.get(PATH);
-    connection.print(answer, out -> print(answer, out));
+    JsonNode answer = adminApiClient.get(PATH);
+    adminApiClient.print(answer, out -> print(answer, out));
     return answer.path("well").asBoolean() ? ExitCode.OK : ExitCode.FAILED;
   }
 
   private static void print(JsonNode answer, PrintWriter out) {
-    Table table = new Table("SHARD", "BROKER", "SERVER", "MEMBER", "ROLE", "BEHIND");
+    ConsoleTable consoleTable =
+        new ConsoleTable("SHARD", "BROKER", "SERVER", "MEMBER", "ROLE", "BEHIND");
     for (JsonNode shard : answer.path("shards")) {
       int number = shard.path("shard").asInt();
       String broker = shard.path("broker").asString();
       if (shard.path("replicas").isEmpty()) {
-        table.row(number, broker, server(shard, "nobody"), "-", "-", "-");
+        consoleTable.row(number, broker, server(shard, "nobody"), "-", "-", "-");
       }
       for (JsonNode it : shard.path("replicas")) {
         String member = it.path("member").asString();
-        table.row(number, broker, server(it, UNKNOWN), member, role(it), behind(it));
+        consoleTable.row(number, broker, server(it, UNKNOWN), member, role(it), behind(it));
       }
     }
     if (!answer.path("shards").isEmpty()) {
-      table.print(out);
+      consoleTable.print(out);
     }
     if (answer.path("drained").asBoolean()) {
       out.printf(
@@ -69,9 +71,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
         : "All is well: any one server may be stopped.";
   }
 
-  /**
-   * Prints each problem and its remedy.
-   */
+  /** Prints each problem and its remedy. */
   static void printTroubles(JsonNode answer, PrintWriter out) {
     for (JsonNode trouble : answer.path("troubles")) {
       out.printf("%s%n  %s%n", trouble.path("text").asString(), trouble.path("remedy").asString());

@@ -2,8 +2,8 @@ package io.escrowmq.commandline;
 
 import io.escrowmq.commandline.machine.InstalledDefaults;
 import io.escrowmq.node.NodeStartException;
-import io.escrowmq.server.files.Problems;
-import io.escrowmq.server.settings.HostNames;
+import io.escrowmq.server.files.SettingsProblems;
+import io.escrowmq.server.settings.HostNameDiagnostics;
 import io.escrowmq.server.settings.SettingsCatalog;
 import io.escrowmq.server.settings.SettingsReport;
 import java.io.PrintWriter;
@@ -20,21 +20,23 @@ import picocli.CommandLine.Parameters;
 import tools.jackson.databind.json.JsonMapper;
 
 @Command(name = "config", description = "Inspects the settings of a server.")
-final class ConfigCommand extends Noun {
+final class ConfigCommand extends ParentCommand {
 
   private static final String HIDDEN = "(hidden)";
 
   @Command(
       name = "check",
       description =
-          "Prints the effective settings of a server started here, with the source of each," + " followed by all problems. Exit code 1 if the server would not start.")
+          "Prints the effective settings of a server started here, with the source of each,"
+              + " followed by all problems. Exit code 1 if the server would not start.")
   int check(
       @Parameters(
               arity = "0..1",
               paramLabel = "FILE",
               description = "Settings file; default: the file of this installation")
           @Nullable Path file,
-      @Option(names = "--all", description = "Also print the settings that have their defaults") boolean all,
+      @Option(names = "--all", description = "Also print the settings that have their defaults")
+          boolean all,
       @Option(names = "--json", description = "Print JSON, for scripts") boolean json) {
     SettingsReport report =
         SettingsReport.of(existing(file == null ? InstalledDefaults.settings() : file));
@@ -45,7 +47,7 @@ final class ConfigCommand extends Noun {
               .writerWithDefaultPrettyPrinter()
               .writeValueAsString(
                   Map.of(
-                      "settings", report.set().stream().map(ConfigCommand::shown).toList(),
+                      "settings", report.set().stream().map(ConfigCommand::redacted).toList(),
                       "problems",
                           report.problems().stream().map(ConfigCommand::entries).toList())));
     } else {
@@ -56,6 +58,7 @@ final class ConfigCommand extends Noun {
 
   /**
    * Returns the file after checking it.
+   *
    * @throws CliException if the file cannot be read
    */
   static @Nullable Path existing(@Nullable Path file) {
@@ -77,32 +80,33 @@ final class ConfigCommand extends Noun {
   }
 
   private static void print(SettingsReport report, boolean all, PrintWriter out) {
-    Table table = new Table("SETTING", "VALUE", "FROM");
-    List<SettingsReport.Line> set = report.set().stream().map(ConfigCommand::shown).toList();
-    set.forEach(line -> table.row(line.setting(), line.value(), line.origin()));
+    ConsoleTable consoleTable = new ConsoleTable("SETTING", "VALUE", "FROM");
+    List<SettingsReport.Line> set = report.set().stream().map(ConfigCommand::redacted).toList();
+    set.forEach(line -> consoleTable.row(line.setting(), line.value(), line.origin()));
     Set<String> known = set.stream().map(SettingsReport.Line::setting).collect(Collectors.toSet());
     long others = 0;
-    for (var setting : SettingsCatalog.instance().settings()) {
-      if (!known.contains(setting.key()) && !setting.key().contains("<")) {
+    for (var settingDescriptor : SettingsCatalog.instance().settings()) {
+      if (!known.contains(settingDescriptor.key()) && !settingDescriptor.key().contains("<")) {
         others++;
         if (all) {
-          table.row(setting.key(), setting.defaultText().replace("`", ""), "default");
+          consoleTable.row(
+              settingDescriptor.key(), settingDescriptor.defaultText().replace("`", ""), "default");
         }
       }
     }
-    table.print(out);
+    consoleTable.print(out);
     if (!all) {
       out.println(others + " others have their defaults (--all shows them)");
     }
     for (NodeStartException problem : report.problems()) {
       out.println();
-      out.println(Problems.describe(problem));
+      out.println(SettingsProblems.describe(problem));
     }
     if (report.problems().isEmpty()) {
-      HostNames.ofThisMachine()
-          .troubles(report.settings())
+      HostNameDiagnostics.ofThisMachine()
+          .findProblems(report.settings())
           .forEach(trouble ->
-              out.println("\nA server would start, but:\n" + Problems.describe(trouble)));
+              out.println("\nA server would start, but:\n" + SettingsProblems.describe(trouble)));
     }
     out.println();
     int wrong = report.problems().size();
@@ -112,10 +116,8 @@ final class ConfigCommand extends Noun {
             : wrong + (wrong == 1 ? " problem: a" : " problems: a") + " server would not start.");
   }
 
-  /**
-   * Returns the line with secrets hidden.
-   */
-  private static SettingsReport.Line shown(SettingsReport.Line line) {
+  /** Returns the line with secrets hidden. */
+  private static SettingsReport.Line redacted(SettingsReport.Line line) {
     String value = line.value();
     if (line.setting().endsWith(".url")) {
       value = StoreOption.withoutSecrets(value);
@@ -125,9 +127,7 @@ final class ConfigCommand extends Noun {
     return new SettingsReport.Line(line.setting(), value, line.origin());
   }
 
-  /**
-   * Whether the setting's value is a secret.
-   */
+  /** Whether the setting's value is a secret. */
   static boolean isSecret(SettingsReport.Line line) {
     return line.setting().matches(".*(password|secret|token)");
   }

@@ -13,7 +13,8 @@ import java.util.function.Function;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Displays the progress of a copy: a progress bar on a terminal, and periodic lines elsewhere. Not thread-safe.
+ * Displays the progress of a copy: a progress bar on a terminal, and periodic lines elsewhere. Not
+ * thread-safe.
  */
 public final class CopyProgress implements StorageCopy.Progress {
 
@@ -21,10 +22,8 @@ public final class CopyProgress implements StorageCopy.Progress {
   private static final long LINE_INTERVAL_NANOS = 10_000_000_000L;
   private static final int BAR_WIDTH = 30;
 
-  /**
-   * Avoids reading the clock for every message.
-   */
-  private static final int EVERY = 256;
+  /** Avoids reading the clock for every message. */
+  private static final int CALLS_PER_CLOCK_READ = 256;
 
   private final PrintWriter out;
   private final TimeSource time;
@@ -37,25 +36,19 @@ public final class CopyProgress implements StorageCopy.Progress {
   private long done;
   private long total;
 
-  /**
-   * Creates a display for an output that may be a terminal.
-   */
+  /** Creates a display for an output that may be a terminal. */
   public CopyProgress(PrintWriter out, TimeSource time, boolean terminal) {
     this.out = out;
     this.time = time;
     this.terminal = terminal;
   }
 
-  /**
-   * Whether the process is attached to a terminal.
-   */
+  /** Whether the process is attached to a terminal. */
   public static boolean isTerminal() {
     return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
   }
 
-  /**
-   * Runs a copy with a progress display, and translates a failure into a command error.
-   */
+  /** Runs a copy with a progress display, and translates a failure into a command error. */
   static <T> T of(CommandSpec command, Function<StorageCopy.Progress, T> copy) {
     CopyProgress progress =
         new CopyProgress(command.commandLine().getErr(), TimeSource.system(), isTerminal());
@@ -75,7 +68,7 @@ public final class CopyProgress implements StorageCopy.Progress {
   }
 
   @Override
-  public void begins(String what) {
+  public void onPhase(String what) {
     end();
     out.println(what);
     out.flush();
@@ -92,7 +85,7 @@ public final class CopyProgress implements StorageCopy.Progress {
     }
     done = doneNow;
     total = totalNow;
-    if (++calls % EVERY == 0 || done == total) {
+    if (++calls % CALLS_PER_CLOCK_READ == 0 || done == total) {
       long nanos = time.nanos();
       if (nanos - shownNanos >= (terminal ? BAR_INTERVAL_NANOS : LINE_INTERVAL_NANOS)) {
         show(nanos);
@@ -100,9 +93,7 @@ public final class CopyProgress implements StorageCopy.Progress {
     }
   }
 
-  /**
-   * Prints the final state of the current step, if there is one.
-   */
+  /** Prints the final state of the current step, if there is one. */
   public void end() {
     if (open) {
       show(time.nanos());

@@ -17,15 +17,18 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
     name = "dead-letter",
     description = "Inspects and resends the dead letters of consumer groups.")
-final class DeadLetterCommand extends Noun {
+final class DeadLetterCommand extends ParentCommand {
 
   private static final String PATH = "/api/v1/dead-letters";
   private static final int MAX_PAGE = 500;
-  private static final Pattern LETTER = Pattern.compile("(\\d{1,9})-(\\d{1,18})");
+  private static final Pattern POSITION_PATTERN = Pattern.compile("(\\d{1,9})-(\\d{1,18})");
 
-  static final class Wanted {
+  static final class FilterOptions {
 
-    @Option(names = "--topic", paramLabel = "TOPIC", description = "Only messages first sent to this topic")
+    @Option(
+        names = "--topic",
+        paramLabel = "TOPIC",
+        description = "Only messages first sent to this topic")
     @Nullable String topic;
 
     @Option(
@@ -44,16 +47,16 @@ final class DeadLetterCommand extends Noun {
     @Nullable String to;
 
     Map<String, Object> query() {
-      return Fields.of("topic", topic, "search", search, "from", from, "to", to);
+      return RestFields.of("topic", topic, "search", search, "from", from, "to", to);
     }
   }
 
   @Command(name = "list", description = "Lists the groups that have dead letters.")
-  int list(@Mixin Connection connection) {
-    JsonNode answer = connection.get(PATH);
-    return connection.print(
+  int list(@Mixin AdminApiClient adminApiClient) {
+    JsonNode answer = adminApiClient.get(PATH);
+    return adminApiClient.print(
         answer,
-        new Table("GROUP", "MESSAGES", "NEWEST")
+        new ConsoleTable("GROUP", "MESSAGES", "NEWEST")
             .rows(answer.path("groups"), "group", "messages", "newestAt"));
   }
 
@@ -61,8 +64,8 @@ final class DeadLetterCommand extends Noun {
       name = "show",
       description = "Shows the dead letters of a group, newest first, with their reasons.")
   int show(
-      @Mixin Connection connection,
-      @Mixin Wanted wanted,
+      @Mixin AdminApiClient adminApiClient,
+      @Mixin FilterOptions filterOptions,
       @Parameters(paramLabel = "GROUP") String group,
       @Option(
               names = "--limit",
@@ -71,15 +74,17 @@ final class DeadLetterCommand extends Noun {
               description = "Maximum number of dead letters (${DEFAULT-VALUE})")
           int limit) {
     JsonNode answer =
-        Pages.all(connection, path(group), wanted.query(), "deadLetters", limit, MAX_PAGE);
-    return connection.print(
+        PagedQueries.fetchAll(
+            adminApiClient, path(group), filterOptions.query(), "deadLetters", limit, MAX_PAGE);
+    return adminApiClient.print(
         answer,
         out -> {
-          printCauses(connection.get(path(group) + "/reasons", wanted.query()), out);
-          new Table("LETTER", "DIED", "TOPIC", "FAILED", "REASON", "KEYS", "SENT AGAIN", "BODY")
+          printCauses(adminApiClient.get(path(group) + "/reasons", filterOptions.query()), out);
+          new ConsoleTable(
+                  "LETTER", "DIED", "TOPIC", "FAILED", "REASON", "KEYS", "SENT AGAIN", "BODY")
               .rows(answer.path("deadLetters"), DeadLetterCommand::cells)
               .print(out);
-          Pages.more(out, answer);
+          PagedQueries.printMoreHint(out, answer);
         });
   }
 
@@ -89,15 +94,15 @@ final class DeadLetterCommand extends Noun {
         letter.path("diedAt").asString(),
         letter.path("topic").asString(),
         letter.path("attempts").asInt(),
-        Table.word(letter.path("reason")),
+        ConsoleTable.enumLabel(letter.path("reason")),
         MessageCommand.words(letter.path("keys")),
         letter.path("resentAt").asString("-"),
-        MessageCommand.beginning(letter.path("preview")));
+        MessageCommand.abbreviate(letter.path("preview")));
   }
 
   private static void printCauses(JsonNode answer, PrintWriter out) {
     for (JsonNode it : answer.path("reasons")) {
-      String reason = it.has("reason") ? ": " + Table.word(it.path("reason")) : "";
+      String reason = it.has("reason") ? ": " + ConsoleTable.enumLabel(it.path("reason")) : "";
       out.println(it.path("messages") + " of topic " + it.path("topic").asString() + reason);
     }
     if (!answer.path("complete").asBoolean()) {
@@ -105,7 +110,7 @@ final class DeadLetterCommand extends Noun {
     }
   }
 
-  static final class Manner {
+  static final class ResendOptions {
 
     @Option(names = "--all", description = "All dead letters that match the other options")
     boolean all;
@@ -113,7 +118,10 @@ final class DeadLetterCommand extends Noun {
     @Option(names = "--again", description = "Include dead letters that were already resent")
     boolean again;
 
-    @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, stored with the dead letters")
+    @Option(
+        names = "--reason",
+        paramLabel = "TEXT",
+        description = "The reason, stored with the dead letters")
     @Nullable String reason;
 
     @Option(names = "--preview", description = "Only show what would be done")
@@ -127,12 +135,13 @@ final class DeadLetterCommand extends Noun {
       name = "resend",
       description = {
         "Resends dead letters with a fresh set of attempts.",
-        "Only the group that failed receives them. If its members do not read retries (POP," + " gRPC), every group of the topic receives them."
+        "Only the group that failed receives them. If its members do not read retries (POP,"
+            + " gRPC), every group of the topic receives them."
       })
   int resend(
-      @Mixin Connection connection,
-      @Mixin Wanted wanted,
-      @Mixin Manner manner,
+      @Mixin AdminApiClient adminApiClient,
+      @Mixin FilterOptions filterOptions,
+      @Mixin ResendOptions resendOptions,
       @Parameters(paramLabel = "GROUP") String group,
       @Parameters(
               paramLabel = "LETTER",
@@ -140,42 +149,41 @@ final class DeadLetterCommand extends Noun {
               description = "Queue and offset as printed by 'show', for example 0-17")
           @Nullable List<String> letters) {
     boolean named = letters != null && !letters.isEmpty();
-    if (named == manner.all) {
+    if (named == resendOptions.all) {
       throw new CliException(
           ExitCode.USAGE, "which letters?", "Name some, like 0-17, or say --all.");
     }
-    Map<String, Object> wish = Fields.of("again", manner.again, "reason", manner.reason);
+    Map<String, Object> body =
+        RestFields.of("again", resendOptions.again, "reason", resendOptions.reason);
     if (letters != null && named) {
-      wish.put("messages", letters.stream().map(DeadLetterCommand::place).toList());
+      body.put("messages", letters.stream().map(DeadLetterCommand::parsePosition).toList());
     } else {
-      wish.put("all", wanted.query());
+      body.put("all", filterOptions.query());
     }
-    wish.put("preview", true);
-    JsonNode preview = connection.send("POST", path(group) + "/resends", wish);
+    body.put("preview", true);
+    JsonNode preview = adminApiClient.send("POST", path(group) + "/resends", body);
     String what = described(preview, group);
-    if (manner.preview) {
-      return connection.print(preview, "would send " + what);
+    if (resendOptions.preview) {
+      return adminApiClient.print(preview, "would send " + what);
     }
-    if (manner.all && !manner.yes) {
-      Confirmation.require("Send " + what + "?", "nothing was sent");
+    if (resendOptions.all && !resendOptions.yes) {
+      ConfirmationPrompt.require("Send " + what + "?", "nothing was sent");
     }
-    wish.remove("preview");
-    JsonNode answer = sendAll(connection, group, wish, preview);
-    return connection.print(answer, "sent " + described(answer, group));
+    body.remove("preview");
+    JsonNode answer = sendAll(adminApiClient, group, body, preview);
+    return adminApiClient.print(answer, "sent " + described(answer, group));
   }
 
-  /**
-   * Resends no more than the previewed dead letters, in as many requests as necessary.
-   */
+  /** Resends no more than the previewed dead letters, in as many requests as necessary. */
   private static JsonNode sendAll(
-      Connection connection, String group, Map<String, Object> wish, JsonNode preview) {
-    wish.put("expected", preview.path("count").asLong());
+      AdminApiClient adminApiClient, String group, Map<String, Object> body, JsonNode preview) {
+    body.put("expected", preview.path("count").asLong());
     long sent = 0;
     ObjectNode answer;
     do {
-      answer = (ObjectNode) connection.send("POST", path(group) + "/resends", wish);
+      answer = (ObjectNode) adminApiClient.send("POST", path(group) + "/resends", body);
       sent += answer.path("count").asLong();
-      answer.path("nextCursor").stringValueOpt().ifPresent(next -> wish.put("cursor", next));
+      answer.path("nextCursor").stringValueOpt().ifPresent(next -> body.put("cursor", next));
     } while (!answer.path("complete").asBoolean(true));
     return answer.put("count", sent);
   }
@@ -193,8 +201,8 @@ final class DeadLetterCommand extends Noun {
         + (others.isEmpty() ? "" : ": also " + String.join(", ", others));
   }
 
-  private static Map<String, Object> place(String letter) {
-    Matcher matcher = LETTER.matcher(letter);
+  private static Map<String, Object> parsePosition(String letter) {
+    Matcher matcher = POSITION_PATTERN.matcher(letter);
     if (!matcher.matches()) {
       throw new CliException(
           ExitCode.USAGE, letter + " is no letter", "Write queue and offset, like 0-17.");
@@ -204,6 +212,6 @@ final class DeadLetterCommand extends Noun {
   }
 
   private static String path(String group) {
-    return PATH + "/" + Connection.encode(group);
+    return PATH + "/" + AdminApiClient.encode(group);
   }
 }

@@ -9,16 +9,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-@Command(
-    name = "device",
-    description = "Inspects and ends the sessions of MQTT clients.")
-final class DeviceCommand extends Noun {
+@Command(name = "device", description = "Inspects and ends the sessions of MQTT clients.")
+final class DeviceCommand extends ParentCommand {
 
   private static final String PATH = "/api/v1/devices";
   private static final String SESSION = PATH + "/session";
   private static final int MAX_PAGE = 1000;
 
-  static final class Wanted {
+  static final class FilterOptions {
 
     @Option(names = "--id", paramLabel = "TEXT", description = "Prefix of the client id")
     @Nullable String id;
@@ -38,10 +36,8 @@ final class DeviceCommand extends Noun {
     int limit;
   }
 
-  /**
-   * The options that identify one session.
-   */
-  static final class Named {
+  /** The options that identify one session. */
+  static final class SessionOptions {
 
     @Parameters(paramLabel = "CLIENT_ID")
     String id = "";
@@ -53,21 +49,25 @@ final class DeviceCommand extends Noun {
     @Nullable String user;
 
     Map<String, Object> query() {
-      return Fields.of("clientId", id, "user", user);
+      return RestFields.of("clientId", id, "user", user);
     }
   }
 
   @Command(name = "list", description = "Lists connected and disconnected sessions.")
-  int list(@Mixin Connection connection, @Mixin Wanted wanted) {
-    Map<String, Object> query = Fields.of("clientId", wanted.id, "connected", wanted.connected);
-    JsonNode answer = Pages.all(connection, PATH, query, "devices", wanted.limit, MAX_PAGE);
-    return connection.print(
+  int list(@Mixin AdminApiClient adminApiClient, @Mixin FilterOptions filterOptions) {
+    Map<String, Object> query =
+        RestFields.of("clientId", filterOptions.id, "connected", filterOptions.connected);
+    JsonNode answer =
+        PagedQueries.fetchAll(
+            adminApiClient, PATH, query, "devices", filterOptions.limit, MAX_PAGE);
+    return adminApiClient.print(
         answer,
         out -> {
-          new Table("CLIENT ID", "USER", "STATE", "SINCE", "FILTERS", "UNACKNOWLEDGED", "BEHIND")
+          new ConsoleTable(
+                  "CLIENT ID", "USER", "STATE", "SINCE", "FILTERS", "UNACKNOWLEDGED", "BEHIND")
               .rows(answer.path("devices"), DeviceCommand::cells)
               .print(out);
-          Pages.more(out, answer);
+          PagedQueries.printMoreHint(out, answer);
         });
   }
 
@@ -87,12 +87,13 @@ final class DeviceCommand extends Noun {
   }
 
   @Command(name = "show", description = "Shows a session, its filters and its pending messages.")
-  int show(@Mixin Connection connection, @Mixin Named named) {
-    JsonNode device = connection.get(SESSION, named.query());
-    return connection.print(
+  int show(@Mixin AdminApiClient adminApiClient, @Mixin SessionOptions sessionOptions) {
+    JsonNode device = adminApiClient.get(SESSION, sessionOptions.query());
+    return adminApiClient.print(
         device,
         out -> {
-          new Table(named.id, state(device) + " since " + device.path("since").asString())
+          new ConsoleTable(
+                  sessionOptions.id, state(device) + " since " + device.path("since").asString())
               .row("  user", device.path("user").asString("-"))
               .row("  address", device.path("address").asString())
               .row("  outlives its connection by", device.path("expirySeconds").asLong() + " s")
@@ -101,7 +102,9 @@ final class DeviceCommand extends Noun {
               .row("  deleted before it read them", device.path("missed").asString())
               .print(out);
           out.println();
-          new Table("FILTER", "QOS").rows(device.path("filters"), "filter", "qos").print(out);
+          new ConsoleTable("FILTER", "QOS")
+              .rows(device.path("filters"), "filter", "qos")
+              .print(out);
         });
   }
 
@@ -111,23 +114,26 @@ final class DeviceCommand extends Noun {
         "Closes a session's connection, publishes its will and deletes the session.",
         "First shows what would be lost and asks for confirmation."
       })
-  int end(@Mixin Connection connection, @Mixin Change change, @Mixin Named named) {
-    JsonNode device = connection.get(SESSION, named.query());
+  int end(
+      @Mixin AdminApiClient adminApiClient,
+      @Mixin ChangeOptions changeOptions,
+      @Mixin SessionOptions sessionOptions) {
+    JsonNode device = adminApiClient.get(SESSION, sessionOptions.query());
     String what =
         "the session %s with %s filters and up to %s messages that wait for it"
             .formatted(
-                named.id,
+                sessionOptions.id,
                 device.path("filters").size(),
                 device.path("unacknowledged").asLong() + device.path("behind").asLong());
-    if (change.preview) {
-      return connection.print(device, "would end " + what);
+    if (changeOptions.preview) {
+      return adminApiClient.print(device, "would end " + what);
     }
-    if (!change.yes) {
-      Confirmation.require("end " + what + "?", named.id + " was not ended");
+    if (!changeOptions.yes) {
+      ConfirmationPrompt.require("end " + what + "?", sessionOptions.id + " was not ended");
     }
-    Map<String, Object> query = named.query();
-    query.putAll(Fields.of("reason", change.reason));
-    connection.send("DELETE", SESSION + Connection.text(query), null);
-    return connection.done("ended " + what);
+    Map<String, Object> query = sessionOptions.query();
+    query.putAll(RestFields.of("reason", changeOptions.reason));
+    adminApiClient.send("DELETE", SESSION + AdminApiClient.queryString(query), null);
+    return adminApiClient.done("ended " + what);
   }
 }

@@ -2,12 +2,12 @@ package io.escrowmq.commandline;
 
 import io.escrowmq.commandline.machine.CertificateFindings;
 import io.escrowmq.commandline.machine.DirectoryFindings;
-import io.escrowmq.commandline.machine.Finding;
+import io.escrowmq.commandline.machine.DoctorFinding;
 import io.escrowmq.commandline.machine.InstalledDefaults;
 import io.escrowmq.commandline.machine.PortOwner;
 import io.escrowmq.node.NodeStartException;
-import io.escrowmq.server.files.OwnerOnly;
-import io.escrowmq.server.settings.HostNames;
+import io.escrowmq.server.files.OwnerOnlyPermissions;
+import io.escrowmq.server.settings.HostNameDiagnostics;
 import io.escrowmq.server.settings.NodeSettingsFactory;
 import io.escrowmq.server.settings.SettingsReport;
 import io.escrowmq.spi.storage.Disk;
@@ -36,9 +36,7 @@ import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * {@code mq doctor}: checks this machine and a server on it, and recommends fixes.
- */
+/** {@code mq doctor}: checks this machine and a server on it, and recommends fixes. */
 @Command(
     name = "doctor",
     description =
@@ -46,14 +44,15 @@ import tools.jackson.databind.json.JsonMapper;
             + " wrong.")
 final class DoctorCommand implements Callable<Integer> {
 
-  private static final int WANTED_JAVA = 25;
+  private static final int MIN_JAVA_VERSION = 25;
 
   /**
-   * The tolerated clock skew. Timestamps of messages, leases and certificates are compared across machines.
+   * The tolerated clock skew. Timestamps of messages, leases and certificates are compared across
+   * machines.
    */
   private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(5);
 
-  @Mixin private Connection connection;
+  @Mixin private AdminApiClient adminApiClient;
 
   @Option(
       names = "--config",
@@ -64,29 +63,26 @@ final class DoctorCommand implements Callable<Integer> {
   private final TimeSource time;
   private final Disk disk;
   private final String account;
-  private final HostNames names;
-  private final List<Finding> findings = new ArrayList<>();
+  private final HostNameDiagnostics names;
+  private final List<DoctorFinding> doctorFindings = new ArrayList<>();
 
-  /**
-   * Creates the command for this machine.
-   */
+  /** Creates the command for this machine. */
   DoctorCommand() {
     this(TimeSource.system(), Disk.real(), System.getProperty("user.name"));
   }
 
-  /**
-   * Creates the command with another clock, disk and account.
-   */
+  /** Creates the command with another clock, disk and account. */
   DoctorCommand(TimeSource time, Disk disk, String account) {
-    this(time, disk, account, HostNames.ofThisMachine());
+    this(time, disk, account, HostNameDiagnostics.ofThisMachine());
   }
 
   /**
    * For tests.
+   *
    * @param account the account that would start a server
    * @param names resolves host names
    */
-  DoctorCommand(TimeSource time, Disk disk, String account, HostNames names) {
+  DoctorCommand(TimeSource time, Disk disk, String account, HostNameDiagnostics names) {
     this.names = names;
     this.time = time;
     this.disk = disk;
@@ -95,112 +91,113 @@ final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    java();
-    SettingsReport report = settings();
-    findings.addAll(CertificateFindings.of(report, Instant.ofEpochMilli(time.nowMs())));
-    DirectoryFindings directory = new DirectoryFindings(connection.data, disk, time);
-    findings.addAll(directory.space());
-    if (!server() && connection.server == null) {
-      directory.owner(account).ifPresent(findings::add);
-      directory.store(report.settings().storage().type()).ifPresent(findings::add);
-      ports(report).forEach((role, port) -> port(role, port, report.settings().bindAddress()));
+    checkJava();
+    SettingsReport report = checkSettings();
+    doctorFindings.addAll(CertificateFindings.of(report, Instant.ofEpochMilli(time.nowMs())));
+    DirectoryFindings directory = new DirectoryFindings(adminApiClient.data, disk, time);
+    doctorFindings.addAll(directory.space());
+    if (!checkServer() && adminApiClient.server == null) {
+      directory.owner(account).ifPresent(doctorFindings::add);
+      directory.store(report.settings().storage().type()).ifPresent(doctorFindings::add);
+      ports(report).forEach((role, port) -> checkPort(role, port, report.settings().bindAddress()));
     }
     print();
-    return findings.stream().allMatch(Finding::ok) ? ExitCode.OK : ExitCode.FAILED;
+    return doctorFindings.stream().allMatch(DoctorFinding::ok) ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private void java() {
+  private void checkJava() {
     String version = Runtime.version().toString();
-    boolean ok = Runtime.version().feature() >= WANTED_JAVA;
-    findings.add(Finding.of("Java", ok, version, "Run with a JDK " + WANTED_JAVA + "."));
+    boolean ok = Runtime.version().feature() >= MIN_JAVA_VERSION;
+    doctorFindings.add(
+        DoctorFinding.of("Java", ok, version, "Run with a JDK " + MIN_JAVA_VERSION + "."));
   }
 
-  private SettingsReport settings() {
+  private SettingsReport checkSettings() {
     @Nullable Path file =
         ConfigCommand.existing(config == null ? InstalledDefaults.settings() : config);
     SettingsReport report = SettingsReport.of(file);
     if (file != null
-        && OwnerOnly.everybodyReads(file)
+        && OwnerOnlyPermissions.isWorldReadable(file)
         && report.set().stream().anyMatch(ConfigCommand::isSecret)) {
-      findings.add(
-          Finding.bad(
+      doctorFindings.add(
+          DoctorFinding.bad(
               "settings file",
               file + " holds a password, and every account of this machine can read it",
               "chmod o-r " + file));
     }
     for (NodeStartException problem : report.problems()) {
-      findings.add(
-          Finding.bad(
+      doctorFindings.add(
+          DoctorFinding.bad(
               "settings",
               problem.what() + ": " + problem.where() + ": " + problem.why(),
               problem.remedy()));
     }
     if (report.problems().isEmpty()) {
-      findings.add(Finding.good("settings", report.set().size() + " are set, the rest by default"));
-      for (NodeStartException trouble : names.troubles(report.settings())) {
-        findings.add(
-            Finding.bad("host names", trouble.where() + ": " + trouble.why(), trouble.remedy()));
+      doctorFindings.add(
+          DoctorFinding.good("settings", report.set().size() + " are set, the rest by default"));
+      for (NodeStartException trouble : names.findProblems(report.settings())) {
+        doctorFindings.add(
+            DoctorFinding.bad(
+                "host names", trouble.where() + ": " + trouble.why(), trouble.remedy()));
       }
     }
     return report;
   }
 
-  /**
-   * Checks the running server. Returns true if a server exists, healthy or not.
-   */
-  private boolean server() {
+  /** Checks the running server. Returns true if a server exists, healthy or not. */
+  private boolean checkServer() {
     try {
       Instant before = Instant.ofEpochMilli(time.nowMs());
       Optional<String> date =
-          connection
+          adminApiClient
               .download(
                   "/api/v1/cluster",
                   Map.of(),
                   body -> body.transferTo(OutputStream.nullOutputStream()))
               .firstValue("Date");
-      date.ifPresent(text -> clock(text, before, Instant.ofEpochMilli(time.nowMs())));
-      JsonNode health = connection.get("/api/v1/cluster").path("health");
-      String value = connection.base() + " " + health.path("reason").asString("");
+      date.ifPresent(text -> checkClock(text, before, Instant.ofEpochMilli(time.nowMs())));
+      JsonNode health = adminApiClient.get("/api/v1/cluster").path("health");
+      String value = adminApiClient.base() + " " + health.path("reason").asString("");
       boolean canSend = health.path("canSend").asBoolean();
-      findings.add(Finding.of("server", canSend, value, health.path("remedy").asString("")));
-      health(canSend ? "" : health.path("reason").asString(""));
+      doctorFindings.add(
+          DoctorFinding.of("server", canSend, value, health.path("remedy").asString("")));
+      checkHealth(canSend ? "" : health.path("reason").asString(""));
       return true;
     } catch (CliException e) {
       boolean silent = e.exitCode() == ExitCode.NO_CONNECTION;
-      boolean expected = connection.server != null || connection.isAnnounced();
-      findings.add(
+      boolean expected = adminApiClient.server != null || adminApiClient.isAnnounced();
+      doctorFindings.add(
           silent && !expected
-              ? Finding.good("server", "none is running")
-              : Finding.bad("server", String.valueOf(e.getMessage()), e.hint()));
-      return !silent || connection.base().startsWith("https:");
+              ? DoctorFinding.good("server", "none is running")
+              : DoctorFinding.bad("server", String.valueOf(e.getMessage()), e.hint()));
+      return !silent || adminApiClient.base().startsWith("https:");
     }
   }
 
   /**
    * Adds the other problems, such as those between the servers of a store.
+   *
    * @param known a problem that was already reported
    */
-  private void health(String known) {
-    for (JsonNode trouble : connection.get("/api/v1/cluster/status").path("troubles")) {
+  private void checkHealth(String known) {
+    for (JsonNode trouble : adminApiClient.get("/api/v1/cluster/status").path("troubles")) {
       String text = trouble.path("text").asString("");
       if (!text.equals(known)) {
-        findings.add(Finding.bad("health", text, trouble.path("remedy").asString("")));
+        doctorFindings.add(DoctorFinding.bad("health", text, trouble.path("remedy").asString("")));
       }
     }
   }
 
-  /**
-   * Compares the server's clock, which has a resolution of one second, with this machine's.
-   */
-  private void clock(String date, Instant before, Instant after) {
+  /** Compares the server's clock, which has a resolution of one second, with this machine's. */
+  private void checkClock(String date, Instant before, Instant after) {
     Instant there = ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
     Duration ahead = Duration.between(after, there);
     Duration behind = Duration.between(there.plusSeconds(1), before);
     Duration off = ahead.compareTo(behind) > 0 ? ahead : behind;
     String value =
         "the server's and this machine's are " + Math.max(0, off.toSeconds()) + " s apart";
-    findings.add(
-        Finding.of(
+    doctorFindings.add(
+        DoctorFinding.of(
             "clock",
             off.compareTo(CLOCK_TOLERANCE) <= 0,
             value,
@@ -209,7 +206,8 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns the ports that the server would bind, by role. Omits ports configured as 0, which are always free.
+   * Returns the ports that the server would bind, by role. Omits ports configured as 0, which are
+   * always free.
    */
   private static Map<String, Integer> ports(SettingsReport report) {
     Map<String, Integer> ports = new LinkedHashMap<>(NodeSettingsFactory.ports(report.settings()));
@@ -218,14 +216,14 @@ final class DoctorCommand implements Callable<Integer> {
     return ports;
   }
 
-  private void port(String role, int port, String address) {
+  private void checkPort(String role, int port, String address) {
     String what = "port of " + role;
     try (ServerSocket probe = new ServerSocket()) {
       probe.bind(new InetSocketAddress(InetAddress.getByName(address), port));
-      findings.add(Finding.good(what, port + " is free"));
+      doctorFindings.add(DoctorFinding.good(what, port + " is free"));
     } catch (IOException e) {
-      findings.add(
-          Finding.bad(
+      doctorFindings.add(
+          DoctorFinding.bad(
               what,
               port + " is taken by " + PortOwner.of(port).orElse("another process"),
               "Stop the other process or choose another port (0 picks a free one)."));
@@ -233,21 +231,21 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   private void print() {
-    if (connection.json) {
-      connection.print(new JsonMapper().valueToTree(Map.of("findings", findings)));
+    if (adminApiClient.json) {
+      adminApiClient.print(new JsonMapper().valueToTree(Map.of("findings", doctorFindings)));
       return;
     }
-    for (Finding finding : findings) {
-      connection
+    for (DoctorFinding doctorFinding : doctorFindings) {
+      adminApiClient
           .out()
           .printf(
               Locale.ROOT,
               "%-4s %-20s %s%n",
-              finding.ok() ? "ok" : "FIX",
-              finding.what(),
-              finding.value());
-      if (!finding.advice().isEmpty()) {
-        connection.out().printf(Locale.ROOT, "     %-20s %s%n", "", finding.advice());
+              doctorFinding.ok() ? "ok" : "FIX",
+              doctorFinding.what(),
+              doctorFinding.value());
+      if (!doctorFinding.advice().isEmpty()) {
+        adminApiClient.out().printf(Locale.ROOT, "     %-20s %s%n", "", doctorFinding.advice());
       }
     }
   }

@@ -12,14 +12,14 @@ import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
 @Command(name = "group", description = "Manages consumer groups.")
-final class GroupCommand extends Noun {
+final class GroupCommand extends ParentCommand {
 
   @Command(name = "list", description = "Lists all groups.")
-  int list(@Mixin Connection connection) {
-    JsonNode answer = connection.get("/api/v1/groups");
-    return connection.print(
+  int list(@Mixin AdminApiClient adminApiClient) {
+    JsonNode answer = adminApiClient.get("/api/v1/groups");
+    return adminApiClient.print(
         answer,
-        new Table("GROUP", "MEMBERS", "LAG")
+        new ConsoleTable("GROUP", "MEMBERS", "LAG")
             .rows(
                 answer.path("groups"),
                 group ->
@@ -29,10 +29,13 @@ final class GroupCommand extends Noun {
                         group.path("lag").isNumber() ? group.path("lag").asLong() : "-")));
   }
 
-  @Command(name = "describe", description = "Shows a group, its members and its offset in each queue.")
-  int describe(@Mixin Connection connection, @Parameters(paramLabel = "GROUP") String group) {
-    JsonNode answer = connection.get(path(group));
-    return connection.print(
+  @Command(
+      name = "describe",
+      description = "Shows a group, its members and its offset in each queue.")
+  int describe(
+      @Mixin AdminApiClient adminApiClient, @Parameters(paramLabel = "GROUP") String group) {
+    JsonNode answer = adminApiClient.get(path(group));
+    return adminApiClient.print(
         answer,
         out -> {
           out.println(
@@ -56,13 +59,13 @@ final class GroupCommand extends Noun {
                           + id.asString()
                           + " is the id of several clients: each gets the messages of all. Give each"
                           + " an instance name of its own."));
-          new Table("TOPIC", "QUEUE", "OFFSET", "MAX OFFSET", "LAG")
+          new ConsoleTable("TOPIC", "QUEUE", "OFFSET", "MAX OFFSET", "LAG")
               .rows(answer.path("queues"), "topic", "queue", "committed", "maxOffset", "lag")
               .print(out);
         });
   }
 
-  static final class Place {
+  static final class ResetTarget {
 
     @Option(names = "--earliest", description = "Start at the oldest available message")
     boolean earliest;
@@ -73,7 +76,9 @@ final class GroupCommand extends Noun {
     @Option(
         names = "--at",
         paramLabel = "TIME",
-        description = "Start at the first message stored at or after this time, for example" + " 2026-12-01T00:00:00Z")
+        description =
+            "Start at the first message stored at or after this time, for example"
+                + " 2026-12-01T00:00:00Z")
     @Nullable String at;
   }
 
@@ -84,39 +89,42 @@ final class GroupCommand extends Noun {
         "First shows how many and asks for confirmation."
       })
   int reset(
-      @Mixin Connection connection,
-      @Mixin Change change,
+      @Mixin AdminApiClient adminApiClient,
+      @Mixin ChangeOptions changeOptions,
       @Parameters(index = "0", paramLabel = "GROUP") String group,
       @Parameters(index = "1", paramLabel = "TOPIC") String topic,
-      @ArgGroup(multiplicity = "1") Place place) {
-    String to = place.earliest ? "EARLIEST" : place.latest ? "LATEST" : "TIME";
-    Map<String, Object> wish =
-        Fields.of("topic", topic, "to", to, "at", place.at, "reason", change.reason);
+      @ArgGroup(multiplicity = "1") ResetTarget resetTarget) {
+    String to = resetTarget.earliest ? "EARLIEST" : resetTarget.latest ? "LATEST" : "TIME";
+    Map<String, Object> body =
+        RestFields.of(
+            "topic", topic, "to", to, "at", resetTarget.at, "reason", changeOptions.reason);
     String path = path(group) + "/offset-resets";
-    wish.put("preview", true);
-    JsonNode preview = connection.send("POST", path, wish);
-    if (change.preview) {
-      return moved(connection, preview, group + " would get", topic);
+    body.put("preview", true);
+    JsonNode preview = adminApiClient.send("POST", path, body);
+    if (changeOptions.preview) {
+      return printReset(adminApiClient, preview, group + " would get", topic);
     }
-    if (!change.yes) {
+    if (!changeOptions.yes) {
       String question =
           "%s gets %s messages of %s again and skips %s unread ones: go on?"
               .formatted(group, preview.path("again"), topic, preview.path("skipped"));
-      Confirmation.require(question, group + " was not moved");
-      wish.put("expected", preview.path("skipped").asLong());
+      ConfirmationPrompt.require(question, group + " was not moved");
+      body.put("expected", preview.path("skipped").asLong());
     }
-    wish.put("preview", false);
-    return moved(connection, connection.send("POST", path, wish), group + " gets", topic);
+    body.put("preview", false);
+    return printReset(
+        adminApiClient, adminApiClient.send("POST", path, body), group + " gets", topic);
   }
 
-  private static int moved(Connection connection, JsonNode answer, String begin, String topic) {
-    return connection.print(
+  private static int printReset(
+      AdminApiClient adminApiClient, JsonNode answer, String begin, String topic) {
+    return adminApiClient.print(
         answer,
         out -> {
           out.println(
               "%s %s messages of %s again, %s unread ones are skipped"
                   .formatted(begin, answer.path("again"), topic, answer.path("skipped")));
-          new Table("QUEUE", "FROM", "TO")
+          new ConsoleTable("QUEUE", "FROM", "TO")
               .rows(answer.path("queues"), "queue", "from", "to")
               .print(out);
         });
@@ -129,26 +137,26 @@ final class GroupCommand extends Noun {
         "First shows what would be lost and asks for confirmation."
       })
   int delete(
-      @Mixin Connection connection,
-      @Mixin Change change,
+      @Mixin AdminApiClient adminApiClient,
+      @Mixin ChangeOptions changeOptions,
       @Parameters(paramLabel = "GROUP") String group) {
-    JsonNode loss = connection.send("DELETE", path(group) + "?preview=true", null);
+    JsonNode loss = adminApiClient.send("DELETE", path(group) + "?preview=true", null);
     String what =
         "%s with %s dead letters and %s messages that wait for another attempt"
             .formatted(group, loss.path("deadLetters"), loss.path("waitingForRetry"));
-    if (change.preview) {
-      return connection.print(loss, "would delete " + what);
+    if (changeOptions.preview) {
+      return adminApiClient.print(loss, "would delete " + what);
     }
-    Map<String, Object> query = Fields.of("reason", change.reason);
-    if (!change.yes) {
-      Confirmation.require("delete " + what + "?", group + " was not deleted");
+    Map<String, Object> query = RestFields.of("reason", changeOptions.reason);
+    if (!changeOptions.yes) {
+      ConfirmationPrompt.require("delete " + what + "?", group + " was not deleted");
       query.put("expected", loss.path("messages").asLong());
     }
-    connection.send("DELETE", path(group) + Connection.text(query), null);
-    return connection.done("deleted " + what);
+    adminApiClient.send("DELETE", path(group) + AdminApiClient.queryString(query), null);
+    return adminApiClient.done("deleted " + what);
   }
 
   private static String path(String group) {
-    return "/api/v1/groups/" + Connection.encode(group);
+    return "/api/v1/groups/" + AdminApiClient.encode(group);
   }
 }

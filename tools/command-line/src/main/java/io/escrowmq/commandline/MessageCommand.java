@@ -15,45 +15,47 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "message", description = "Messages.")
-final class MessageCommand extends Noun {
+final class MessageCommand extends ParentCommand {
 
   private static final String PATH = "/api/v1/messages";
-  private static final int MOST_IN_CELL = 60;
+  private static final int MAX_CELL_LENGTH = 60;
 
-  /**
-   * The server's maximum page size.
-   */
-  private static final int MOST_IN_PAGE = 500;
+  /** The server's maximum page size. */
+  private static final int MAX_PAGE_SIZE = 500;
 
   @Command(
       name = "get",
       description = "Finds visible messages by key or id; exit code 3 if there is none.")
   int get(
-      @Mixin Connection connection,
+      @Mixin AdminApiClient adminApiClient,
       @Option(names = "--topic", paramLabel = "TOPIC") @Nullable String topic,
-      @Option(names = "--key", paramLabel = "KEY", description = "One of the keys in the KEYS property")
+      @Option(
+              names = "--key",
+              paramLabel = "KEY",
+              description = "One of the keys in the KEYS property")
           @Nullable String key,
       @Option(names = "--id", paramLabel = "ID", description = "Unique id or offset message id")
           @Nullable String id,
       @Option(names = "--limit", paramLabel = "N", description = "Maximum number of messages")
           @Nullable Integer limit) {
     JsonNode answer =
-        connection.get(PATH, Fields.of("topic", topic, "key", key, "id", id, "limit", limit));
+        adminApiClient.get(
+            PATH, RestFields.of("topic", topic, "key", key, "id", id, "limit", limit));
     if (answer.path("messages").isEmpty()) {
       throw new CliException(
           ExitCode.NOT_FOUND,
           "no visible message has the key " + key,
           "It may be undecided, delayed, expired, or in another topic.");
     }
-    return connection.print(
+    return adminApiClient.print(
         answer,
         out -> {
           answer.path("messages").forEach(message -> print(message, out));
-          Pages.more(out, answer);
+          PagedQueries.printMoreHint(out, answer);
         });
   }
 
-  static final class Place {
+  static final class BrowseOptions {
 
     @Option(names = "--queue", paramLabel = "N", description = "Only this queue")
     @Nullable Integer queue;
@@ -64,7 +66,10 @@ final class MessageCommand extends Noun {
         description = "With --queue: from this offset on, oldest first")
     @Nullable Long offset;
 
-    @Option(names = "--from", paramLabel = "TIME", description = "Start time, for example 2026-11-23T08:30:00Z")
+    @Option(
+        names = "--from",
+        paramLabel = "TIME",
+        description = "Start time, for example 2026-11-23T08:30:00Z")
     @Nullable String from;
 
     @Option(names = "--to", paramLabel = "TIME")
@@ -77,14 +82,17 @@ final class MessageCommand extends Noun {
     @Nullable String search;
 
     Map<String, Object> query() {
-      return Fields.of("queue", queue, "offset", offset, "from", from, "to", to, "search", search);
+      return RestFields.of(
+          "queue", queue, "offset", offset, "from", from, "to", to, "search", search);
     }
   }
 
-  @Command(name = "browse", description = "Lists the newest messages of a topic, or the messages at an offset.")
+  @Command(
+      name = "browse",
+      description = "Lists the newest messages of a topic, or the messages at an offset.")
   int browse(
-      @Mixin Connection connection,
-      @Mixin Place place,
+      @Mixin AdminApiClient adminApiClient,
+      @Mixin BrowseOptions browseOptions,
       @Parameters(paramLabel = "TOPIC") String topic,
       @Option(
               names = "--limit",
@@ -92,14 +100,14 @@ final class MessageCommand extends Noun {
               defaultValue = "20",
               description = "Maximum number of messages, up to 500 (${DEFAULT-VALUE})")
           int limit) {
-    Map<String, Object> query = place.query();
+    Map<String, Object> query = browseOptions.query();
     query.put("topic", topic);
     query.put("limit", limit);
     JsonNode answer =
-        place.search == null
-            ? connection.get(PATH, query)
-            : Pages.all(connection, PATH, query, "messages", limit, MOST_IN_PAGE);
-    return connection.print(
+        browseOptions.search == null
+            ? adminApiClient.get(PATH, query)
+            : PagedQueries.fetchAll(adminApiClient, PATH, query, "messages", limit, MAX_PAGE_SIZE);
+    return adminApiClient.print(
         answer,
         out -> {
           table(answer.path("messages")).print(out);
@@ -108,35 +116,31 @@ final class MessageCommand extends Noun {
                 "Looked through %s messages; go on with --to %s"
                     .formatted(answer.path("scanned"), answer.path("backTo").asString()));
           } else {
-            Pages.more(out, answer);
+            PagedQueries.printMoreHint(out, answer);
           }
         });
   }
 
-  @Command(
-      name = "show",
-      description = "Shows a message, its history and its state in each group.")
+  @Command(name = "show", description = "Shows a message, its history and its state in each group.")
   int show(
-      @Mixin Connection connection,
+      @Mixin AdminApiClient adminApiClient,
       @Parameters(paramLabel = "TOPIC") String topic,
       @Parameters(paramLabel = "QUEUE") int queue,
       @Parameters(paramLabel = "OFFSET") long offset) {
-    String path = PATH + "/" + Connection.encode(topic) + "/" + queue + "/" + offset;
-    ObjectNode message = (ObjectNode) connection.get(path);
-    JsonNode life = connection.get(path + "/life");
+    String path = PATH + "/" + AdminApiClient.encode(topic) + "/" + queue + "/" + offset;
+    ObjectNode message = (ObjectNode) adminApiClient.get(path);
+    JsonNode life = adminApiClient.get(path + "/life");
     message.set("life", life);
-    return connection.print(
+    return adminApiClient.print(
         message,
         out -> {
           facts(message).row("  body", message.path("bodyBytes") + " bytes").print(out);
           printBody(message.path("preview"), out);
-          printLife(life, out);
+          printHistory(life, out);
         });
   }
 
-  /**
-   * Prints a body with its line breaks, replacing other control characters.
-   */
+  /** Prints a body with its line breaks, replacing other control characters. */
   static void printBody(JsonNode preview, PrintWriter out) {
     preview
         .path("text")
@@ -148,19 +152,17 @@ final class MessageCommand extends Noun {
     }
   }
 
-  private static void printLife(JsonNode life, PrintWriter out) {
-    new Table("AT", "WHAT", "GROUP", "FAILED", "DETAIL")
+  private static void printHistory(JsonNode life, PrintWriter out) {
+    new ConsoleTable("AT", "WHAT", "GROUP", "FAILED", "DETAIL")
         .rows(life.path("steps"), "at", "what*", "group?", "attempt?", "detail")
         .print(out);
-    new Table("GROUP", "STANDS AT", "FAILED")
+    new ConsoleTable("GROUP", "STANDS AT", "FAILED")
         .rows(life.path("groups"), "group", "state*", "attempts")
         .print(out);
   }
 
-  /**
-   * The options for a message's metadata.
-   */
-  static final class Labels {
+  /** The options for a message's metadata. */
+  static final class MetadataOptions {
 
     @Option(names = "--key", paramLabel = "KEY", description = "Repeatable")
     @Nullable List<String> keys;
@@ -171,7 +173,8 @@ final class MessageCommand extends Noun {
     @Option(
         names = "--ordering-key",
         paramLabel = "KEY",
-        description = "Messages with the same ordering key stay in order; also the key of a stream's table")
+        description =
+            "Messages with the same ordering key stay in order; also the key of a stream's table")
     @Nullable String orderingKey;
 
     @Option(names = "--property", paramLabel = "NAME=VALUE", description = "Repeatable")
@@ -183,9 +186,7 @@ final class MessageCommand extends Noun {
         description = "Earliest delivery time, for example 2026-11-23T08:30:00Z")
     @Nullable String deliverAt;
 
-    /**
-     * Includes the ordering key, which the server expects as a property.
-     */
+    /** Includes the ordering key, which the server expects as a property. */
     private Map<String, String> allProperties() {
       Map<String, String> all = new LinkedHashMap<>(properties == null ? Map.of() : properties);
       if (orderingKey != null) {
@@ -197,30 +198,30 @@ final class MessageCommand extends Noun {
 
   @Command(name = "send", description = "Sends a message, for example to test a consumer.")
   int send(
-      @Mixin Connection connection,
-      @Mixin Labels labels,
+      @Mixin AdminApiClient adminApiClient,
+      @Mixin MetadataOptions metadataOptions,
       @Parameters(paramLabel = "TOPIC") String topic,
       @Parameters(paramLabel = "BODY") String body) {
-    Map<String, Object> wish =
-        Fields.of(
+    Map<String, Object> request =
+        RestFields.of(
             "topic",
             topic,
             "body",
             body,
             "keys",
-            labels.keys,
+            metadataOptions.keys,
             "tag",
-            labels.tag,
+            metadataOptions.tag,
             "properties",
-            labels.allProperties(),
+            metadataOptions.allProperties(),
             "deliverAt",
-            labels.deliverAt);
-    JsonNode answer = connection.send("POST", PATH, wish);
+            metadataOptions.deliverAt);
+    JsonNode answer = adminApiClient.send("POST", PATH, request);
     String where =
         answer.path("offset").isMissingNode()
             ? "waits for its time"
             : "offset " + answer.path("offset").asLong();
-    return connection.print(
+    return adminApiClient.print(
         answer,
         "sent to %s, queue %s, %s, id %s"
             .formatted(
@@ -231,12 +232,10 @@ final class MessageCommand extends Noun {
     return list.valueStream().map(JsonNode::asString).collect(Collectors.joining(" "));
   }
 
-  /**
-   * Shortens a body to fit a table cell.
-   */
-  static String beginning(JsonNode preview) {
+  /** Shortens a body to fit a table cell. */
+  static String abbreviate(JsonNode preview) {
     String text = preview.path("text").asString().strip().replaceAll("\\s+", " ");
-    return text.length() > MOST_IN_CELL ? text.substring(0, MOST_IN_CELL) + "..." : text;
+    return text.length() > MAX_CELL_LENGTH ? text.substring(0, MAX_CELL_LENGTH) + "..." : text;
   }
 
   private static void print(JsonNode message, PrintWriter out) {
@@ -248,8 +247,8 @@ final class MessageCommand extends Noun {
     out.println(message.path("body").asString());
   }
 
-  private static Table facts(JsonNode message) {
-    return new Table(message.path("topic").asString(), "")
+  private static ConsoleTable facts(JsonNode message) {
+    return new ConsoleTable(message.path("topic").asString(), "")
         .row("  queue", message.path("queue").asInt() + " offset " + message.path("offset"))
         .row("  id", message.path("uniqueId").asString())
         .row("  tags", message.path("tags").asString())
@@ -261,14 +260,12 @@ final class MessageCommand extends Noun {
         .row("  properties", message.path("properties"));
   }
 
-  /**
-   * Builds the table. The ordering key column appears only if a message has an ordering key.
-   */
-  private static Table table(JsonNode messages) {
+  /** Builds the table. The ordering key column appears only if a message has an ordering key. */
+  private static ConsoleTable table(JsonNode messages) {
     boolean ordered = messages.valueStream().anyMatch(it -> it.has("orderingKey"));
     List<String> header = new ArrayList<>(List.of("QUEUE", "OFFSET", "STORED", "KEYS", "TAG"));
     header.addAll(ordered ? List.of("ORDERING KEY", "BODY") : List.of("BODY"));
-    return new Table(header.toArray(String[]::new))
+    return new ConsoleTable(header.toArray(String[]::new))
         .rows(
             messages,
             it -> {
@@ -283,7 +280,7 @@ final class MessageCommand extends Noun {
               if (ordered) {
                 cells.add(it.path("orderingKey").asString(""));
               }
-              cells.add(beginning(it.path("preview")));
+              cells.add(abbreviate(it.path("preview")));
               return cells;
             });
   }

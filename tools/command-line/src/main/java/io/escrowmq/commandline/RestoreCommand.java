@@ -1,6 +1,6 @@
 package io.escrowmq.commandline;
 
-import io.escrowmq.node.StorageCopy.Side;
+import io.escrowmq.node.StorageCopy.StoreLocation;
 import io.escrowmq.node.backup.BackupRestore;
 import io.escrowmq.node.backup.BackupRestore.Restored;
 import io.escrowmq.spi.storage.StorageContext;
@@ -14,13 +14,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code mq restore}: creates a store from a backup, on which a server can then be started.
- */
+/** {@code mq restore}: creates a store from a backup, on which a server can then be started. */
 @Command(
     name = "restore",
     description =
-        "Creates a new store from a backup, with the same or another engine, and reads all" + " its data back. Start the server afterwards.")
+        "Creates a new store from a backup, with the same or another engine, and reads all"
+            + " its data back. Start the server afterwards.")
 final class RestoreCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
@@ -32,20 +31,21 @@ final class RestoreCommand implements Callable<Integer> {
       description = "Folder of the backup.")
   private Path from;
 
-  @Mixin private final StoreOption.Target to = new StoreOption.Target();
+  @Mixin private final StoreOption.TargetOptions to = new StoreOption.TargetOptions();
 
   @Option(
       names = "--from-shard",
       paramLabel = "N",
       description =
-          "The shard to restore into a store of another engine, if the backup is of a" + " replicated store with several shards.")
-  private int fromShard = Side.ONLY_SHARD;
+          "The shard to restore into a store of another engine, if the backup is of a"
+              + " replicated store with several shards.")
+  private int fromShard = StoreLocation.ONLY_SHARD;
 
   private final TimeSource time = TimeSource.system();
 
   @Override
   public Integer call() {
-    Side target = to.side();
+    StoreLocation target = to.side();
     StoreOption.createDirectory(target);
     long start = time.nanos();
     BackupRestore restore = new BackupRestore(from, fromShard, target, StorageContext.system());

@@ -13,17 +13,15 @@ import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
 @Command(name = "saga", description = "Inspects sagas and resolves stuck ones.")
-final class SagaCommand extends Noun {
+final class SagaCommand extends ParentCommand {
   private static final String PATH = "/api/v1/sagas";
   private static final int MAX_PAGE = 1000;
 
-  /**
-   * The states of steps that are waiting for a reply.
-   */
-  private static final Set<String> ASKED =
+  /** The states of steps that are waiting for a reply. */
+  private static final Set<String> AWAITING_REPLY =
       Set.of("COMPOSING", "DOING", "SETTLING", "CONFIRMING", "UNDOING");
 
-  static final class Wanted {
+  static final class FilterOptions {
     @Option(
         names = "--status",
         paramLabel = "STATUSES",
@@ -37,7 +35,8 @@ final class SagaCommand extends Noun {
     @Option(
         names = "--key",
         paramLabel = "KEY",
-        description = "The key with which the saga was started; also lists ended sagas. Fastest with --saga")
+        description =
+            "The key with which the saga was started; also lists ended sagas. Fastest with --saga")
     @Nullable String key;
 
     @Option(
@@ -48,10 +47,8 @@ final class SagaCommand extends Noun {
     int limit;
   }
 
-  /**
-   * The options for a manual reply to one step.
-   */
-  static final class Said {
+  /** The options for a manual reply to one step. */
+  static final class ReplyOptions {
     @Option(names = "--step", required = true, paramLabel = "STEP")
     String step = "";
 
@@ -60,7 +57,8 @@ final class SagaCommand extends Noun {
         required = true,
         paramLabel = "OUTCOME",
         description =
-            "done (if the step is doing or settling), refused (settling), undone (undoing)" + " or confirmed (confirming)")
+            "done (if the step is doing or settling), refused (settling), undone (undoing)"
+                + " or confirmed (confirming)")
     String outcome = "";
 
     @Option(
@@ -72,18 +70,21 @@ final class SagaCommand extends Noun {
 
   @Command(
       name = "list",
-      description = "Lists sagas; by default the open ones, starting with those that need an operator.")
-  int list(@Mixin Connection connection, @Mixin Wanted wanted) {
+      description =
+          "Lists sagas; by default the open ones, starting with those that need an operator.")
+  int list(@Mixin AdminApiClient adminApiClient, @Mixin FilterOptions filterOptions) {
     Map<String, Object> query =
-        Fields.of("status", wanted.status, "saga", wanted.saga, "key", wanted.key);
-    JsonNode answer = Pages.all(connection, PATH, query, "sagas", wanted.limit, MAX_PAGE);
-    return connection.print(
+        RestFields.of(
+            "status", filterOptions.status, "saga", filterOptions.saga, "key", filterOptions.key);
+    JsonNode answer =
+        PagedQueries.fetchAll(adminApiClient, PATH, query, "sagas", filterOptions.limit, MAX_PAGE);
+    return adminApiClient.print(
         answer,
         out -> {
-          new Table("ID", "SAGA", "KEY", "STATUS", "STARTED", "AT")
+          new ConsoleTable("ID", "SAGA", "KEY", "STATUS", "STARTED", "AT")
               .rows(answer.path("sagas"), SagaCommand::cells)
               .print(out);
-          Pages.more(out, answer);
+          PagedQueries.printMoreHint(out, answer);
         });
   }
 
@@ -91,58 +92,57 @@ final class SagaCommand extends Noun {
     String at =
         saga.path("steps")
             .valueStream()
-            .filter(step -> ASKED.contains(step.path("state").asString()))
-            .map(step -> Table.word(step.path("state")) + " " + step.path("name").asString())
+            .filter(step -> AWAITING_REPLY.contains(step.path("state").asString()))
+            .map(step ->
+                ConsoleTable.enumLabel(step.path("state")) + " " + step.path("name").asString())
             .collect(Collectors.joining(", "));
     return List.of(
         saga.path("id").asString(),
         saga.path("saga").asString(),
         saga.path("key").asString(),
-        Table.word(saga.path("status")),
+        ConsoleTable.enumLabel(saga.path("status")),
         saga.path("startedAt").asString(),
         at.isEmpty() ? saga.path("cause").asString("-") : at);
   }
 
-  @Command(
-      name = "show",
-      description = "Shows a saga with its commands, replies and history.")
-  int show(@Mixin Connection connection, @Parameters(paramLabel = "ID") String id) {
-    JsonNode answer = connection.get(path(id, ""));
+  @Command(name = "show", description = "Shows a saga with its commands, replies and history.")
+  int show(@Mixin AdminApiClient adminApiClient, @Parameters(paramLabel = "ID") String id) {
+    JsonNode answer = adminApiClient.get(path(id, ""));
     JsonNode saga = answer.path("saga");
-    return connection.print(
+    return adminApiClient.print(
         answer,
         out -> {
           facts(saga, answer.path("proposal")).print(out);
           out.println();
-          new Table("STEP", "STATE", "FAILURES", "COMMAND", "ANSWER")
+          new ConsoleTable("STEP", "STATE", "FAILURES", "COMMAND", "ANSWER")
               .rows(saga.path("steps"), SagaCommand::step)
               .print(out);
           out.println();
-          new Table("AT", "EVENT", "STEP", "")
+          new ConsoleTable("AT", "EVENT", "STEP", "")
               .rows(answer.path("notes"), "at", "event*", "step", "text")
               .print(out);
         });
   }
 
-  private static Table facts(JsonNode saga, JsonNode proposal) {
-    Table facts =
-        new Table(saga.path("saga").asString(), saga.path("key").asString())
-            .row("  status", Table.word(saga.path("status")));
+  private static ConsoleTable facts(JsonNode saga, JsonNode proposal) {
+    ConsoleTable facts =
+        new ConsoleTable(saga.path("saga").asString(), saga.path("key").asString())
+            .row("  status", ConsoleTable.enumLabel(saga.path("status")));
     if (saga.has("cause")) {
       facts.row("  cause", saga.path("cause").asString());
     }
     if (proposal.isObject()) {
-      String wish =
+      String body =
           proposal.path("step").asString("")
               + " "
-              + Table.word(proposal.path("wish"))
+              + ConsoleTable.enumLabel(proposal.path("wish"))
               + " "
               + proposal.path("answer").asString("");
       facts.row(
           "  proposed",
           "%s, by %s, until %s: %s"
               .formatted(
-                  wish.strip(),
+                  body.strip(),
                   proposal.path("operator").asString(),
                   proposal.path("until").asString(),
                   proposal.path("reason").asString()));
@@ -154,85 +154,92 @@ final class SagaCommand extends Noun {
     String none = step.path("hidden").asBoolean(false) ? "(you may not read this topic)" : "-";
     return List.of(
         step.path("name").asString() + (step.path("pivot").asBoolean() ? " (pivot)" : ""),
-        Table.word(step.path("state")),
+        ConsoleTable.enumLabel(step.path("state")),
         step.path("failures").asInt(),
-        beginning(step.path("command").asString(none)),
-        beginning(step.path("answer").asString("-")));
+        abbreviate(step.path("command").asString(none)),
+        abbreviate(step.path("answer").asString("-")));
   }
 
-  /**
-   * Shortens a payload for a table cell; {@code --json} shows more.
-   */
-  private static String beginning(String json) {
+  /** Shortens a payload for a table cell; {@code --json} shows more. */
+  private static String abbreviate(String json) {
     String line = json.replaceAll("\\s+", " ");
     return line.length() <= 60 ? line : line.substring(0, 57) + "...";
   }
 
   @Command(
       name = "retry",
-      description = "Immediately resends the requests that are waiting for a reply, also for a parked saga.")
+      description =
+          "Immediately resends the requests that are waiting for a reply, also for a parked saga.")
   int retry(
-      @Mixin Connection connection,
-      @Mixin TransactionCommand.ByHand hand,
+      @Mixin AdminApiClient adminApiClient,
+      @Mixin TransactionCommand.ManualActionOptions options,
       @Parameters(paramLabel = "ID") String id) {
-    return steer(connection, id, "/retry", hand.wish());
+    return postAction(adminApiClient, id, "/retry", options.requestBody());
   }
 
   @Command(
       name = "turn-back",
       description =
-          "Undoes a saga as if its time limit had expired. A pivot that was already sent is" + " queried first, and may report that it is done.")
+          "Undoes a saga as if its time limit had expired. A pivot that was already sent is"
+              + " queried first, and may report that it is done.")
   int turnBack(
-      @Mixin Connection connection,
-      @Mixin TransactionCommand.ByHand hand,
+      @Mixin AdminApiClient adminApiClient,
+      @Mixin TransactionCommand.ManualActionOptions options,
       @Parameters(paramLabel = "ID") String id) {
-    return steer(connection, id, "/turn-back", hand.wish());
+    return postAction(adminApiClient, id, "/turn-back", options.requestBody());
   }
 
   @Command(
       name = "answer",
-      description = "Replies on behalf of a step whose service cannot reply. First bring that service" + " into the matching state.")
+      description =
+          "Replies on behalf of a step whose service cannot reply. First bring that service"
+              + " into the matching state.")
   int answer(
-      @Mixin Connection connection,
-      @Mixin TransactionCommand.ByHand hand,
-      @Mixin Said said,
+      @Mixin AdminApiClient adminApiClient,
+      @Mixin TransactionCommand.ManualActionOptions options,
+      @Mixin ReplyOptions reply,
       @Parameters(paramLabel = "ID") String id) {
-    Map<String, Object> wish = hand.wish();
-    wish.putAll(Fields.of("step", said.step, "outcome", said.outcome, "answer", said.answer));
-    return steer(connection, id, "/answer", wish);
+    Map<String, Object> body = options.requestBody();
+    body.putAll(
+        RestFields.of("step", reply.step, "outcome", reply.outcome, "answer", reply.answer));
+    return postAction(adminApiClient, id, "/answer", body);
   }
 
   @Command(name = "withdraw", description = "Withdraws the proposed action on a saga.")
   int withdraw(
-      @Mixin Connection connection,
-      @Mixin TransactionCommand.ByHand hand,
+      @Mixin AdminApiClient adminApiClient,
+      @Mixin TransactionCommand.ManualActionOptions options,
       @Parameters(paramLabel = "ID") String id) {
-    return steer(connection, id, "/withdraw", hand.wish());
+    return postAction(adminApiClient, id, "/withdraw", options.requestBody());
   }
 
   @Command(
       name = "ddl",
       description =
-          "Prints the script that creates the table escrow_step in the database of a step's" + " service.")
+          "Prints the script that creates the table escrow_step in the database of a step's"
+              + " service.")
   int ddl(
-      @Mixin Script script,
+      @Mixin ScriptPrinter scriptPrinter,
       @Option(names = "--vendor", required = true, description = ApplicationTables.VENDOR)
           String name) {
-    return script.print(() -> Fence.ddl(ApplicationTables.vendor(this, name)));
+    return scriptPrinter.print(() -> Fence.ddl(ApplicationTables.vendor(this, name)));
   }
 
-  private static int steer(
-      Connection connection, String id, String what, Map<String, Object> wish) {
-    JsonNode answer = connection.send("POST", path(id, what), wish);
-    return connection.print(
+  private static int postAction(
+      AdminApiClient adminApiClient, String id, String what, Map<String, Object> body) {
+    JsonNode answer = adminApiClient.send("POST", path(id, what), body);
+    return adminApiClient.print(
         answer,
         answer.has("proposal")
             ? "proposed: another operator has to ask for the same before "
                 + answer.path("proposal").path("until").asString()
-            : "done; the status of " + id + " is: " + Table.word(answer.path("status")));
+            : "done; the status of "
+                + id
+                + " is: "
+                + ConsoleTable.enumLabel(answer.path("status")));
   }
 
   private static String path(String id, String what) {
-    return PATH + "/" + Connection.encode(id) + what;
+    return PATH + "/" + AdminApiClient.encode(id) + what;
   }
 }

@@ -1,6 +1,6 @@
 package io.escrowmq.commandline;
 
-import io.escrowmq.storage.jdbc.database.Schema;
+import io.escrowmq.storage.jdbc.database.SchemaManager;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -9,23 +9,25 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Unmatched;
 
-/**
- * {@code mq storage}: operations on a store without a running server.
- */
+/** {@code mq storage}: operations on a store without a running server. */
 @Command(
     name = "storage",
     description = "Prepares and checks storage engines, and moves data between them.",
-    subcommands = {StorageCommand.Ddl.class, StorageCopyCommand.class, StorageCommand.Check.class})
-final class StorageCommand extends Noun {
+    subcommands = {
+      StorageCommand.DdlCommand.class,
+      StorageCopyCommand.class,
+      StorageCommand.CheckCommand.class
+    })
+final class StorageCommand extends ParentCommand {
 
   @Command(
       name = "ddl",
       description =
           "Prints the script that creates the tables of the jdbc engine, for administrators who run"
               + " it themselves.")
-  static final class Ddl implements Callable<Integer> {
+  static final class DdlCommand implements Callable<Integer> {
 
-    @Mixin private Script script = new Script();
+    @Mixin private ScriptPrinter scriptPrinter = new ScriptPrinter();
 
     @Option(
         names = "--vendor",
@@ -50,27 +52,33 @@ final class StorageCommand extends Noun {
 
     @Override
     public Integer call() {
-      return script.print(() -> {
-        if (!Schema.vendors().contains(vendor)) {
+      return scriptPrinter.print(() -> {
+        if (!SchemaManager.vendors().contains(vendor)) {
           throw new IllegalArgumentException(
-              "No tables for " + vendor + "; known are " + Schema.vendors());
+              "No tables for " + vendor + "; known are " + SchemaManager.vendors());
         }
-        return shards > 0 ? Schema.sharedScript(vendor, schema, shards) : Schema.script(vendor);
+        return shards > 0
+            ? SchemaManager.sharedScript(vendor, schema, shards)
+            : SchemaManager.script(vendor);
       });
     }
   }
 
   /**
-   * A placeholder for a separate program, which the launcher script starts instead of this command. This code runs only where there is no script, as in the container image.
+   * A placeholder for a separate program, which the launcher script starts instead of this command.
+   * This code runs only where there is no script, as in the container image.
    */
   @Command(
       name = "check",
       description =
-          "Runs the contract tests of the jdbc engine in an empty schema of your database," + " and measures its performance.")
-  static final class Check implements Callable<Integer> {
+          "Runs the contract tests of the jdbc engine in an empty schema of your database,"
+              + " and measures its performance.")
+  static final class CheckCommand implements Callable<Integer> {
 
     @Unmatched
-    @SuppressWarnings("UnusedVariable") // Accepted so that no error message echoes an option, which may be a password.
+    @SuppressWarnings(
+        "UnusedVariable") // Accepted so that no error message echoes an option, which may be a
+                          // password.
     private List<String> options = List.of();
 
     @Override

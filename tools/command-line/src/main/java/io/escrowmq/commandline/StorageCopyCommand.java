@@ -1,7 +1,7 @@
 package io.escrowmq.commandline;
 
 import io.escrowmq.node.StorageCopy;
-import io.escrowmq.node.StorageCopy.Side;
+import io.escrowmq.node.StorageCopy.StoreLocation;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.copy.CopyFigures;
@@ -14,13 +14,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code mq storage copy}: copies the data of a stopped server into a store of another engine.
- */
+/** {@code mq storage copy}: copies the data of a stopped server into a store of another engine. */
 @Command(
     name = "copy",
     description =
-        "Copies the data of a stopped server into an empty store of any engine: messages" + " with their offsets and times, open and decided transactions, delayed messages," + " consumer offsets, topics and groups. Compares both stores at the end; no server" + " opens the target until they are equal. The source is not changed.")
+        "Copies the data of a stopped server into an empty store of any engine: messages"
+            + " with their offsets and times, open and decided transactions, delayed messages,"
+            + " consumer offsets, topics and groups. Compares both stores at the end; no server"
+            + " opens the target until they are equal. The source is not changed.")
 final class StorageCopyCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
@@ -34,40 +35,42 @@ final class StorageCopyCommand implements Callable<Integer> {
               + " DIR (DIR: ./data).")
   private String from;
 
-  @Mixin private final StoreOption.Target to = new StoreOption.Target();
+  @Mixin private final StoreOption.TargetOptions to = new StoreOption.TargetOptions();
 
   @Option(
       names = "--from-set",
       paramLabel = "KEY=VALUE",
       description =
-          "A setting of the stopped server, for example storage.jdbc.url=...; repeatable." + " $${NAME} refers to an environment variable; use this for passwords.")
+          "A setting of the stopped server, for example storage.jdbc.url=...; repeatable."
+              + " $${NAME} refers to an environment variable; use this for passwords.")
   private List<String> fromSettings = List.of();
 
   @Option(
       names = "--from-shard",
       paramLabel = "N",
       description = "The source shard of a replicated store (raft) that has several.")
-  private int fromShard = Side.ONLY_SHARD;
+  private int fromShard = StoreLocation.ONLY_SHARD;
 
   @Option(
       names = "--to-shard",
       paramLabel = "N",
       description = "The target shard in a replicated store; by default the first one, 0.")
-  private int toShard = Side.ONLY_SHARD;
+  private int toShard = StoreLocation.ONLY_SHARD;
 
   @Option(
       names = "--accept-degraded",
-      description = "Copy even if the source is degraded, for example because its disk is nearly full.")
+      description =
+          "Copy even if the source is degraded, for example because its disk is nearly full.")
   private boolean acceptDegraded;
 
   private final TimeSource time = TimeSource.system();
 
   @Override
   public Integer call() {
-    Side source =
-        Typed.parse(spec, () -> StoreOption.side("--from", from, fromSettings))
+    StoreLocation source =
+        OptionParsing.parse(spec, () -> StoreOption.side("--from", from, fromSettings))
             .withShard(fromShard);
-    Side target = to.side().withShard(toShard);
+    StoreLocation target = to.side().withShard(toShard);
     StoreOption.createDirectory(target);
     long start = time.nanos();
     StorageCopy copy = new StorageCopy(source, target, acceptDegraded, StorageContext.system());
@@ -76,7 +79,7 @@ final class StorageCopyCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  private void report(Side target, CopyFigures figures, double seconds) {
+  private void report(StoreLocation target, CopyFigures figures, double seconds) {
     spec.commandLine()
         .getOut()
         .printf(

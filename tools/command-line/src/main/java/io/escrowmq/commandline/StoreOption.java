@@ -3,9 +3,9 @@ package io.escrowmq.commandline;
 import io.escrowmq.node.NodeSettings;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.node.OfflineStore;
-import io.escrowmq.node.StorageCopy.Side;
-import io.escrowmq.server.files.OwnerOnly;
-import io.escrowmq.server.files.Problems;
+import io.escrowmq.node.StorageCopy.StoreLocation;
+import io.escrowmq.server.files.OwnerOnlyPermissions;
+import io.escrowmq.server.files.SettingsProblems;
 import io.escrowmq.server.settings.EscrowSettings;
 import io.escrowmq.server.settings.NodeSettingsFactory;
 import io.escrowmq.server.settings.SettingsText;
@@ -21,7 +21,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * Parses a store given on the command line: {@code TYPE[:DIR]}, plus the other settings that its server would have.
+ * Parses a store given on the command line: {@code TYPE[:DIR]}, plus the other settings that its
+ * server would have.
  */
 public final class StoreOption {
 
@@ -30,10 +31,8 @@ public final class StoreOption {
 
   private StoreOption() {}
 
-  /**
-   * The options for the target store of the commands that fill one.
-   */
-  public static final class Target {
+  /** The options for the target store of the commands that fill one. */
+  public static final class TargetOptions {
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
@@ -43,26 +42,24 @@ public final class StoreOption {
         required = true,
         paramLabel = "TYPE[:DIR]",
         description =
-            "Engine and data directory of the new server, as in server --storage TYPE" + " --data DIR (DIR: ./data).")
+            "Engine and data directory of the new server, as in server --storage TYPE"
+                + " --data DIR (DIR: ./data).")
     private String to;
 
     @Option(
         names = "--to-set",
         paramLabel = "KEY=VALUE",
         description =
-            "A setting of the new server, for example storage.jdbc.url=...; repeatable." + " $${NAME} refers to an environment variable; use this for passwords.")
+            "A setting of the new server, for example storage.jdbc.url=...; repeatable."
+                + " $${NAME} refers to an environment variable; use this for passwords.")
     private List<String> settings = List.of();
 
-    /**
-     * Returns the store that the options describe.
-     */
-    public Side side() {
-      return Typed.parse(command, () -> StoreOption.side("--to", to, settings));
+    /** Returns the store that the options describe. */
+    public StoreLocation side() {
+      return OptionParsing.parse(command, () -> StoreOption.side("--to", to, settings));
     }
 
-    /**
-     * Returns the option's value as typed.
-     */
+    /** Returns the option's value as typed. */
     @Override
     public String toString() {
       return to;
@@ -71,12 +68,15 @@ public final class StoreOption {
 
   /**
    * Returns the store that a server with these settings would open.
-   * @param option the name of the command's option; the option for settings has the suffix {@code -set}
+   *
+   * @param option the name of the command's option; the option for settings has the suffix {@code
+   *     -set}
    * @param store {@code TYPE} or {@code TYPE:DIR}
    * @param settings {@code KEY=VALUE} pairs, with or without the server's key prefix
-   * @throws IllegalArgumentException with the reason and a remedy if the input does not describe a store
+   * @throws IllegalArgumentException with the reason and a remedy if the input does not describe a
+   *     store
    */
-  public static Side side(String option, String store, List<String> settings) {
+  public static StoreLocation side(String option, String store, List<String> settings) {
     int colon = store.indexOf(':');
     String type = colon < 0 ? store : store.substring(0, colon);
     String directory = colon < 0 ? DEFAULT_DIRECTORY : store.substring(colon + 1);
@@ -100,16 +100,18 @@ public final class StoreOption {
   }
 
   /**
-   * Creates the target's data directory if it is missing, with permissions that keep other accounts from reading the copied data.
+   * Creates the target's data directory if it is missing, with permissions that keep other accounts
+   * from reading the copied data.
+   *
    * @throws CliException if the directory cannot be created
    */
-  public static void createDirectory(Side target) {
+  public static void createDirectory(StoreLocation target) {
     @Nullable Path directory = target.settings().directory().toAbsolutePath().getParent();
     if (directory == null) {
       return;
     }
     try {
-      OwnerOnly.create(directory);
+      OwnerOnlyPermissions.create(directory);
     } catch (IOException e) {
       throw new CliException(
           ExitCode.FAILED,
@@ -118,16 +120,14 @@ public final class StoreOption {
     }
   }
 
-  /**
-   * Returns the next step for the operator after a store was filled.
-   */
-  static String advice(Side target, Target store) {
+  /** Returns the next step for the operator after a store was filled. */
+  static String advice(StoreLocation target, TargetOptions store) {
     return OfflineStore.isSharded(target)
         ? "start this server on " + store + ", and the others without data: they fetch everything"
         : "start the server on " + store;
   }
 
-  private static Side side(String option, Map<String, String> values) {
+  private static StoreLocation side(String option, Map<String, String> values) {
     try {
       EscrowSettings settings = SettingsText.bind(values);
       if (settings.cluster().shards() > 0) {
@@ -140,10 +140,11 @@ public final class StoreOption {
       NodeSettings node = NodeSettingsFactory.from(settings);
       String url = node.storage().options().get("url");
       String where = url == null ? node.storage().directory().toString() : withoutSecrets(url);
-      return new Side(node.storageType(), node.storage(), node.storageType() + " in " + where);
+      return new StoreLocation(
+          node.storageType(), node.storage(), node.storageType() + " in " + where);
     } catch (NodeStartException e) {
       throw new IllegalArgumentException(
-          Problems.all(e)
+          SettingsProblems.all(e)
               .map(it -> it.what() + ": " + it.where() + ": " + it.why() + ". " + it.remedy())
               .collect(Collectors.joining("\n", option + ": ", "")),
           e);
@@ -151,7 +152,8 @@ public final class StoreOption {
   }
 
   /**
-   * Returns the URL without credentials and without parameters other than the schema, because a parameter may be a password.
+   * Returns the URL without credentials and without parameters other than the schema, because a
+   * parameter may be a password.
    */
   static String withoutSecrets(String url) {
     StringBuilder shown =

@@ -13,16 +13,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-@Command(
-    name = "streams",
-    description = "Inspects, resumes and resets stream applications.")
-final class StreamsCommand extends Noun {
+@Command(name = "streams", description = "Inspects, resumes and resets stream applications.")
+final class StreamsCommand extends ParentCommand {
   private static final String PATH = "/api/v1/streams";
 
-  /**
-   * The options that select the tasks to resume, and how.
-   */
-  static final class Wanted {
+  /** The options that select the tasks to resume, and how. */
+  static final class ResumeOptions {
     @Option(
         names = "--task",
         paramLabel = "TASK",
@@ -32,47 +28,49 @@ final class StreamsCommand extends Noun {
     @Option(
         names = "--skip",
         description =
-            "Skip the event if it fails again, or skip the missing messages. The results" + " permanently lack them")
+            "Skip the event if it fails again, or skip the missing messages. The results"
+                + " permanently lack them")
     boolean skip;
   }
 
   @Command(name = "list", description = "Lists all applications with their state.")
-  int list(@Mixin Connection connection) {
-    JsonNode answer = connection.get(PATH);
-    connection.print(
+  int list(@Mixin AdminApiClient adminApiClient) {
+    JsonNode answer = adminApiClient.get(PATH);
+    adminApiClient.print(
         answer,
-        new Table("APPLICATION", "STATE", "INSTANCES", "PARKED", "LAG", "OLDEST", "ROWS", "SIZE")
+        new ConsoleTable(
+                "APPLICATION", "STATE", "INSTANCES", "PARKED", "LAG", "OLDEST", "ROWS", "SIZE")
             .rows(
                 answer.path("applications"),
                 it ->
                     List.of(
                         it.path("name").asString(),
-                        Table.word(it.path("state")),
+                        ConsoleTable.enumLabel(it.path("state")),
                         it.path("instances").size(),
                         it.path("parkedTasks"),
                         it.path("lag"),
                         age(it.path("lagMs")),
                         it.path("stateRows"),
                         size(it.path("stateBytes")))));
-    return completeness(connection, answer);
+    return reportSilentBrokers(adminApiClient, answer);
   }
 
   @Command(
       name = "show",
-      description = "Shows an application: its parked tasks and their causes, its steps, its state and" + " its tasks.")
+      description =
+          "Shows an application: its parked tasks and their causes, its steps, its state and"
+              + " its tasks.")
   int show(
-      @Mixin Connection connection,
-      @Option(
-              names = "--mermaid",
-              description = "Print only the steps, as a Mermaid diagram")
+      @Mixin AdminApiClient adminApiClient,
+      @Option(names = "--mermaid", description = "Print only the steps, as a Mermaid diagram")
           boolean mermaid,
       @Parameters(paramLabel = "APP") String name) {
-    JsonNode answer = connection.get(path(name));
+    JsonNode answer = adminApiClient.get(path(name));
     if (mermaid) {
-      printLines(connection.out(), answer.path("drawing"), 0);
+      printLines(adminApiClient.out(), answer.path("drawing"), 0);
       return ExitCode.OK;
     }
-    connection.print(
+    adminApiClient.print(
         answer,
         out -> {
           facts(answer).print(out);
@@ -86,11 +84,11 @@ final class StreamsCommand extends Noun {
           out.println("STEPS");
           printLines(out, answer.path("description"), 1);
           out.println();
-          new Table("BROKER", "ROWS", "LIMIT", "SIZE", "LIMIT")
+          new ConsoleTable("BROKER", "ROWS", "LIMIT", "SIZE", "LIMIT")
               .rows(answer.path("shares"), StreamsCommand::share)
               .print(out);
           out.println();
-          new Table(
+          new ConsoleTable(
                   "TASK",
                   "BROKER",
                   "LAG",
@@ -105,12 +103,10 @@ final class StreamsCommand extends Noun {
               .rows(answer.path("tasks"), StreamsCommand::task)
               .print(out);
         });
-    return completeness(connection, answer);
+    return reportSilentBrokers(adminApiClient, answer);
   }
 
-  /**
-   * Replaces control characters, because clients supply these texts.
-   */
+  /** Replaces control characters, because clients supply these texts. */
   private static void printLines(PrintWriter out, JsonNode text, int skipped) {
     text.asString()
         .lines()
@@ -118,7 +114,7 @@ final class StreamsCommand extends Noun {
         .forEach(it -> out.println(it.replaceAll("\\p{Cntrl}", " ")));
   }
 
-  private static Table facts(JsonNode answer) {
+  private static ConsoleTable facts(JsonNode answer) {
     JsonNode it = answer.path("application");
     String lag = it.path("lag").asString();
     if (it.has("lagMs")) {
@@ -126,8 +122,8 @@ final class StreamsCommand extends Noun {
           "; the oldest for %s, %s %% of the retention"
               .formatted(age(it.path("lagMs")), it.path("retentionUsedPercent"));
     }
-    Table facts =
-        new Table(it.path("name").asString(), Table.word(it.path("state")))
+    ConsoleTable facts =
+        new ConsoleTable(it.path("name").asString(), ConsoleTable.enumLabel(it.path("state")))
             .row(
                 "  instances",
                 it.path("instances").isEmpty() ? "none" : joined(it.path("instances")))
@@ -157,9 +153,9 @@ final class StreamsCommand extends Noun {
     return facts;
   }
 
-  private static Table parked(JsonNode task) {
+  private static ConsoleTable parked(JsonNode task) {
     JsonNode why = task.path("progress").path("parked");
-    return new Table("PARKED", "")
+    return new ConsoleTable("PARKED", "")
         .row("  task", task.path("name").asString() + " on " + task.path("broker").asString())
         .row("  since", why.path("at").asString())
         .row("  in step", why.path("step").asString())
@@ -199,58 +195,62 @@ final class StreamsCommand extends Noun {
         "Applies to all brokers, unless --broker names one."
       })
   int resume(
-      @Mixin Connection connection,
-      @Mixin Wanted wanted,
-      @Mixin Reason reason,
+      @Mixin AdminApiClient adminApiClient,
+      @Mixin ResumeOptions resumeOptions,
+      @Mixin ReasonOption reasonOption,
       @Parameters(paramLabel = "APP") String name) {
-    Map<String, Object> wish =
-        Fields.of("task", wanted.task, "skip", wanted.skip, "reason", reason.text);
-    JsonNode answer = connection.send("POST", path(name) + "/resume", wish);
+    Map<String, Object> body =
+        RestFields.of(
+            "task", resumeOptions.task, "skip", resumeOptions.skip, "reason", reasonOption.text);
+    JsonNode answer = adminApiClient.send("POST", path(name) + "/resume", body);
     if (answer.path("tasks").isEmpty()) {
-      connection.print(
+      adminApiClient.print(
           answer,
           "nothing to resume: "
-              + (wanted.task == null ? "no task is" : wanted.task + " is not")
+              + (resumeOptions.task == null ? "no task is" : resumeOptions.task + " is not")
               + " parked");
     } else {
-      connection.print(
+      adminApiClient.print(
           answer,
-          new Table("RESUMED", "BROKER", wanted.skip ? "SKIPS" : "TRIES AGAIN")
+          new ConsoleTable("RESUMED", "BROKER", resumeOptions.skip ? "SKIPS" : "TRIES AGAIN")
               .rows(answer.path("tasks"), "name", "broker", "origin?"));
     }
-    return completeness(connection, answer);
+    return reportSilentBrokers(adminApiClient, answer);
   }
 
   @Command(
       name = "reset",
       description = {
-        "Deletes the state and the positions of an application on all brokers. Its results" + " are kept; at its next start it reads its inputs from the oldest message and" + " writes results again.",
+        "Deletes the state and the positions of an application on all brokers. Its results"
+            + " are kept; at its next start it reads its inputs from the oldest message and"
+            + " writes results again.",
         "Stop its instances first. Shows what would be lost and asks for confirmation."
       })
   int reset(
-      @Mixin Connection connection,
-      @Mixin Change change,
+      @Mixin AdminApiClient adminApiClient,
+      @Mixin ChangeOptions changeOptions,
       @Parameters(paramLabel = "APP") String name) {
-    if (connection.broker != null) {
+    if (adminApiClient.broker != null) {
       throw new CliException(
           ExitCode.USAGE,
           "an application is reset on all brokers: half of it could not start",
           "Leave --broker out.");
     }
     String path = path(name) + "/reset";
-    JsonNode preview = connection.send("POST", path, Fields.of("preview", true));
-    if (change.preview) {
-      return connection.print(preview, "would forget " + loss(name, preview));
+    JsonNode preview = adminApiClient.send("POST", path, RestFields.of("preview", true));
+    if (changeOptions.preview) {
+      return adminApiClient.print(preview, "would forget " + loss(name, preview));
     }
-    if (!change.yes) {
-      Confirmation.require(
+    if (!changeOptions.yes) {
+      ConfirmationPrompt.require(
           "forget "
               + loss(name, preview)
               + "? Its next start writes results again for all that its inputs still have.",
           name + " was not reset");
     }
-    JsonNode answer = connection.send("POST", path, Fields.of("reason", change.reason));
-    return connection.print(answer, "forgot " + loss(name, answer));
+    JsonNode answer =
+        adminApiClient.send("POST", path, RestFields.of("reason", changeOptions.reason));
+    return adminApiClient.print(answer, "forgot " + loss(name, answer));
   }
 
   private static String loss(String name, JsonNode answer) {
@@ -262,12 +262,10 @@ final class StreamsCommand extends Noun {
             joined(answer.path("brokers")));
   }
 
-  /**
-   * Reports the brokers that did not respond, and returns the exit code.
-   */
-  private static int completeness(Connection connection, JsonNode answer) {
+  /** Reports the brokers that did not respond, and returns the exit code. */
+  private static int reportSilentBrokers(AdminApiClient adminApiClient, JsonNode answer) {
     for (JsonNode it : answer.path("silent")) {
-      connection
+      adminApiClient
           .command
           .commandLine()
           .getErr()
@@ -282,9 +280,7 @@ final class StreamsCommand extends Noun {
     return texts.valueStream().map(JsonNode::asString).collect(Collectors.joining(", "));
   }
 
-  /**
-   * Formats an age in its two largest units.
-   */
+  /** Formats an age in its two largest units. */
   private static String age(JsonNode ms) {
     if (!ms.isNumber()) {
       return "-";
@@ -301,9 +297,7 @@ final class StreamsCommand extends Noun {
     return it.toSeconds() > 0 ? it.toSeconds() + "s" : it.toMillis() + "ms";
   }
 
-  /**
-   * Formats a size in the units of the settings, where a KB has 1,024 bytes.
-   */
+  /** Formats a size in the units of the settings, where a KB has 1,024 bytes. */
   private static String size(JsonNode bytes) {
     long size = bytes.asLong();
     int power = Math.min(4, (63 - Long.numberOfLeadingZeros(Math.max(1, size))) / 10);
@@ -314,6 +308,6 @@ final class StreamsCommand extends Noun {
   }
 
   private static String path(String name) {
-    return PATH + "/" + Connection.encode(name);
+    return PATH + "/" + AdminApiClient.encode(name);
   }
 }

@@ -12,16 +12,16 @@ import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
 @Command(name = "topic", description = "Topics.")
-final class TopicCommand extends Noun {
+final class TopicCommand extends ParentCommand {
 
   private static final String PATH = "/api/v1/topics";
 
   @Command(name = "list", description = "Lists all topics.")
-  int list(@Mixin Connection connection) {
-    JsonNode answer = connection.get(PATH);
-    return connection.print(
+  int list(@Mixin AdminApiClient adminApiClient) {
+    JsonNode answer = adminApiClient.get(PATH);
+    return adminApiClient.print(
         answer,
-        new Table("TOPIC", "READ QUEUES", "WRITE QUEUES", "PERMISSION")
+        new ConsoleTable("TOPIC", "READ QUEUES", "WRITE QUEUES", "PERMISSION")
             .rows(answer.path("topics"), TopicCommand::cells));
   }
 
@@ -35,25 +35,27 @@ final class TopicCommand extends Noun {
 
   @Command(name = "create", description = "Creates a topic; exit code 4 if it exists.")
   int create(
-      @Mixin Connection connection,
+      @Mixin AdminApiClient adminApiClient,
       @Parameters(paramLabel = "TOPIC") String topic,
       @Option(names = "--queues", paramLabel = "N", description = "Number of queues")
           @Nullable Integer queues) {
-    JsonNode answer = connection.send("POST", PATH, Fields.of("name", topic, "queues", queues));
-    return connection.print(
+    JsonNode answer =
+        adminApiClient.send("POST", PATH, RestFields.of("name", topic, "queues", queues));
+    return adminApiClient.print(
         answer, "created " + topic + " with " + answer.path("writeQueues").asInt() + " queues");
   }
 
   @Command(name = "describe", description = "Shows a topic, its queues and its consumer groups.")
-  int describe(@Mixin Connection connection, @Parameters(paramLabel = "TOPIC") String topic) {
-    JsonNode answer = connection.get(PATH + "/" + Connection.encode(topic));
-    return connection.print(
+  int describe(
+      @Mixin AdminApiClient adminApiClient, @Parameters(paramLabel = "TOPIC") String topic) {
+    JsonNode answer = adminApiClient.get(PATH + "/" + AdminApiClient.encode(topic));
+    return adminApiClient.print(
         answer,
         out -> {
           out.println(
               "%s: %s, %s messages"
                   .formatted(topic, permission(answer.path("topic")), answer.path("messages")));
-          new Table("QUEUE", "MIN OFFSET", "MAX OFFSET", "MESSAGES")
+          new ConsoleTable("QUEUE", "MIN OFFSET", "MAX OFFSET", "MESSAGES")
               .rows(answer.path("queues"), "queue", "minOffset", "maxOffset", "messages")
               .print(out);
           if (!answer.path("readers").isEmpty()) {
@@ -63,7 +65,7 @@ final class TopicCommand extends Noun {
   }
 
   private static void printReaders(JsonNode topic, PrintWriter out) {
-    new Table("GROUP", "MEMBERS", "BEHIND", "WHY", "GETS PER SECOND")
+    new ConsoleTable("GROUP", "MEMBERS", "BEHIND", "WHY", "GETS PER SECOND")
         .rows(
             topic.path("readers"),
             reader ->
@@ -71,7 +73,7 @@ final class TopicCommand extends Noun {
                     reader.path("group").asString(),
                     reader.path("members").asInt(),
                     reader.has("lag") ? reader.path("lag").asLong() : "-",
-                    Table.word(reader.path("cause")),
+                    ConsoleTable.enumLabel(reader.path("cause")),
                     perSecond(reader.path("outPerSecond"))))
         .print(out);
     out.println("Comes in per second: " + perSecond(topic.path("inPerSecond")));
@@ -83,17 +85,18 @@ final class TopicCommand extends Noun {
 
   @Command(name = "delete", description = "Deletes a topic and its messages.")
   int delete(
-      @Mixin Connection connection,
+      @Mixin AdminApiClient adminApiClient,
       @Parameters(paramLabel = "TOPIC") String topic,
       @Option(names = "--yes", description = "Do not ask for confirmation") boolean yes) {
-    String path = PATH + "/" + Connection.encode(topic);
-    JsonNode loss = connection.send("DELETE", path + "?preview=true", null);
+    String path = PATH + "/" + AdminApiClient.encode(topic);
+    JsonNode loss = adminApiClient.send("DELETE", path + "?preview=true", null);
     if (!yes) {
-      Confirmation.require("delete " + topic + described(loss) + "?", topic + " was not deleted");
+      ConfirmationPrompt.require(
+          "delete " + topic + described(loss) + "?", topic + " was not deleted");
       path += "?expected=" + loss.path("unread").asLong();
     }
-    connection.send("DELETE", path, null);
-    return connection.done(
+    adminApiClient.send("DELETE", path, null);
+    return adminApiClient.done(
         "deleted " + topic + " (" + loss.path("messages").asLong() + " messages)");
   }
 

@@ -13,19 +13,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-@Command(
-    name = "tx",
-    description = "Inspects transactions and decides them manually.")
-final class TransactionCommand extends Noun {
+@Command(name = "tx", description = "Inspects transactions and decides them manually.")
+final class TransactionCommand extends ParentCommand {
 
   private static final String PATH = "/api/v1/transactions";
   private static final String TRAIL_COMPLETE = "X-EscrowMQ-Trail-Complete";
   private static final int MAX_PAGE = 1000;
 
-  /**
-   * The reason and the operator of a manual action.
-   */
-  static final class ByHand {
+  /** The reason and the operator of a manual action. */
+  static final class ManualActionOptions {
 
     @Option(
         names = "--reason",
@@ -33,18 +29,18 @@ final class TransactionCommand extends Noun {
         description = "The reason, for the audit record. Not needed for a preview")
     @Nullable String reason;
 
-    @Mixin Operator operator = new Operator();
+    @Mixin OperatorOption operatorOption = new OperatorOption();
 
-    Map<String, Object> wish() {
+    Map<String, Object> requestBody() {
       if (reason == null) {
         throw new CliException(
             ExitCode.USAGE, "why?", "Say it with --reason TEXT: it becomes part of the record.");
       }
-      return Fields.of("reason", reason, "operator", operator.name().orElse(null));
+      return RestFields.of("reason", reason, "operator", operatorOption.name().orElse(null));
     }
   }
 
-  static final class Wanted {
+  static final class FilterOptions {
 
     @Option(
         names = "--state",
@@ -72,29 +68,31 @@ final class TransactionCommand extends Noun {
     @Nullable String minAge;
 
     Map<String, Object> query() {
-      return Fields.of(
+      return RestFields.of(
           "state", state, "group", group, "topic", topic, "key", key, "minAge", minAge);
     }
   }
 
   @Command(name = "list", description = "Lists transactions; by default the undecided ones.")
   int list(
-      @Mixin Connection connection,
-      @Mixin Wanted wanted,
+      @Mixin AdminApiClient adminApiClient,
+      @Mixin FilterOptions filterOptions,
       @Option(
               names = "--limit",
               paramLabel = "N",
               defaultValue = "100",
               description = "Maximum number of transactions (${DEFAULT-VALUE})")
           int limit) {
-    JsonNode answer = Pages.all(connection, PATH, wanted.query(), "transactions", limit, MAX_PAGE);
-    return connection.print(
+    JsonNode answer =
+        PagedQueries.fetchAll(
+            adminApiClient, PATH, filterOptions.query(), "transactions", limit, MAX_PAGE);
+    return adminApiClient.print(
         answer,
         out -> {
-          new Table("HANDLE", "STATE", "SINCE", "ASKED", "GROUP", "TOPIC", "KEY", "KEYS")
+          new ConsoleTable("HANDLE", "STATE", "SINCE", "ASKED", "GROUP", "TOPIC", "KEY", "KEYS")
               .rows(answer.path("transactions"), TransactionCommand::cells)
               .print(out);
-          Pages.more(out, answer);
+          PagedQueries.printMoreHint(out, answer);
         });
   }
 
@@ -111,9 +109,9 @@ final class TransactionCommand extends Noun {
   }
 
   @Command(name = "show", description = "Shows a transaction and its history.")
-  int show(@Mixin Connection connection, @Parameters(paramLabel = "HANDLE") String handle) {
-    JsonNode answer = connection.get(path(handle, ""));
-    return connection.print(
+  int show(@Mixin AdminApiClient adminApiClient, @Parameters(paramLabel = "HANDLE") String handle) {
+    JsonNode answer = adminApiClient.get(path(handle, ""));
+    return adminApiClient.print(
         answer,
         out -> {
           facts(handle, answer).print(out);
@@ -130,82 +128,93 @@ final class TransactionCommand extends Noun {
         });
   }
 
-  private static Table facts(String handle, JsonNode answer) {
-    Table table = new Table(handle, "");
+  private static ConsoleTable facts(String handle, JsonNode answer) {
+    ConsoleTable consoleTable = new ConsoleTable(handle, "");
     answer
         .path("transaction")
         .properties()
         .forEach(field -> {
           if (field.getValue().isObject()) {
-            add(table, "  " + field.getKey() + " ", field.getValue());
+            add(consoleTable, "  " + field.getKey() + " ", field.getValue());
           } else {
-            table.row("  " + field.getKey(), plain(field.getValue()));
+            consoleTable.row("  " + field.getKey(), plain(field.getValue()));
           }
         });
-    add(table, "  proposal ", answer.path("proposal"));
-    return table;
+    add(consoleTable, "  proposal ", answer.path("proposal"));
+    return consoleTable;
   }
 
-  private static void add(Table table, String begin, JsonNode facts) {
-    facts.properties().forEach(fact -> table.row(begin + fact.getKey(), plain(fact.getValue())));
+  private static void add(ConsoleTable consoleTable, String begin, JsonNode facts) {
+    facts
+        .properties()
+        .forEach(fact -> consoleTable.row(begin + fact.getKey(), plain(fact.getValue())));
   }
 
-  /**
-   * Prints a message of an undecided transaction with its contents.
-   */
+  /** Prints a message of an undecided transaction with its contents. */
   private static void print(JsonNode message, PrintWriter out) {
-    Table table =
-        new Table(
+    ConsoleTable consoleTable =
+        new ConsoleTable(
             "  message " + message.path("sequence").asInt(),
             message.path("topic").asString() + ", queue " + message.path("queue").asInt());
     if (message.path("hidden").asBoolean()) {
-      table.row("    hidden", "you may not read this topic");
+      consoleTable.row("    hidden", "you may not read this topic");
     }
     if (message.has("bodyBytes")) {
-      table
+      consoleTable
           .row("    keys", MessageCommand.words(message.path("keys")))
           .row("    properties", message.path("properties"))
           .row("    body", message.path("bodyBytes") + " bytes");
     }
-    table.print(out);
+    consoleTable.print(out);
     MessageCommand.printBody(message.path("preview"), out);
   }
 
   @Command(name = "commit", description = "Makes the messages of undecided transactions visible.")
-  int commit(@Mixin Connection connection, @Mixin ByHand hand, @Mixin ManyTransactions which) {
-    return decide(connection, hand, which, "commit");
+  int commit(
+      @Mixin AdminApiClient adminApiClient,
+      @Mixin ManualActionOptions options,
+      @Mixin BulkDecision which) {
+    return decide(adminApiClient, options, which, "commit");
   }
 
   @Command(name = "rollback", description = "Discards the messages of undecided transactions.")
-  int rollback(@Mixin Connection connection, @Mixin ByHand hand, @Mixin ManyTransactions which) {
-    return decide(connection, hand, which, "rollback");
+  int rollback(
+      @Mixin AdminApiClient adminApiClient,
+      @Mixin ManualActionOptions options,
+      @Mixin BulkDecision which) {
+    return decide(adminApiClient, options, which, "rollback");
   }
 
   @Command(name = "rearm", description = "Resumes the check-backs of parked transactions.")
-  int rearm(@Mixin Connection connection, @Mixin ByHand hand, @Mixin ManyTransactions which) {
+  int rearm(
+      @Mixin AdminApiClient adminApiClient,
+      @Mixin ManualActionOptions options,
+      @Mixin BulkDecision which) {
     String handle = which.single();
     if (handle == null) {
-      return which.decide(connection, hand, "rearm");
+      return which.decide(adminApiClient, options, "rearm");
     }
-    JsonNode answer = connection.send("POST", path(handle, "/rearm"), hand.wish());
-    return connection.print(answer, "producers are asked about " + handle + " again");
+    JsonNode answer = adminApiClient.send("POST", path(handle, "/rearm"), options.requestBody());
+    return adminApiClient.print(answer, "producers are asked about " + handle + " again");
   }
 
   @Command(name = "withdraw", description = "Withdraws the proposed decision about a transaction.")
   int withdraw(
-      @Mixin Connection connection,
-      @Mixin ByHand hand,
+      @Mixin AdminApiClient adminApiClient,
+      @Mixin ManualActionOptions options,
       @Parameters(paramLabel = "HANDLE") String handle) {
-    JsonNode answer = connection.send("POST", path(handle, "/withdraw"), hand.wish());
-    return connection.print(answer, "nothing is proposed about " + handle + " any more");
+    JsonNode answer = adminApiClient.send("POST", path(handle, "/withdraw"), options.requestBody());
+    return adminApiClient.print(answer, "nothing is proposed about " + handle + " any more");
   }
 
-  @Command(name = "proposals", description = "Lists the decisions that are waiting for a second operator.")
-  int proposals(@Mixin Connection connection) {
-    JsonNode answer = connection.get(PATH + "/proposals");
-    return connection.print(
+  @Command(
+      name = "proposals",
+      description = "Lists the decisions that are waiting for a second operator.")
+  int proposals(@Mixin AdminApiClient adminApiClient) {
+    JsonNode answer = adminApiClient.get(PATH + "/proposals");
+    return adminApiClient.print(
         answer,
-        new Table("HANDLE", "DECISION", "BY", "UNTIL", "REASON")
+        new ConsoleTable("HANDLE", "DECISION", "BY", "UNTIL", "REASON")
             .rows(answer.path("proposals"), "handle", "decision*", "operator", "until", "reason"));
   }
 
@@ -213,8 +222,11 @@ final class TransactionCommand extends Noun {
       name = "conflicts",
       description = "Lists requests that contradicted the recorded decision, newest first.")
   int conflicts(
-      @Mixin Connection connection,
-      @Option(names = "--from", paramLabel = "TIME", description = "Start time, for example 2026-11-23T00:00:00Z")
+      @Mixin AdminApiClient adminApiClient,
+      @Option(
+              names = "--from",
+              paramLabel = "TIME",
+              description = "Start time, for example 2026-11-23T00:00:00Z")
           @Nullable String from,
       @Option(names = "--to", paramLabel = "TIME", description = "Exclusive") @Nullable String to,
       @Option(
@@ -223,35 +235,36 @@ final class TransactionCommand extends Noun {
               defaultValue = "100",
               description = "Maximum number of conflicts (${DEFAULT-VALUE})")
           int limit) {
-    Map<String, Object> query = Fields.of("from", from, "to", to);
-    JsonNode answer = Pages.all(connection, PATH + "/conflicts", query, "events", limit, MAX_PAGE);
-    return connection.print(
+    Map<String, Object> query = RestFields.of("from", from, "to", to);
+    JsonNode answer =
+        PagedQueries.fetchAll(
+            adminApiClient, PATH + "/conflicts", query, "events", limit, MAX_PAGE);
+    return adminApiClient.print(
         answer,
         out -> {
           events(answer).print(out);
-          Pages.more(out, answer);
+          PagedQueries.printMoreHint(out, answer);
         });
   }
 
-  /**
-   * The byte-order mark and the destination of an export.
-   */
-  static final class Written {
+  /** The byte-order mark and the destination of an export. */
+  static final class ExportOptions {
 
     @Option(
         names = "--bom",
         description = "Start CSV with a byte-order mark, so that Excel detects the encoding")
     boolean bom;
 
-    @Mixin Output output = new Output();
+    @Mixin OutputOption outputOption = new OutputOption();
   }
 
   @Command(
       name = "export",
       description =
-          "Exports every decision of a day or a time range, as CSV or JSON; exit code 7 if" + " the server no longer has all of them, after writing those that remain.")
+          "Exports every decision of a day or a time range, as CSV or JSON; exit code 7 if"
+              + " the server no longer has all of them, after writing those that remain.")
   int export(
-      @Mixin Connection connection,
+      @Mixin AdminApiClient adminApiClient,
       @Option(names = "--day", paramLabel = "DATE", description = "The day, for example 2026-11-23")
           @Nullable String day,
       @Option(
@@ -259,24 +272,30 @@ final class TransactionCommand extends Noun {
               paramLabel = "ZONE",
               description = "Time zone of the day, for example Europe/Berlin (default: UTC)")
           @Nullable String zone,
-      @Option(names = "--from", paramLabel = "TIME", description = "Start time, for example 2026-11-23T00:00:00Z")
+      @Option(
+              names = "--from",
+              paramLabel = "TIME",
+              description = "Start time, for example 2026-11-23T00:00:00Z")
           @Nullable String from,
-      @Option(names = "--to", paramLabel = "TIME", description = "End time, exclusive (default: now)")
+      @Option(
+              names = "--to",
+              paramLabel = "TIME",
+              description = "End time, exclusive (default: now)")
           @Nullable String to,
-      @Mixin Written written)
+      @Mixin ExportOptions exportOptions)
       throws IOException {
     Map<String, Object> query =
-        Fields.of(
+        RestFields.of(
             "day", day,
             "zone", zone,
             "from", from,
             "to", to,
-            "format", connection.json ? "json" : "csv",
-            "bom", written.bom ? true : null);
+            "format", adminApiClient.json ? "json" : "csv",
+            "bom", exportOptions.bom ? true : null);
     boolean whole =
-        written
-            .output
-            .write(connection, PATH + "/export", query)
+        exportOptions
+            .outputOption
+            .write(adminApiClient, PATH + "/export", query)
             .firstValue(TRAIL_COMPLETE)
             .map(Boolean::parseBoolean)
             .orElse(true);
@@ -292,14 +311,17 @@ final class TransactionCommand extends Noun {
   }
 
   private static int decide(
-      Connection connection, ByHand hand, ManyTransactions which, String decision) {
+      AdminApiClient adminApiClient,
+      ManualActionOptions options,
+      BulkDecision which,
+      String decision) {
     String handle = which.single();
     if (handle == null) {
-      return which.decide(connection, hand, decision);
+      return which.decide(adminApiClient, options, decision);
     }
-    Map<String, Object> wish = hand.wish();
-    wish.put("decision", decision);
-    JsonNode answer = connection.send("POST", path(handle, "/decision"), wish);
+    Map<String, Object> body = options.requestBody();
+    body.put("decision", decision);
+    JsonNode answer = adminApiClient.send("POST", path(handle, "/decision"), body);
     String text =
         switch (answer.path("outcome").asString()) {
           case "proposed" ->
@@ -308,11 +330,11 @@ final class TransactionCommand extends Noun {
           case "repeated" -> handle + " had this decision already: " + decision;
           default -> handle + " is decided: " + decision;
         };
-    return connection.print(answer, text);
+    return adminApiClient.print(answer, text);
   }
 
-  private static Table events(JsonNode answer) {
-    return new Table("AT", "EVENT", "WHAT", "BY", "WHO", "HANDLE", "REASON")
+  private static ConsoleTable events(JsonNode answer) {
+    return new ConsoleTable("AT", "EVENT", "WHAT", "BY", "WHO", "HANDLE", "REASON")
         .rows(
             answer.path("events"),
             it ->
@@ -338,6 +360,6 @@ final class TransactionCommand extends Noun {
   }
 
   private static String path(String handle, String what) {
-    return PATH + "/" + Connection.encode(handle) + what;
+    return PATH + "/" + AdminApiClient.encode(handle) + what;
   }
 }

@@ -13,11 +13,11 @@ import tools.jackson.databind.JsonNode;
 @Command(
     name = "tx-rules",
     description = "Manages when and how often undecided transactions are checked back.")
-final class TransactionRulesCommand extends Noun {
+final class TransactionRulesCommand extends ParentCommand {
 
   private static final String PATH = "/api/v1/transactions/rules";
 
-  static final class About {
+  static final class ScopeOptions {
 
     @Option(
         names = "--group",
@@ -32,14 +32,12 @@ final class TransactionRulesCommand extends Noun {
     String path() {
       return PATH
           + (group == null ? "/topics/" : "/groups/")
-          + Connection.encode(String.valueOf(group == null ? topic : group));
+          + AdminApiClient.encode(String.valueOf(group == null ? topic : group));
     }
   }
 
-  /**
-   * The rule values. An omitted value is inherited from the wider scope.
-   */
-  static final class Wanted {
+  /** The rule values. An omitted value is inherited from the wider scope. */
+  static final class RuleOptions {
 
     @Option(
         names = "--first",
@@ -94,7 +92,7 @@ final class TransactionRulesCommand extends Noun {
     @Nullable String onGiveUp;
 
     Map<String, Object> rules() {
-      return Fields.of(
+      return RestFields.of(
           "first", first,
           "interval", interval,
           "backoffPercent", backoff,
@@ -109,11 +107,11 @@ final class TransactionRulesCommand extends Noun {
   @Command(
       name = "list",
       description = "Lists the cluster's rules and the overrides of groups and topics.")
-  int list(@Mixin Connection connection) {
-    JsonNode answer = connection.get(PATH);
-    return connection.print(
+  int list(@Mixin AdminApiClient adminApiClient) {
+    JsonNode answer = adminApiClient.get(PATH);
+    return adminApiClient.print(
         answer,
-        new Table("OF", "NAME", "RULES")
+        new ConsoleTable("OF", "NAME", "RULES")
             .row("cluster", "", text(answer.path("cluster")))
             .rows(
                 answer.path("entries"),
@@ -124,39 +122,43 @@ final class TransactionRulesCommand extends Noun {
                         text(it.path("rules")))));
   }
 
-  @Command(name = "show", description = "Shows the effective rules for a group's messages on a topic.")
+  @Command(
+      name = "show",
+      description = "Shows the effective rules for a group's messages on a topic.")
   int show(
-      @Mixin Connection connection,
+      @Mixin AdminApiClient adminApiClient,
       @Option(names = "--group", paramLabel = "GROUP") @Nullable String group,
       @Option(names = "--topic", paramLabel = "TOPIC") @Nullable String topic) {
-    Map<String, Object> query = Fields.of("group", group, "topic", topic);
-    return said(connection, connection.get(PATH + "/effective", query));
+    Map<String, Object> query = RestFields.of("group", group, "topic", topic);
+    return printRules(adminApiClient, adminApiClient.get(PATH + "/effective", query));
   }
 
   @Command(
       name = "set",
       description = "Sets the rules of a group or topic, replacing its previous rules.")
   int set(
-      @Mixin Connection connection,
-      @ArgGroup(multiplicity = "1") About about,
-      @Mixin Wanted wanted,
-      @Mixin Operator operator) {
-    Map<String, Object> rules = wanted.rules();
-    operator.name().ifPresent(name -> rules.put("operator", name));
-    return said(connection, connection.send("PUT", about.path(), rules));
+      @Mixin AdminApiClient adminApiClient,
+      @ArgGroup(multiplicity = "1") ScopeOptions scopeOptions,
+      @Mixin RuleOptions ruleOptions,
+      @Mixin OperatorOption operatorOption) {
+    Map<String, Object> rules = ruleOptions.rules();
+    operatorOption.name().ifPresent(name -> rules.put("operator", name));
+    return printRules(adminApiClient, adminApiClient.send("PUT", scopeOptions.path(), rules));
   }
 
   @Command(name = "remove", description = "Removes the rules of a group or topic.")
   int remove(
-      @Mixin Connection connection,
-      @ArgGroup(multiplicity = "1") About about,
-      @Mixin Operator operator) {
-    String query = Connection.text(Fields.of("operator", operator.name().orElse(null)));
-    return said(connection, connection.send("DELETE", about.path() + query, null));
+      @Mixin AdminApiClient adminApiClient,
+      @ArgGroup(multiplicity = "1") ScopeOptions scopeOptions,
+      @Mixin OperatorOption operatorOption) {
+    String query =
+        AdminApiClient.queryString(RestFields.of("operator", operatorOption.name().orElse(null)));
+    return printRules(
+        adminApiClient, adminApiClient.send("DELETE", scopeOptions.path() + query, null));
   }
 
-  private static int said(Connection connection, JsonNode rules) {
-    return connection.print(rules, text(rules));
+  private static int printRules(AdminApiClient adminApiClient, JsonNode rules) {
+    return adminApiClient.print(rules, text(rules));
   }
 
   private static String text(JsonNode rules) {

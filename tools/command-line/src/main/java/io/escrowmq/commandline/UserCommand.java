@@ -12,13 +12,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "user", description = "Manages users, on a server with authentication.")
-final class UserCommand extends Noun {
+final class UserCommand extends ParentCommand {
 
   private static final String PATH = "/api/v1/users";
 
-  /**
-   * A user's operator role.
-   */
+  /** A user's operator role. */
   enum Role {
     LOOK,
     OPERATE,
@@ -27,20 +25,16 @@ final class UserCommand extends Noun {
     NONE
   }
 
-  /**
-   * Whether a user has all permissions.
-   */
+  /** Whether a user has all permissions. */
   enum Type {
     NORMAL,
     SUPER
   }
 
-  /**
-   * The user's new attributes. Omitted attributes are unchanged.
-   */
-  static final class Wanted {
+  /** The user's new attributes. Omitted attributes are unchanged. */
+  static final class UserOptions {
 
-    @Mixin NewSecret secret = new NewSecret();
+    @Mixin SecretOptions secret = new SecretOptions();
 
     @Option(
         names = "--type",
@@ -53,7 +47,8 @@ final class UserCommand extends Noun {
         split = ",",
         paramLabel = "ROLE",
         description =
-            "The user's operator roles, replacing the current ones: look, operate (change" + " topics, groups and dead letters), settle (decide transactions), admin, none")
+            "The user's operator roles, replacing the current ones: look, operate (change"
+                + " topics, groups and dead letters), settle (decide transactions), admin, none")
     @Nullable List<Role> roles;
 
     @Option(
@@ -63,24 +58,25 @@ final class UserCommand extends Noun {
         description = "Whether the user may log in")
     @Nullable Boolean enabled;
 
-    @Mixin Reason reason = new Reason();
+    @Mixin ReasonOption reasonOption = new ReasonOption();
 
-    Map<String, Object> wish() {
+    Map<String, Object> requestBody() {
       @Nullable List<Role> some =
           roles == null ? null : roles.stream().filter(role -> role != Role.NONE).toList();
-      return Fields.of("type", type, "roles", some, "enabled", enabled, "reason", reason.text);
+      return RestFields.of(
+          "type", type, "roles", some, "enabled", enabled, "reason", reasonOption.text);
     }
   }
 
   @Command(name = "list", description = "Lists all users.")
   int list(
-      @Mixin Connection connection,
+      @Mixin AdminApiClient adminApiClient,
       @Option(names = "--search", paramLabel = "TEXT", description = "Part of the name")
           @Nullable String search) {
-    JsonNode answer = connection.get(PATH, Fields.of("search", search));
-    return connection.print(
+    JsonNode answer = adminApiClient.get(PATH, RestFields.of("search", search));
+    return adminApiClient.print(
         answer,
-        new Table("USER", "TYPE", "ENABLED", "ROLES")
+        new ConsoleTable("USER", "TYPE", "ENABLED", "ROLES")
             .rows(
                 answer.path("users"),
                 user ->
@@ -92,37 +88,38 @@ final class UserCommand extends Noun {
   }
 
   @Command(name = "show", description = "Shows a user and the user's permissions.")
-  int show(@Mixin Connection connection, @Parameters(paramLabel = "USER") String name) {
-    ObjectNode user = (ObjectNode) connection.get(path(name));
-    JsonNode rights = connection.get(path(name) + "/rights");
-    if (connection.json) {
+  int show(@Mixin AdminApiClient adminApiClient, @Parameters(paramLabel = "USER") String name) {
+    ObjectNode user = (ObjectNode) adminApiClient.get(path(name));
+    JsonNode rights = adminApiClient.get(path(name) + "/rights");
+    if (adminApiClient.json) {
       user.set("rights", rights);
-      connection.print(user);
+      adminApiClient.print(user);
       return ExitCode.OK;
     }
-    connection.out().println(text(user));
-    return AclCommand.print(connection, rights);
+    adminApiClient.out().println(text(user));
+    return AclCommand.print(adminApiClient, rights);
   }
 
   @Command(
       name = "set",
       description =
-          "Creates or changes a user. A new user needs a secret, which is prompted for" + " unless --secret-file is given.")
+          "Creates or changes a user. A new user needs a secret, which is prompted for"
+              + " unless --secret-file is given.")
   int set(
-      @Mixin Connection connection,
+      @Mixin AdminApiClient adminApiClient,
       @Parameters(paramLabel = "USER") String name,
-      @Mixin Wanted wanted) {
-    Map<String, Object> wish = wanted.wish();
-    if (wanted.secret.wanted() || isNew(connection, name)) {
-      wish.put("secret", wanted.secret.read(name));
+      @Mixin UserOptions userOptions) {
+    Map<String, Object> body = userOptions.requestBody();
+    if (userOptions.secret.isRequested() || isNew(adminApiClient, name)) {
+      body.put("secret", userOptions.secret.read(name));
     }
-    JsonNode user = connection.send("PUT", path(name), wish);
-    return connection.print(user, text(user));
+    JsonNode user = adminApiClient.send("PUT", path(name), body);
+    return adminApiClient.print(user, text(user));
   }
 
-  private static boolean isNew(Connection connection, String name) {
+  private static boolean isNew(AdminApiClient adminApiClient, String name) {
     try {
-      JsonNode _ = connection.get(path(name));
+      JsonNode _ = adminApiClient.get(path(name));
       return false;
     } catch (CliException e) {
       if (e.exitCode() == ExitCode.NOT_FOUND) {
@@ -134,17 +131,20 @@ final class UserCommand extends Noun {
 
   @Command(
       name = "remove",
-      description = "Removes a user and the user's permissions. The user's running clients are rejected" + " from then on.")
+      description =
+          "Removes a user and the user's permissions. The user's running clients are rejected"
+              + " from then on.")
   int remove(
-      @Mixin Connection connection,
+      @Mixin AdminApiClient adminApiClient,
       @Parameters(paramLabel = "USER") String name,
       @Option(names = "--yes", description = "Do not ask for confirmation") boolean yes,
-      @Mixin Reason reason) {
+      @Mixin ReasonOption reasonOption) {
     if (!yes) {
-      Confirmation.require("remove user " + name + " and its rights?", name + " was not removed");
+      ConfirmationPrompt.require(
+          "remove user " + name + " and its rights?", name + " was not removed");
     }
-    connection.send("DELETE", path(name) + reason.query(), null);
-    return connection.done("removed " + name);
+    adminApiClient.send("DELETE", path(name) + reasonOption.query(), null);
+    return adminApiClient.done("removed " + name);
   }
 
   private static String text(JsonNode user) {
@@ -169,6 +169,6 @@ final class UserCommand extends Noun {
   }
 
   static String path(String user) {
-    return PATH + "/" + Connection.encode(user);
+    return PATH + "/" + AdminApiClient.encode(user);
   }
 }

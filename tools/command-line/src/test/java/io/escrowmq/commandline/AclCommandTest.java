@@ -16,10 +16,10 @@ final class AclCommandTest {
   private JsonNode entries = JSON.createArrayNode();
 
   private void decide(String decision, String resource, Action... actions) {
-    AclCommand.Right right = new AclCommand.Right();
-    right.resource = resource;
-    right.actions = List.of(actions);
-    entries = JSON.valueToTree(AclCommand.decided(entries, right, decision));
+    AclCommand.PermissionOptions permissionOptions = new AclCommand.PermissionOptions();
+    permissionOptions.resource = resource;
+    permissionOptions.actions = List.of(actions);
+    entries = JSON.valueToTree(AclCommand.mergeEntries(entries, permissionOptions, decision));
   }
 
   private List<String> lines() {

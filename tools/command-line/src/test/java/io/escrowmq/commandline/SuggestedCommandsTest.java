@@ -119,7 +119,7 @@ final class SuggestedCommandsTest {
   @Test
   void findingsNameCommandsThatExist() throws IOException {
     Path source =
-        TREE.resolve("mq-server/src/main/java/io/escrowmq/server/overview/Inspection.java");
+        TREE.resolve("mq-server/src/main/java/io/escrowmq/server/overview/BrokerInspection.java");
     Set<String> known = cli.getSubcommands().keySet();
     List<String> commands =
         found(TEXT, texts(source)).stream()

@@ -3,8 +3,8 @@ package io.escrowmq.migration;
 import com.alibaba.fastjson2.JSON;
 import com.alibaba.fastjson2.JSONObject;
 import com.alibaba.fastjson2.JSONReader;
+import io.escrowmq.migration.SourceSnapshot.PendingCounts;
 import io.escrowmq.migration.SourceSnapshot.Position;
-import io.escrowmq.migration.SourceSnapshot.Waiting;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.RetryPolicy;
 import io.escrowmq.spi.protocol.TopicConfig;
@@ -26,21 +26,23 @@ import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfi
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one broker's topics, groups, offsets and pending message counts, and converts them to EscrowMQ's types.
+ * Reads one broker's topics, groups, offsets and pending message counts, and converts them to
+ * EscrowMQ's types.
  */
 record BrokerReader(SourceCluster cluster) {
 
   /**
-   * This group's offset in the half topic shows how far the broker has cleaned up decided transactions.
+   * This group's offset in the half topic shows how far the broker has cleaned up decided
+   * transactions.
    */
-  private static final String SWEEPER = "CID_RMQ_SYS_TRANS";
+  private static final String TRANSACTION_CHECK_GROUP = "CID_RMQ_SYS_TRANS";
 
-  SourceSnapshot.OfBroker read(SourceBroker broker) {
+  SourceSnapshot.BrokerSnapshot read(SourceBroker broker) {
     // Read offsets before topics and messages, so that everything the offsets refer to exists when
     // it is read.
     Map<Position, Long> offsets = offsets(broker);
     Map<String, TopicConfig> topics = topics(broker);
-    return new SourceSnapshot.OfBroker(
+    return new SourceSnapshot.BrokerSnapshot(
         broker, topics, groups(broker), offsets, waiting(broker, topics, offsets));
   }
 
@@ -53,11 +55,11 @@ record BrokerReader(SourceCluster cluster) {
             () -> cluster.client().getAllTopicConfig(broker.address(), cluster.timeout()))
         .getTopicConfigTable()
         .values()
-        .forEach(topic -> topics.put(topic.getTopicName(), ours(topic)));
+        .forEach(topic -> topics.put(topic.getTopicName(), convert(topic)));
     return topics;
   }
 
-  private static TopicConfig ours(org.apache.rocketmq.common.TopicConfig topic) {
+  private static TopicConfig convert(org.apache.rocketmq.common.TopicConfig topic) {
     return new TopicConfig(
         topic.getTopicName(),
         topic.getReadQueueNums(),
@@ -77,11 +79,11 @@ record BrokerReader(SourceCluster cluster) {
             () -> cluster.client().getAllSubscriptionGroup(broker.address(), cluster.timeout()))
         .getSubscriptionGroupTable()
         .values()
-        .forEach(group -> groups.put(group.getGroupName(), ours(group)));
+        .forEach(group -> groups.put(group.getGroupName(), convert(group)));
     return groups;
   }
 
-  private static GroupConfig ours(SubscriptionGroupConfig group) {
+  private static GroupConfig convert(SubscriptionGroupConfig group) {
     return new GroupConfig(
         group.getGroupName(),
         group.isConsumeEnable(),
@@ -128,11 +130,12 @@ record BrokerReader(SourceCluster cluster) {
   }
 
   private Map<Position, Long> offsets(SourceBroker broker) {
-    RemotingCommand answer =
-        answered(
-            cluster.ask("asking for consumer offsets", broker, RequestCode.GET_ALL_CONSUMER_OFFSET),
+    RemotingCommand response =
+        requireSuccess(
+            cluster.invoke(
+                "asking for consumer offsets", broker, RequestCode.GET_ALL_CONSUMER_OFFSET),
             broker);
-    JSONObject table = object(object(answer), "offsetTable");
+    JSONObject table = object(object(response), "offsetTable");
     Map<Position, Long> offsets = new HashMap<>();
     for (String key : table.keySet()) {
       int at = key.lastIndexOf('@');
@@ -146,22 +149,23 @@ record BrokerReader(SourceCluster cluster) {
     return offsets;
   }
 
-  private Waiting waiting(
+  private PendingCounts waiting(
       SourceBroker broker, Map<String, TopicConfig> topics, Map<Position, Long> offsets) {
-    return new Waiting(
+    return new PendingCounts(
         delayed(broker, topics),
         timed(broker),
-        behind(
+        backlog(
             broker,
             TopicValidator.RMQ_SYS_TRANS_HALF_TOPIC,
             offsets.getOrDefault(
-                new Position(SWEEPER, TopicValidator.RMQ_SYS_TRANS_HALF_TOPIC, 0), 0L)),
+                new Position(TRANSACTION_CHECK_GROUP, TopicValidator.RMQ_SYS_TRANS_HALF_TOPIC, 0),
+                0L)),
         topics.containsKey(TopicValidator.RMQ_SYS_TRANS_CHECK_MAX_TIME_TOPIC)
-            ? behind(broker, TopicValidator.RMQ_SYS_TRANS_CHECK_MAX_TIME_TOPIC, 0)
+            ? backlog(broker, TopicValidator.RMQ_SYS_TRANS_CHECK_MAX_TIME_TOPIC, 0)
             : 0);
   }
 
-  private long behind(SourceBroker broker, String topic, long offset) {
+  private long backlog(SourceBroker broker, String topic, long offset) {
     SourceQueue queue = new SourceQueue(broker.name(), topic, 0);
     long max = cluster.maxOffset(broker, queue);
     return max == 0 ? 0 : max - Math.max(offset, cluster.minOffset(broker, queue));
@@ -172,9 +176,9 @@ record BrokerReader(SourceCluster cluster) {
     if (topic == null) {
       return 0;
     }
-    RemotingCommand answer =
-        cluster.ask("asking for delayed messages", broker, RequestCode.GET_ALL_DELAY_OFFSET);
-    JSONObject delivered = object(object(answer), "offsetTable");
+    RemotingCommand response =
+        cluster.invoke("asking for delayed messages", broker, RequestCode.GET_ALL_DELAY_OFFSET);
+    JSONObject delivered = object(object(response), "offsetTable");
     long waiting = 0;
     for (int number = 0; number < topic.writeQueues(); number++) {
       SourceQueue queue = new SourceQueue(broker.name(), topic.name(), number);
@@ -188,9 +192,9 @@ record BrokerReader(SourceCluster cluster) {
   }
 
   private long timed(SourceBroker broker) {
-    RemotingCommand answer =
-        cluster.ask("asking for timed messages", broker, RequestCode.GET_TIMER_METRICS);
-    JSONObject topics = object(object(answer), "timingCount");
+    RemotingCommand response =
+        cluster.invoke("asking for timed messages", broker, RequestCode.GET_TIMER_METRICS);
+    JSONObject topics = object(object(response), "timingCount");
     long waiting = 0;
     for (String topic : topics.keySet()) {
       waiting += object(topics, topic).getLongValue("count");
@@ -201,14 +205,14 @@ record BrokerReader(SourceCluster cluster) {
   /**
    * Parses a response. Brokers before 5.0 reject some requests, which counts as an empty result.
    */
-  private static JSONObject object(RemotingCommand answer) {
-    if (answer.getCode() != ResponseCode.SUCCESS || answer.getBody() == null) {
+  private static JSONObject object(RemotingCommand response) {
+    if (response.getCode() != ResponseCode.SUCCESS || response.getBody() == null) {
       return new JSONObject();
     }
     // Brokers write queue and level numbers as unquoted keys.
     JSONObject body =
         JSON.parseObject(
-            new String(answer.getBody(), StandardCharsets.UTF_8),
+            new String(response.getBody(), StandardCharsets.UTF_8),
             JSONReader.Feature.AllowUnQuotedFieldNames);
     return body == null ? new JSONObject() : body;
   }
@@ -218,15 +222,15 @@ record BrokerReader(SourceCluster cluster) {
     return found == null ? new JSONObject() : found;
   }
 
-  private static RemotingCommand answered(RemotingCommand answer, SourceBroker broker) {
-    if (answer.getCode() == ResponseCode.SUCCESS && answer.getBody() != null) {
-      return answer;
+  private static RemotingCommand requireSuccess(RemotingCommand response, SourceBroker broker) {
+    if (response.getCode() == ResponseCode.SUCCESS && response.getBody() != null) {
+      return response;
     }
-    boolean permission = answer.getCode() == ResponseCode.NO_PERMISSION;
+    boolean permission = response.getCode() == ResponseCode.NO_PERMISSION;
     throw new MigrationException(
         permission ? MigrationException.Reason.NO_PERMISSION : MigrationException.Reason.FAILED,
         "broker %s does not tell its consumer offsets: code %s: %s"
-            .formatted(broker.address(), answer.getCode(), answer.getRemark()),
+            .formatted(broker.address(), response.getCode(), response.getRemark()),
         permission
             ? "Give --access-key and the secret of an administrator of the cluster."
             : "Look for the cause in the broker's log, then run again.");

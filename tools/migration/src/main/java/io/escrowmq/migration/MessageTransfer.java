@@ -24,21 +24,24 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies messages in store time order across all queues, because a store's retention relies on that order. Every batch includes the progress of its queues, and the next batch is sent only after the previous one is written, so an interrupted run can always be resumed. Single-use and not thread-safe.
+ * Copies messages in store time order across all queues, because a store's retention relies on that
+ * order. Every batch includes the progress of its queues, and the next batch is sent only after the
+ * previous one is written, so an interrupted run can always be resumed. Single-use and not
+ * thread-safe.
  */
 final class MessageTransfer {
 
   private static final long READ_AHEAD_BYTES = 64L << 20;
-  private static final int SMALLEST_PAGE_BYTES = 4 << 10;
-  private static final int LARGEST_PAGE_BYTES = 256 << 10;
-  private static final int PULLS_AT_ONCE = 32;
+  private static final int MIN_PAGE_BYTES = 4 << 10;
+  private static final int MAX_PAGE_BYTES = 256 << 10;
+  private static final int MAX_CONCURRENT_PULLS = 32;
   private static final int BATCH_BYTES = 1 << 20;
   private static final int BATCH_MESSAGES = 1000;
 
   private final SourceCluster source;
   private final TargetStore target;
   private final CopyListener listener;
-  private final Chain chain = new Chain();
+  private final ChainedDigest chainedDigest = new ChainedDigest();
   private final Map<QueueId, QueueProgress> progress;
   private TargetState state;
   private long copied;
@@ -46,9 +49,9 @@ final class MessageTransfer {
   private final List<Mutation> batch = new ArrayList<>();
   private final Map<QueueId, QueueProgress> touched = new LinkedHashMap<>();
   private long batchBytes;
-  private @Nullable Sent sent;
+  private @Nullable PendingBatch pendingBatch;
 
-  private record Sent(List<Mutation> mutations, CompletableFuture<WriteReceipt> receipt) {}
+  private record PendingBatch(List<Mutation> mutations, CompletableFuture<WriteReceipt> receipt) {}
 
   MessageTransfer(SourceCluster source, TargetStore target, CopyListener listener) {
     this.source = source;
@@ -58,9 +61,7 @@ final class MessageTransfer {
     this.state = target.state().orElseThrow();
   }
 
-  /**
-   * Copies the missing messages of the queues and returns their number.
-   */
+  /** Copies the missing messages of the queues and returns their number. */
   long run(List<MigrationPlan.Queue> queues) {
     begin(queues);
     List<MigrationPlan.Queue> lacking = queues.stream().filter(it -> it.messages() > 0).toList();
@@ -69,21 +70,18 @@ final class MessageTransfer {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       int pageBytes =
           Math.clamp(
-              READ_AHEAD_BYTES / 2 / Math.max(1, lacking.size()),
-              SMALLEST_PAGE_BYTES,
-              LARGEST_PAGE_BYTES);
-      QueueReader.Pulls pulls =
-          new QueueReader.Pulls(source, threads, new Semaphore(PULLS_AT_ONCE), pageBytes);
+              READ_AHEAD_BYTES / 2 / Math.max(1, lacking.size()), MIN_PAGE_BYTES, MAX_PAGE_BYTES);
+      QueueReader.PageFetcher pageFetcher =
+          new QueueReader.PageFetcher(
+              source, threads, new Semaphore(MAX_CONCURRENT_PULLS), pageBytes);
       List<QueueReader> readers =
-          lacking.stream().map(queue -> new QueueReader(pulls, queue)).toList();
+          lacking.stream().map(queue -> new QueueReader(pageFetcher, queue)).toList();
       merge(readers, total);
     }
     return copied;
   }
 
-  /**
-   * Sets the first offset of new queues.
-   */
+  /** Sets the first offset of new queues. */
   private void begin(List<MigrationPlan.Queue> queues) {
     List<Mutation> first = new ArrayList<>();
     for (MigrationPlan.Queue queue : queues) {
@@ -136,7 +134,7 @@ final class MessageTransfer {
     record.putInt(MessageFormat.QUEUE, queue.queue());
     Message.stamp(record, message.queueOffset(), 0, timeMs);
     QueueProgress before = progressOf(queue);
-    Bytes after = chain.next(before.chain(), record);
+    Bytes after = chainedDigest.next(before.chain(), record);
     QueueProgress now =
         before.copied(message.queueOffset() + 1, before.bytes() + message.size(), after);
     progress.put(queue, now);
@@ -162,30 +160,30 @@ final class MessageTransfer {
     touched.values().forEach(it -> batch.add(it.put()));
     batch.add(state.put());
     List<Mutation> mutations = List.copyOf(batch);
-    sent = new Sent(mutations, target.send(mutations));
+    pendingBatch = new PendingBatch(mutations, target.send(mutations));
     batch.clear();
     touched.clear();
     batchBytes = 0;
   }
 
   private void awaitSent() {
-    if (sent == null) {
+    if (pendingBatch == null) {
       return;
     }
-    WriteReceipt receipt = target.await(sent.receipt());
-    for (int i = 0; i < sent.mutations().size(); i++) {
+    WriteReceipt receipt = target.await(pendingBatch.receipt());
+    for (int i = 0; i < pendingBatch.mutations().size(); i++) {
       Outcome outcome = receipt.outcome(i);
       boolean asWanted =
           outcome.result() == Outcome.Result.APPLIED
-              && (!(sent.mutations().get(i) instanceof Mutation.Restore.Visible visible)
+              && (!(pendingBatch.mutations().get(i) instanceof Mutation.Restore.Visible visible)
                   || outcome.queueOffset() == visible.message().queueOffset());
       if (!asWanted) {
         throw new MigrationException(
             Reason.FAILED,
-            "the target answered " + outcome + " to " + sent.mutations().get(i),
+            "the target answered " + outcome + " to " + pendingBatch.mutations().get(i),
             "Something else wrote to the target: migrate into a new store.");
       }
     }
-    sent = null;
+    pendingBatch = null;
   }
 }

@@ -3,10 +3,10 @@ package io.escrowmq.migration;
 import io.escrowmq.commandline.CliException;
 import io.escrowmq.commandline.CopyProgress;
 import io.escrowmq.commandline.ExitCode;
+import io.escrowmq.commandline.OptionParsing;
 import io.escrowmq.commandline.StoreOption;
-import io.escrowmq.commandline.Typed;
 import io.escrowmq.migration.MigrationException.Reason;
-import io.escrowmq.node.StorageCopy.Side;
+import io.escrowmq.node.StorageCopy.StoreLocation;
 import io.escrowmq.node.StorageCopyException;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
@@ -22,14 +22,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code mq migrate}: copies a running RocketMQ cluster into the store of a new server.
- */
+/** {@code mq migrate}: copies a running RocketMQ cluster into the store of a new server. */
 @Command(
     name = "migrate",
     description = {
-      "Copies topics, groups, consumer offsets and unconsumed messages from a running" + " RocketMQ cluster into the store of a server that is not running yet. Offsets, times" + " and ids are preserved. Changes nothing in the cluster.",
-      "Run the command again to resume an interrupted migration or to copy new data, until" + " a server has used the store. See docs/operating/migration.md."
+      "Copies topics, groups, consumer offsets and unconsumed messages from a running"
+          + " RocketMQ cluster into the store of a server that is not running yet. Offsets, times"
+          + " and ids are preserved. Changes nothing in the cluster.",
+      "Run the command again to resume an interrupted migration or to copy new data, until"
+          + " a server has used the store. See docs/operating/migration.md."
     },
     mixinStandardHelpOptions = true)
 final class MigrateCommand implements Callable<Integer> {
@@ -38,22 +39,25 @@ final class MigrateCommand implements Callable<Integer> {
 
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
 
-  @Mixin private final StoreOption.Target to = new StoreOption.Target();
+  @Mixin private final StoreOption.TargetOptions to = new StoreOption.TargetOptions();
 
   @Option(
       names = "--messages",
       paramLabel = "WHICH",
       defaultValue = "UNCONSUMED",
       description =
-          "unconsumed (default): each queue from the lowest committed offset of any group," + " and all dead letters; all: everything that the cluster still has; none: only" + " messages that arrive later.")
-  private Scope messages = Scope.UNCONSUMED;
+          "unconsumed (default): each queue from the lowest committed offset of any group,"
+              + " and all dead letters; all: everything that the cluster still has; none: only"
+              + " messages that arrive later.")
+  private MessageScope messages = MessageScope.UNCONSUMED;
 
   @Option(
       names = "--topics",
       paramLabel = "PATTERN",
       split = ",",
       description =
-          "Only these topics; * and ? are wildcards, and a leading ! excludes. Repeatable." + " Retry and dead-letter topics follow their group.")
+          "Only these topics; * and ? are wildcards, and a leading ! excludes. Repeatable."
+              + " Retry and dead-letter topics follow their group.")
   private List<String> topics = List.of();
 
   @Option(
@@ -75,23 +79,24 @@ final class MigrateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Side target = to.side();
-    SourceSettings settings = Typed.parse(spec, () -> cluster.settings(environment));
-    Planner.Choice choice =
-        new Planner.Choice(Selection.of(topics), Selection.of(groups), messages);
+    StoreLocation target = to.side();
+    SourceSettings settings = OptionParsing.parse(spec, () -> cluster.settings(environment));
+    MigrationPlanner.Filters filters =
+        new MigrationPlanner.Filters(NameFilter.of(topics), NameFilter.of(groups), messages);
     PrintWriter out = spec.commandLine().getOut();
-    MigrationText text = new MigrationText(out);
+    MigrationPrinter text = new MigrationPrinter(out);
     CopyProgress progress =
         new CopyProgress(spec.commandLine().getErr(), time, CopyProgress.isTerminal());
     try (SourceCluster source = SourceCluster.connect(settings)) {
-      Migration migration = new Migration(source, target, choice, StorageContext.system());
+      MigrationJob migrationJob =
+          new MigrationJob(source, target, filters, StorageContext.system());
       if (dryRun) {
-        MigrationPlan plan = migration.plan();
+        MigrationPlan plan = migrationJob.plan();
         text.plan(plan);
         return plan.obstacles().isEmpty() ? ExitCode.OK : ExitCode.CONFLICT;
       }
       long start = time.nanos();
-      Migration.Result result = migration.run(progress, text::plan);
+      MigrationJob.Result result = migrationJob.run(progress, text::plan);
       progress.end();
       text.result(result);
       return end(result, (time.nanos() - start) / 1e9);
@@ -107,7 +112,7 @@ final class MigrateCommand implements Callable<Integer> {
     }
   }
 
-  private int end(Migration.Result result, double seconds) {
+  private int end(MigrationJob.Result result, double seconds) {
     PrintWriter out = spec.commandLine().getOut();
     if (!result.differences().isEmpty()) {
       throw new CliException(

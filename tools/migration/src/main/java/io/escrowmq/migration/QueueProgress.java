@@ -8,11 +8,17 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The copy progress of a queue. Stored as a row of the target, in the same batch as the messages. <p>The key is {@code topic@number} of the target's queue. The value is, big-endian: int8 version (1), int32 number at the source, int64 first offset, int64 next offset, int64 bytes copied, 32 bytes digest of all copied messages, int64 next offset at the last comparison, 32 bytes digest up to that offset, and the source's broker name in UTF-8.
+ * The copy progress of a queue. Stored as a row of the target, in the same batch as the messages.
+ *
+ * <p>The key is {@code topic@number} of the target's queue. The value is, big-endian: int8 version
+ * (1), int32 number at the source, int64 first offset, int64 next offset, int64 bytes copied, 32
+ * bytes digest of all copied messages, int64 next offset at the last comparison, 32 bytes digest up
+ * to that offset, and the source's broker name in UTF-8.
+ *
  * @param first the offset at which the copy began
  * @param next the next offset to copy
  * @param bytes the size of the copied messages
- * @param chain the digest of the copied messages; see {@link Chain}
+ * @param chain the digest of the copied messages; see {@link ChainedDigest}
  * @param comparedNext the offset up to which the target has been verified
  * @param comparedChain the digest up to that offset
  */
@@ -30,26 +36,21 @@ record QueueProgress(
 
   private static final byte VERSION = 1;
   private static final int FIXED_BYTES =
-      Byte.BYTES + Integer.BYTES + 4 * Long.BYTES + 2 * Chain.BYTES;
+      Byte.BYTES + Integer.BYTES + 4 * Long.BYTES + 2 * ChainedDigest.BYTES;
 
-  /**
-   * Returns the progress of a queue with nothing copied.
-   */
+  /** Returns the progress of a queue with nothing copied. */
   static QueueProgress begin(QueueId target, SourceQueue source, long first) {
-    return new QueueProgress(target, source, first, first, 0, Chain.START, first, Chain.START);
+    return new QueueProgress(
+        target, source, first, first, 0, ChainedDigest.START, first, ChainedDigest.START);
   }
 
-  /**
-   * Returns the progress after more messages were copied.
-   */
+  /** Returns the progress after more messages were copied. */
   QueueProgress copied(long nextNow, long bytesNow, Bytes chainNow) {
     return new QueueProgress(
         target, source, first, nextNow, bytesNow, chainNow, comparedNext, comparedChain);
   }
 
-  /**
-   * Returns the progress after all copied messages were verified.
-   */
+  /** Returns the progress after all copied messages were verified. */
   QueueProgress compared() {
     return new QueueProgress(target, source, first, next, bytes, chain, next, chain);
   }
@@ -101,7 +102,7 @@ record QueueProgress(
   }
 
   private static Bytes chain(ByteBuffer from) {
-    byte[] chain = new byte[Chain.BYTES];
+    byte[] chain = new byte[ChainedDigest.BYTES];
     from.get(chain);
     return Bytes.wrap(chain);
   }

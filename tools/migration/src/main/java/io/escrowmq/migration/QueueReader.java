@@ -11,59 +11,60 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 
 /**
- * Iterates over the messages of a source queue, prefetching one page. Not thread-safe; other threads pull the pages.
+ * Iterates over the messages of a source queue, prefetching one page. Not thread-safe; other
+ * threads pull the pages.
  */
 final class QueueReader {
 
   /**
-   * Orders by the store time of the next message, and then by queue so that the order is deterministic.
+   * Orders by the store time of the next message, and then by queue so that the order is
+   * deterministic.
    */
   static final Comparator<QueueReader> BY_TIME =
       Comparator.<QueueReader>comparingLong(reader -> reader.headTimeMs)
           .thenComparing(reader -> reader.queue.target());
 
-  private final Pulls pulls;
+  private final PageFetcher pageFetcher;
   private final MigrationPlan.Queue queue;
   private final Queue<Message> loaded = new ArrayDeque<>();
-  private CompletableFuture<SourceCluster.Page> ahead;
+  private CompletableFuture<SourceCluster.Page> prefetched;
   private long next;
   private long headTimeMs;
 
   /**
    * Pulls pages asynchronously.
-   * @param atOnce limits the number of concurrent pulls
+   *
+   * @param permits limits the number of concurrent pulls
    * @param pageBytes the requested page size
    */
-  record Pulls(SourceCluster source, Executor threads, Semaphore atOnce, int pageBytes) {
+  record PageFetcher(SourceCluster source, Executor threads, Semaphore permits, int pageBytes) {
 
     CompletableFuture<SourceCluster.Page> begin(MigrationPlan.Queue queue, long offset) {
       return CompletableFuture.supplyAsync(
           () -> {
-            atOnce.acquireUninterruptibly();
+            permits.acquireUninterruptibly();
             try {
               return source.pull(queue.broker(), queue.source(), offset, pageBytes);
             } finally {
-              atOnce.release();
+              permits.release();
             }
           },
           threads);
     }
   }
 
-  QueueReader(Pulls pulls, MigrationPlan.Queue queue) {
-    this.pulls = pulls;
+  QueueReader(PageFetcher pageFetcher, MigrationPlan.Queue queue) {
+    this.pageFetcher = pageFetcher;
     this.queue = queue;
     this.next = queue.from();
-    this.ahead = pulls.begin(queue, next);
+    this.prefetched = pageFetcher.begin(queue, next);
   }
 
   MigrationPlan.Queue queue() {
     return queue;
   }
 
-  /**
-   * Whether there is a next message. Loads the next page if necessary.
-   */
+  /** Whether there is a next message. Loads the next page if necessary. */
   boolean hasNext() {
     if (loaded.isEmpty() && next < queue.end()) {
       load();
@@ -95,13 +96,13 @@ final class QueueReader {
       throw gap("it has " + page.minOffset() + " to " + page.maxOffset() + " now");
     }
     if (next < queue.end()) {
-      ahead = pulls.begin(queue, next);
+      prefetched = pageFetcher.begin(queue, next);
     }
   }
 
   private SourceCluster.Page await() {
     try {
-      return ahead.join();
+      return prefetched.join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }

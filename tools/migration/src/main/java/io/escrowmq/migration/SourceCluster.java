@@ -33,17 +33,16 @@ import org.apache.rocketmq.remoting.protocol.route.BrokerData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a running RocketMQ cluster through the official client. Changes nothing in the cluster: joins no group and commits no offset. Thread-safe; every call blocks until the response arrives.
+ * Reads a running RocketMQ cluster through the official client. Changes nothing in the cluster:
+ * joins no group and commits no offset. Thread-safe; every call blocks until the response arrives.
  */
 final class SourceCluster implements AutoCloseable {
 
-  /**
-   * A group that every broker has by default, so that pulling creates no group.
-   */
+  /** A group that every broker has by default, so that pulling creates no group. */
   private static final String GROUP = MixAll.TOOLS_CONSUMER_GROUP;
 
-  private static final int ATTEMPTS = 4;
-  private static final long PAUSE_MS = 1_000;
+  private static final int MAX_ATTEMPTS = 4;
+  private static final long RETRY_BACKOFF_MS = 1_000;
   private static final String ANY_NAME_SERVER = "the name server";
 
   private final MQClientAPIImpl client;
@@ -58,9 +57,7 @@ final class SourceCluster implements AutoCloseable {
   /** Messages of a queue as the broker stored them, in offset order; empty if there are none. */
   record Page(List<Message> messages, long minOffset, long maxOffset) {}
 
-  /**
-   * Creates a client without sending a request.
-   */
+  /** Creates a client without sending a request. */
   static SourceCluster connect(SourceSettings settings) {
     NettyClientConfig network = new NettyClientConfig();
     network.setUseTLS(settings.tls());
@@ -79,16 +76,12 @@ final class SourceCluster implements AutoCloseable {
         .orElse(null);
   }
 
-  /**
-   * Returns the name server addresses, for display.
-   */
+  /** Returns the name server addresses, for display. */
   String name() {
     return settings.nameServers();
   }
 
-  /**
-   * Reads everything except the messages.
-   */
+  /** Reads everything except the messages. */
   SourceSnapshot snapshot() {
     ClusterInfo info =
         call(
@@ -191,12 +184,10 @@ final class SourceCluster implements AutoCloseable {
     return messages;
   }
 
-  /**
-   * Sends a request for which the client has no method.
-   */
-  RemotingCommand ask(String what, SourceBroker broker, int code) {
+  /** Sends a request for which the client has no method. */
+  RemotingCommand invoke(String description, SourceBroker broker, int code) {
     return call(
-        what,
+        description,
         broker.address(),
         () ->
             client
@@ -217,10 +208,8 @@ final class SourceCluster implements AutoCloseable {
     T run() throws RemotingException, MQBrokerException, InterruptedException;
   }
 
-  /**
-   * Runs a call, and retries with a backoff after a network failure or a busy response.
-   */
-  <T> T call(String what, String address, Call<T> call) {
+  /** Runs a call, and retries with a backoff after a network failure or a busy response. */
+  <T> T call(String description, String address, Call<T> call) {
     for (int attempt = 1; ; attempt++) {
       try {
         return call.run();
@@ -228,39 +217,40 @@ final class SourceCluster implements AutoCloseable {
         boolean busy =
             e.getResponseCode() == ResponseCode.SYSTEM_BUSY
                 || e.getResponseCode() == ResponseCode.FLOW_CONTROL;
-        if (!busy || attempt == ATTEMPTS) {
-          throw refused(what, address, e);
+        if (!busy || attempt == MAX_ATTEMPTS) {
+          throw rejected(description, address, e);
         }
       } catch (RemotingException e) {
         // Do not retry the name server, which either responds immediately or is down; a broker may
         // be restarting.
-        if (attempt == ATTEMPTS || address.equals(ANY_NAME_SERVER)) {
-          throw unreachable(what, address, e);
+        if (attempt == MAX_ATTEMPTS || address.equals(ANY_NAME_SERVER)) {
+          throw unreachable(description, address, e);
         }
       } catch (InterruptedException e) {
-        throw interrupted(what, e);
+        throw interrupted(description, e);
       }
-      pause(what);
+      pause(description);
     }
   }
 
-  private void pause(String what) {
+  private void pause(String description) {
     try {
-      if (closed.await(PAUSE_MS, TimeUnit.MILLISECONDS)) {
-        throw new MigrationException(Reason.FAILED, what + ": the client was closed", "Run again.");
+      if (closed.await(RETRY_BACKOFF_MS, TimeUnit.MILLISECONDS)) {
+        throw new MigrationException(
+            Reason.FAILED, description + ": the client was closed", "Run again.");
       }
     } catch (InterruptedException e) {
-      throw interrupted(what, e);
+      throw interrupted(description, e);
     }
   }
 
-  private MigrationException refused(String what, String address, MQBrokerException e) {
+  private MigrationException rejected(String description, String address, MQBrokerException e) {
     String text = String.valueOf(e.getErrorMessage());
     boolean permission =
         e.getResponseCode() == ResponseCode.NO_PERMISSION || text.contains("AclException");
-    String who = address.equals(ANY_NAME_SERVER) ? settings.nameServers() : address;
+    String peer = address.equals(ANY_NAME_SERVER) ? settings.nameServers() : address;
     String message =
-        "%s: %s refuses with code %s: %s".formatted(what, who, e.getResponseCode(), text);
+        "%s: %s refuses with code %s: %s".formatted(description, peer, e.getResponseCode(), text);
     return permission
         ? new MigrationException(
             Reason.NO_PERMISSION,
@@ -272,12 +262,12 @@ final class SourceCluster implements AutoCloseable {
             Reason.FAILED, message, "Look for the cause in the broker's log, then run again.", e);
   }
 
-  private MigrationException unreachable(String what, String address, RemotingException e) {
+  private MigrationException unreachable(String description, String address, RemotingException e) {
     boolean nameServer = address.equals(ANY_NAME_SERVER);
-    String who = nameServer ? "the name server " + settings.nameServers() : "broker " + address;
+    String peer = nameServer ? "the name server " + settings.nameServers() : "broker " + address;
     return new MigrationException(
         Reason.UNREACHABLE,
-        what + ": no answer from " + who + ": " + e.getMessage(),
+        description + ": no answer from " + peer + ": " + e.getMessage(),
         nameServer
             ? "Check the address after --from and that the name server runs (its port is 9876 by"
                 + " default)."
@@ -287,10 +277,10 @@ final class SourceCluster implements AutoCloseable {
         e);
   }
 
-  private static MigrationException interrupted(String what, InterruptedException e) {
+  private static MigrationException interrupted(String description, InterruptedException e) {
     Thread.currentThread().interrupt();
     return new MigrationException(
-        Reason.FAILED, what + " was interrupted", "Run again to go on.", e);
+        Reason.FAILED, description + " was interrupted", "Run again to go on.", e);
   }
 
   private static MessageQueue clientQueue(SourceQueue queue) {

@@ -1,27 +1,25 @@
 package io.escrowmq.migration;
 
-import io.escrowmq.migration.SourceSnapshot.OfBroker;
+import io.escrowmq.migration.SourceSnapshot.BrokerSnapshot;
 import java.util.HashSet;
 import java.util.Set;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.topic.TopicValidator;
 
-/**
- * Classifies the source's topic and group names as system, application or group-owned names.
- */
+/** Classifies the source's topic and group names as system, application or group-owned names. */
 final class SourceNames {
 
   static final String RETRY = MixAll.RETRY_GROUP_TOPIC_PREFIX;
   static final String DEAD_LETTERS = MixAll.DLQ_GROUP_TOPIC_PREFIX;
 
-  private static final Set<String> OWN_TOPICS =
+  private static final Set<String> SYSTEM_TOPICS =
       Set.of(
           "DefaultHeartBeatSyncerTopic",
           "CHECKPOINT_TOPIC",
           TopicValidator.RMQ_SYS_BENCHMARK_TOPIC,
           TopicValidator.RMQ_SYS_TRACE_TOPIC);
 
-  private static final Set<String> OWN_GROUPS =
+  private static final Set<String> SYSTEM_GROUPS =
       Set.of(
           MixAll.TOOLS_CONSUMER_GROUP,
           MixAll.SCHEDULE_CONSUMER_GROUP,
@@ -37,7 +35,7 @@ final class SourceNames {
   private final Set<String> routes = new HashSet<>();
 
   SourceNames(SourceSnapshot source) {
-    for (OfBroker broker : source.brokers()) {
+    for (BrokerSnapshot broker : source.brokers()) {
       groups.addAll(broker.groups().keySet());
       // Each broker has a topic with its own name and one with its cluster's name.
       routes.add(broker.broker().name());
@@ -46,27 +44,19 @@ final class SourceNames {
     source.clusters().forEach(cluster -> routes.add(cluster + "_" + MixAll.REPLY_TOPIC_POSTFIX));
   }
 
-  /**
-   * The purpose of a topic.
-   */
+  /** The purpose of a topic. */
   sealed interface Kind {
-    /**
-     * A system topic.
-     */
+    /** A system topic. */
     record Internal() implements Kind {}
 
-    /**
-     * An application topic.
-     */
+    /** An application topic. */
     record Plain() implements Kind {}
 
     /** Retries or dead letters of a group. */
     record OfGroup(String group, boolean deadLetters) implements Kind {}
 
-    /**
-     * Retries of an unknown group, or of a group that consumes by POP.
-     */
-    record Unclear() implements Kind {}
+    /** Retries of an unknown group, or of a group that consumes by POP. */
+    record UnknownRetry() implements Kind {}
   }
 
   Kind kind(String topic) {
@@ -83,17 +73,17 @@ final class SourceNames {
     }
     return deadLetters || groups.contains(group)
         ? new Kind.OfGroup(group, deadLetters)
-        : new Kind.Unclear();
+        : new Kind.UnknownRetry();
   }
 
   private boolean isInternal(String topic) {
     return TopicValidator.isSystemTopic(topic)
-        || OWN_TOPICS.contains(topic)
+        || SYSTEM_TOPICS.contains(topic)
         || routes.contains(topic)
         || MixAll.isLmq(topic);
   }
 
   static boolean isSystemGroup(String group) {
-    return OWN_GROUPS.contains(group) || MixAll.isSysConsumerGroup(group);
+    return SYSTEM_GROUPS.contains(group) || MixAll.isSysConsumerGroup(group);
   }
 }

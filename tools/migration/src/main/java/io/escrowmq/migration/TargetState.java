@@ -7,11 +7,17 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The overall state of the migration, stored as one row of the target and written with every batch. <p>The value is, big-endian: int8 version (1), int64 store time, int64 restamped, 32 bytes fingerprint, and the source's name in UTF-8.
+ * The overall state of the migration, stored as one row of the target and written with every batch.
+ *
+ * <p>The value is, big-endian: int8 version (1), int64 store time, int64 restamped, 32 bytes
+ * fingerprint, and the source's name in UTF-8.
+ *
  * @param source the source's cluster names
  * @param lastTimeMs the store time of the last message, in milliseconds since the epoch
- * @param restamped the number of messages whose store time was raised to that of the previous message
- * @param fingerprint the digest of all other rows at the end of the last run; {@link Chain#START} before that
+ * @param restamped the number of messages whose store time was raised to that of the previous
+ *     message
+ * @param fingerprint the digest of all other rows at the end of the last run; {@link
+ *     ChainedDigest#START} before that
  */
 record TargetState(String source, long lastTimeMs, long restamped, Bytes fingerprint) {
 
@@ -19,10 +25,10 @@ record TargetState(String source, long lastTimeMs, long restamped, Bytes fingerp
   static final Bytes KEY = Bytes.utf8("state");
 
   private static final byte VERSION = 1;
-  private static final int FIXED_BYTES = Byte.BYTES + 2 * Long.BYTES + Chain.BYTES;
+  private static final int FIXED_BYTES = Byte.BYTES + 2 * Long.BYTES + ChainedDigest.BYTES;
 
   static TargetState begin(String source) {
-    return new TargetState(source, 0, 0, Chain.START);
+    return new TargetState(source, 0, 0, ChainedDigest.START);
   }
 
   TargetState copied(long lastTimeMsNow, long restampedNow) {
@@ -54,7 +60,7 @@ record TargetState(String source, long lastTimeMs, long restamped, Bytes fingerp
     }
     long lastTimeMs = value.getLong();
     long restamped = value.getLong();
-    byte[] fingerprint = new byte[Chain.BYTES];
+    byte[] fingerprint = new byte[ChainedDigest.BYTES];
     value.get(fingerprint);
     return new TargetState(
         StandardCharsets.UTF_8.decode(value).toString(),

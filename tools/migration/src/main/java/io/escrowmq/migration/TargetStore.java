@@ -2,7 +2,7 @@ package io.escrowmq.migration;
 
 import io.escrowmq.migration.MigrationException.Reason;
 import io.escrowmq.node.OfflineStore;
-import io.escrowmq.node.StorageCopy.Side;
+import io.escrowmq.node.StorageCopy.StoreLocation;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Mutation;
@@ -28,33 +28,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
-/**
- * The store of the new server, while no server has it open. Blocking and not thread-safe.
- */
-record TargetStore(Storage storage, Side side) implements AutoCloseable {
+/** The store of the new server, while no server has it open. Blocking and not thread-safe. */
+record TargetStore(Storage storage, StoreLocation side) implements AutoCloseable {
 
   private static final int PAGE = 256;
   private static final int QUEUES_PAGE = 1000;
   private static final Set<String> OWN_TABLES =
       Set.of(QueueProgress.TABLE, TargetState.TABLE, CopyMark.TABLE);
 
-  /**
-   * Opens the store, creating any missing parts.
-   */
-  static TargetStore open(Side side, StorageContext context) {
-    return new TargetStore(OfflineStore.open(side, context), side);
+  /** Opens the store, creating any missing parts. */
+  static TargetStore open(StoreLocation storeLocation, StorageContext context) {
+    return new TargetStore(OfflineStore.open(storeLocation, context), storeLocation);
   }
 
-  /**
-   * Returns the state of earlier runs; empty if no run has used the store.
-   */
+  /** Returns the state of earlier runs; empty if no run has used the store. */
   Optional<TargetState> state() {
     return storage.tables().get(TargetState.TABLE, TargetState.KEY).map(TargetState::of);
   }
 
-  /**
-   * Returns the progress of each queue, by target queue.
-   */
+  /** Returns the progress of each queue, by target queue. */
   Map<QueueId, QueueProgress> progress() {
     Map<QueueId, QueueProgress> all = new HashMap<>();
     rows(
@@ -67,7 +59,8 @@ record TargetStore(Storage storage, Side side) implements AutoCloseable {
   }
 
   /**
-   * Checks that this run may write to the store: the store must be empty, or contain only data from earlier runs from the same cluster.
+   * Checks that this run may write to the store: the store must be empty, or contain only data from
+   * earlier runs from the same cluster.
    */
   void check(String source) {
     Optional<String> unfinished = CopyMark.of(storage);
@@ -121,9 +114,7 @@ record TargetStore(Storage storage, Side side) implements AutoCloseable {
     return true;
   }
 
-  /**
-   * Blocks servers from opening the store until {@link #release}, and records the source.
-   */
+  /** Blocks servers from opening the store until {@link #release}, and records the source. */
   void reserve(String source, String nameServers) {
     CopyMark.set(
         storage,
@@ -145,7 +136,7 @@ record TargetStore(Storage storage, Side side) implements AutoCloseable {
 
   /** Digest of all rows that a server reads and writes. */
   private Bytes fingerprint() {
-    MessageDigest digest = Chain.sha256();
+    MessageDigest digest = ChainedDigest.sha256();
     for (String table : storage.tables().names()) {
       if (!OWN_TABLES.contains(table)) {
         update(digest, Bytes.utf8(table));
@@ -181,7 +172,8 @@ record TargetStore(Storage storage, Side side) implements AutoCloseable {
   }
 
   /**
-   * Writes a batch asynchronously. Wait for the result before the next batch, so that a failure leaves no gap.
+   * Writes a batch asynchronously. Wait for the result before the next batch, so that a failure
+   * leaves no gap.
    */
   CompletableFuture<WriteReceipt> send(List<? extends Mutation> mutations) {
     return storage

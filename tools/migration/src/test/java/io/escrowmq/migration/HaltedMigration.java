@@ -19,11 +19,14 @@ final class HaltedMigration {
     long last = Long.parseLong(args[3]);
     SourceSettings settings = new SourceSettings(args[0], Optional.empty(), false, 10_000);
     try (SourceCluster source = SourceCluster.connect(settings)) {
-      Planner.Choice choice =
-          new Planner.Choice(
-              Selection.of(List.of(args[2])), Selection.of(List.of("nobody")), Scope.ALL);
-      new Migration(
-              source, StoreOption.side("--to", args[1], List.of()), choice, StorageContext.system())
+      MigrationPlanner.Filters filters =
+          new MigrationPlanner.Filters(
+              NameFilter.of(List.of(args[2])), NameFilter.of(List.of("nobody")), MessageScope.ALL);
+      new MigrationJob(
+              source,
+              StoreOption.side("--to", args[1], List.of()),
+              filters,
+              StorageContext.system())
           .run(new Dying(last), _ -> {});
     }
   }
@@ -31,7 +34,7 @@ final class HaltedMigration {
   private record Dying(long last) implements StorageCopy.Progress {
 
     @Override
-    public void begins(String what) {}
+    public void onPhase(String what) {}
 
     @Override
     public void progress(CopyStep step, long done, long total) {

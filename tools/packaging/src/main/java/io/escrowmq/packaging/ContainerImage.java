@@ -22,26 +22,21 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes an installation as a container image file for {@code docker load}, {@code podman load} and {@code skopeo copy docker-archive:...}. Needs neither a container engine nor a network.
+ * Writes an installation as a container image file for {@code docker load}, {@code podman load} and
+ * {@code skopeo copy docker-archive:...}. Needs neither a container engine nor a network.
  */
 final class ContainerImage {
 
-  /**
-   * The location of the Java runtime in the image.
-   */
+  /** The location of the Java runtime in the image. */
   static final String RUNTIME = "/opt/escrowmq/runtime";
 
-  /**
-   * The location of the server's AOT cache, which speeds up the start but is optional.
-   */
+  /** The location of the server's AOT cache, which speeds up the start but is optional. */
   static final String START_CACHE = "/opt/escrowmq/cache/mq-server.aot";
 
   private static final String HOME = "/opt/escrowmq";
   private static final String DATA = "/var/lib/escrowmq";
 
-  /**
-   * The user that runs the server. Numeric, because an image without a base has no user names.
-   */
+  /** The user that runs the server. Numeric, because an image without a base has no user names. */
   private static final String USER = "10001:10001";
 
   private static final List<String> COMMAND =
@@ -67,12 +62,14 @@ final class ContainerImage {
 
   /**
    * Writes the image.
+   *
    * @param base the base image file; null for an empty base
-   * @param system local folders and files to add, by their paths in the image: the Java runtime and, without a base, the C library
+   * @param system local folders and files to add, by their paths in the image: the Java runtime
+   *     and, without a base, the C library
    * @param scratch a folder for the layers
    */
   static void write(
-      Installation installation,
+      InstallationLayout installationLayout,
       @Nullable Path base,
       Map<String, Path> system,
       Path scratch,
@@ -90,17 +87,17 @@ final class ContainerImage {
         empty,
         AbsoluteUnixPath.get(DATA),
         FilePermissions.fromOctalString("700"),
-        installation.tree().time(),
+        installationLayout.tree().time(),
         USER);
     FileEntriesLayer.Builder programs = FileEntriesLayer.builder().setName("programs");
-    add(programs, installation.folder(), HOME);
+    add(programs, installationLayout.folder(), HOME);
     try {
       JibContainerBuilder image = base == null ? Jib.fromScratch() : Jib.from(TarImage.at(base));
-      describe(image, installation)
+      describe(image, installationLayout)
           .setFileEntriesLayers(machine.build(), programs.build())
           .containerize(
               Containerizer.to(
-                      TarImage.at(target).named("escrowmq:" + installation.tree().version()))
+                      TarImage.at(target).named("escrowmq:" + installationLayout.tree().version()))
                   .setOfflineMode(true)
                   .setToolName("escrowmq")
                   .setBaseImageLayersCache(scratch.resolve("base-layers"))
@@ -117,10 +114,10 @@ final class ContainerImage {
   }
 
   private static JibContainerBuilder describe(
-      JibContainerBuilder image, Installation installation) {
+      JibContainerBuilder image, InstallationLayout installationLayout) {
     return image
         .setPlatforms(Set.of(new Platform(JavaRuntime.architecture(), "linux")))
-        .setCreationTime(installation.tree().time())
+        .setCreationTime(installationLayout.tree().time())
         .setEntrypoint(COMMAND)
         .setUser(USER)
         .setWorkingDirectory(AbsoluteUnixPath.get(DATA))
@@ -136,13 +133,11 @@ final class ContainerImage {
         .addEnvironmentVariable("MQ_COMMAND", CLIENT)
         .addEnvironmentVariable("ESCROWMQ_DATA_DIR", DATA + "/data")
         .addLabel("org.opencontainers.image.title", "EscrowMQ")
-        .addLabel("org.opencontainers.image.version", installation.tree().version())
+        .addLabel("org.opencontainers.image.version", installationLayout.tree().version())
         .addLabel("org.opencontainers.image.licenses", "Apache-2.0");
   }
 
-  /**
-   * Adds a file, or a folder recursively.
-   */
+  /** Adds a file, or a folder recursively. */
   private static void add(FileEntriesLayer.Builder layer, Path source, String place)
       throws IOException {
     layer.addEntryRecursive(
@@ -150,11 +145,11 @@ final class ContainerImage {
         AbsoluteUnixPath.get(place),
         (file, _) -> permissions(file),
         FileEntriesLayer.DEFAULT_MODIFICATION_TIME_PROVIDER,
-        (file, _) -> Installation.isSettings(file) ? USER : "");
+        (file, _) -> InstallationLayout.isSettings(file) ? USER : "");
   }
 
   private static FilePermissions permissions(Path file) {
-    if (Installation.isSettings(file)) {
+    if (InstallationLayout.isSettings(file)) {
       return FilePermissions.fromOctalString("640");
     }
     return FilePermissions.fromOctalString(

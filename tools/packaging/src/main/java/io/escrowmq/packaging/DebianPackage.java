@@ -18,7 +18,8 @@ import org.vafer.jdeb.producers.DataProducerLink;
 import org.vafer.jdeb.utils.MapVariableResolver;
 
 /**
- * Writes an installation as a {@code .deb}, with programs in /usr, settings in /etc and data in /var/lib.
+ * Writes an installation as a {@code .deb}, with programs in /usr, settings in /etc and data in
+ * /var/lib.
  */
 final class DebianPackage {
 
@@ -27,26 +28,26 @@ final class DebianPackage {
   private static final String UNIT = "systemd/escrowmq.service";
   private static final String DATA_DIR = "#escrowmq.data-dir: ./data";
 
-  private final Installation installation;
+  private final InstallationLayout installationLayout;
   private final List<DataProducer> files = new ArrayList<>();
   private final List<DataProducer> settings = new ArrayList<>();
 
-  private DebianPackage(Installation installation) {
-    this.installation = installation;
+  private DebianPackage(InstallationLayout installationLayout) {
+    this.installationLayout = installationLayout;
   }
 
-  /**
-   * Returns the version in Debian's form, in which a snapshot sorts before its release.
-   */
+  /** Returns the version in Debian's form, in which a snapshot sorts before its release. */
   static String version(SourceTree tree) {
     return tree.version().replace("-", "~");
   }
 
   /**
-   * Writes the package. The scratch folder receives the files that differ from those in the archive.
+   * Writes the package. The scratch folder receives the files that differ from those in the
+   * archive.
    */
-  static void write(Installation installation, Path scratch, Path target) throws IOException {
-    DebianPackage debian = new DebianPackage(installation);
+  static void write(InstallationLayout installationLayout, Path scratch, Path target)
+      throws IOException {
+    DebianPackage debian = new DebianPackage(installationLayout);
     Files.createDirectories(scratch);
     debian.addFiles(scratch);
     // Relative links work under any root.
@@ -57,8 +58,8 @@ final class DebianPackage {
   }
 
   private void addFiles(Path scratch) throws IOException {
-    for (Path path : installation.files()) {
-      Path source = installation.folder().resolve(path);
+    for (Path path : installationLayout.files()) {
+      Path source = installationLayout.folder().resolve(path);
       if (path.endsWith("escrowmq.yaml")) {
         settings.add(file(ownDataDirectory(source, scratch), SETTINGS + "/escrowmq.yaml", "640"));
       } else if (path.startsWith("conf")) {
@@ -68,15 +69,14 @@ final class DebianPackage {
       } else if (path.toString().equals("LICENSE")) {
         files.add(file(source, "/usr/share/doc/escrowmq/copyright", "644"));
       } else {
-        files.add(file(source, HOME + "/" + path, Installation.isProgram(path) ? "755" : "644"));
+        files.add(
+            file(source, HOME + "/" + path, InstallationLayout.isProgram(path) ? "755" : "644"));
       }
     }
     files.addAll(settings);
   }
 
-  /**
-   * Returns a copy of the settings with the package's data directory.
-   */
+  /** Returns a copy of the settings with the package's data directory. */
   private static Path ownDataDirectory(Path source, Path scratch) throws IOException {
     String text = Files.readString(source);
     if (!text.contains(DATA_DIR)) {
@@ -94,8 +94,8 @@ final class DebianPackage {
   }
 
   private static DataProducer file(Path source, String place, String mode) {
-    Mapper rights = new PermMapper(0, 0, "root", "root", mode, "755", 0, null);
-    return new DataProducerFile(source.toFile(), place, null, null, new Mapper[] {rights});
+    Mapper permissions = new PermMapper(0, 0, "root", "root", mode, "755", 0, null);
+    return new DataProducerFile(source.toFile(), place, null, null, new Mapper[] {permissions});
   }
 
   private void link(String place, String target) {
@@ -103,9 +103,9 @@ final class DebianPackage {
   }
 
   private void write(Path target) throws IOException {
-    SourceTree tree = installation.tree();
+    SourceTree tree = installationLayout.tree();
     File control = tree.folder().resolve("tools/packaging/src/main/deb").toFile();
-    DebMaker maker = new DebMaker(new Quiet(), files, settings);
+    DebMaker maker = new DebMaker(new WarningsOnlyConsole(), files, settings);
     maker.setDeb(target.toFile());
     maker.setControl(control);
     maker.setResolver(new MapVariableResolver(Map.of("version", version(tree))));
@@ -119,10 +119,8 @@ final class DebianPackage {
     }
   }
 
-  /**
-   * Suppresses the library's per-file messages and prints only warnings.
-   */
-  private static final class Quiet implements Console {
+  /** Suppresses the library's per-file messages and prints only warnings. */
+  private static final class WarningsOnlyConsole implements Console {
 
     @Override
     public void debug(String message) {}

@@ -18,14 +18,14 @@ import java.util.zip.ZipFile;
 import org.apache.commons.io.FileUtils;
 
 /**
- * Builds the files that an image needs to run Java: a runtime without development tools, linked from the running JDK, and the system libraries that the runtime and the storage engines load.
+ * Builds the files that an image needs to run Java: a runtime without development tools, linked
+ * from the running JDK, and the system libraries that the runtime and the storage engines load.
+ *
  * @param scratch a working folder
  */
 record JavaRuntime(Path scratch) {
 
-  /**
-   * The modules that servers and operators' tools may use.
-   */
+  /** The modules that servers and operators' tools may use. */
   private static final String MODULES =
       "java.se,jdk.unsupported,jdk.management,jdk.naming.dns,jdk.zipfs,jdk.jfr,jdk.jcmd,jdk.net,"
           + "jdk.charsets,jdk.localedata,jdk.crypto.cryptoki";
@@ -33,9 +33,7 @@ record JavaRuntime(Path scratch) {
   /** A line of ldd, for example {@code libm.so.6 => /lib/x86_64-linux-gnu/libm.so.6 (0x0...)}. */
   private static final Pattern LIBRARY = Pattern.compile("(?m)^\\s*(?:\\S+ => )?(/\\S+) \\(0x");
 
-  /**
-   * Debian's copyright notices for those libraries, and the licence texts.
-   */
+  /** Debian's copyright notices for those libraries, and the licence texts. */
   private static final List<String> NOTICES =
       List.of(
           "doc/libc6/copyright",
@@ -47,9 +45,7 @@ record JavaRuntime(Path scratch) {
 
   private static final Pattern MISSING = Pattern.compile("(?m)^\\s*(\\S+) => not found");
 
-  /**
-   * Returns the architecture name used by container images.
-   */
+  /** Returns the architecture name used by container images. */
   static String architecture() {
     return isArm() ? "arm64" : "amd64";
   }
@@ -75,11 +71,13 @@ record JavaRuntime(Path scratch) {
   }
 
   /**
-   * Creates the AOT cache that halves the start time of an image's server; an installed server creates its own. The cache is valid only for files with their current timestamps and sizes.
+   * Creates the AOT cache that halves the start time of an image's server; an installed server
+   * creates its own. The cache is valid only for files with their current timestamps and sizes.
+   *
    * @param runtime the result of {@link #link}
    */
-  Path startCache(Installation installation, Path runtime) throws IOException {
-    for (Path folder : List.of(installation.folder(), runtime)) {
+  Path startCache(InstallationLayout installationLayout, Path runtime) throws IOException {
+    for (Path folder : List.of(installationLayout.folder(), runtime)) {
       try (Stream<Path> all = Files.walk(folder)) {
         for (Path file : all.filter(Files::isRegularFile).toList()) {
           Files.setLastModifiedTime(
@@ -88,7 +86,7 @@ record JavaRuntime(Path scratch) {
       }
     }
     Path cache = scratch.resolve("mq-server.aot");
-    Path lib = installation.folder().resolve("lib");
+    Path lib = installationLayout.folder().resolve("lib");
     String script =
         "ROOT=$1 JAVA_HOME=$2 SERVER_JAR=$3 START_CACHE=$4; . \"$1/mq.sh\"; prepare_start_cache"
             + " \"$4.log\"";
@@ -109,16 +107,18 @@ record JavaRuntime(Path scratch) {
   }
 
   /**
-   * Returns the C library and the other libraries that Java and RocksDB need, by their paths in an image.
+   * Returns the C library and the other libraries that Java and RocksDB need, by their paths in an
+   * image.
+   *
    * @throws IOException if this machine is not a Linux with glibc
    */
-  Map<String, Path> systemLibraries(Installation installation) throws IOException {
+  Map<String, Path> systemLibraries(InstallationLayout installationLayout) throws IOException {
     if (!Files.exists(Path.of("/usr/bin/ldd"))) {
       throw new IOException(
           "an image without a base gets the C library of this machine, which has no ldd: name an"
               + " image with --base, or leave the image out with --no-image");
     }
-    Path rocksdb = rocksdb(installation.folder().resolve("lib/lib"));
+    Path rocksdb = rocksdb(installationLayout.folder().resolve("lib/lib"));
     Path jvm = Path.of(System.getProperty("java.home"), "lib", "server", "libjvm.so");
     Map<String, Path> found = new TreeMap<>();
     for (Path user : List.of(rocksdb, jvm)) {
@@ -141,9 +141,7 @@ record JavaRuntime(Path scratch) {
     return found;
   }
 
-  /**
-   * Extracts RocksDB's native library from its jar.
-   */
+  /** Extracts RocksDB's native library from its jar. */
   private Path rocksdb(Path libraries) throws IOException {
     Path jar;
     try (Stream<Path> all = Files.list(libraries)) {

@@ -17,9 +17,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/**
- * The main class of {@code ./mq package}, which writes all installation packages.
- */
+/** The main class of {@code ./mq package}, which writes all installation packages. */
 @Command(
     name = "./mq package",
     description = "Writes the installation packages of the server into target/dist.",
@@ -39,7 +37,8 @@ public final class Packages implements Callable<Integer> {
       names = "--base",
       paramLabel = "TAR",
       description =
-          "Base image for the container image, as written by docker save or skopeo copy;" + " needs glibc. Default: no base, with the C library of this machine")
+          "Base image for the container image, as written by docker save or skopeo copy;"
+              + " needs glibc. Default: no base, with the C library of this machine")
   private @Nullable Path base;
 
   @Option(names = "--no-image", description = "Writes no container image")
@@ -73,27 +72,28 @@ public final class Packages implements Callable<Integer> {
     Path dist = target.resolve("dist");
     FileUtils.deleteDirectory(dist.toFile());
     Files.createDirectories(dist);
-    Installation installation = Installation.lay(sources, scratch.resolve("escrowmq"));
+    InstallationLayout installationLayout =
+        InstallationLayout.create(sources, scratch.resolve("escrowmq"));
     String name = "escrowmq-" + sources.version();
     List<Path> written = new ArrayList<>();
     written.add(dist.resolve(name + ".tar.gz"));
-    TarArchive.write(installation, name, written.getLast());
+    TarArchive.write(installationLayout, name, written.getLast());
     written.add(dist.resolve("escrowmq_" + DebianPackage.version(sources) + "_all.deb"));
-    DebianPackage.write(installation, scratch.resolve("deb"), written.getLast());
+    DebianPackage.write(installationLayout, scratch.resolve("deb"), written.getLast());
     if (!noImage) {
       written.add(dist.resolve(name + "-image.tar"));
       JavaRuntime runtime = new JavaRuntime(scratch.resolve("image"));
       Map<String, Path> system = new TreeMap<>();
       Path java = runtime.link();
       system.put(ContainerImage.RUNTIME, java);
-      system.put(ContainerImage.START_CACHE, runtime.startCache(installation, java));
+      system.put(ContainerImage.START_CACHE, runtime.startCache(installationLayout, java));
       if (base == null) {
-        system.putAll(runtime.systemLibraries(installation));
+        system.putAll(runtime.systemLibraries(installationLayout));
       }
-      ContainerImage.write(installation, base, system, scratch, written.getLast());
+      ContainerImage.write(installationLayout, base, system, scratch, written.getLast());
     }
-    written.add(dist.resolve(name + "-" + Contents.FILE));
-    Files.copy(installation.folder().resolve(Contents.FILE), written.getLast());
+    written.add(dist.resolve(name + "-" + BillOfMaterials.FILE));
+    Files.copy(installationLayout.folder().resolve(BillOfMaterials.FILE), written.getLast());
     Files.write(dist.resolve("SHA256SUMS"), sums(written));
     FileUtils.deleteDirectory(scratch.toFile());
     for (Path file : written) {
@@ -102,9 +102,7 @@ public final class Packages implements Callable<Integer> {
     return 0;
   }
 
-  /**
-   * Returns checksum lines in the format of sha256sum.
-   */
+  /** Returns checksum lines in the format of sha256sum. */
   private static List<String> sums(List<Path> files) throws IOException {
     List<String> lines = new ArrayList<>();
     for (Path file : files) {

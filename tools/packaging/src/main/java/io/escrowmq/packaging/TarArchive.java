@@ -13,7 +13,8 @@ import org.apache.commons.compress.compressors.gzip.GzipCompressorOutputStream;
 import org.apache.commons.compress.compressors.gzip.GzipParameters;
 
 /**
- * Writes an installation as a reproducible {@code .tar.gz}: the same files always produce the same bytes.
+ * Writes an installation as a reproducible {@code .tar.gz}: the same files always produce the same
+ * bytes.
  */
 final class TarArchive {
 
@@ -23,10 +24,9 @@ final class TarArchive {
 
   private TarArchive() {}
 
-  /**
-   * Writes the archive, which contains one top-level folder with the given name.
-   */
-  static void write(Installation installation, String name, Path target) throws IOException {
+  /** Writes the archive, which contains one top-level folder with the given name. */
+  static void write(InstallationLayout installationLayout, String name, Path target)
+      throws IOException {
     GzipParameters gzip = new GzipParameters();
     // The contents are mostly jars, which are already compressed, and different zlib versions
     // produce different output.
@@ -35,12 +35,12 @@ final class TarArchive {
         TarArchiveOutputStream tar =
             new TarArchiveOutputStream(new GzipCompressorOutputStream(file, gzip))) {
       tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
-      for (Path path : installation.files()) {
-        Path source = installation.folder().resolve(path);
+      for (Path path : installationLayout.files()) {
+        Path source = installationLayout.folder().resolve(path);
         TarArchiveEntry entry = new TarArchiveEntry(name + "/" + path);
         entry.setSize(Files.size(source));
         entry.setMode(mode(path));
-        entry.setModTime(Date.from(installation.tree().time()));
+        entry.setModTime(Date.from(installationLayout.tree().time()));
         entry.setIds(0, 0);
         entry.setNames("root", "root");
         tar.putArchiveEntry(entry);
@@ -51,9 +51,9 @@ final class TarArchive {
   }
 
   private static int mode(Path path) {
-    if (Installation.isSettings(path)) {
+    if (InstallationLayout.isSettings(path)) {
       return SETTINGS;
     }
-    return Installation.isProgram(path) ? PROGRAM : TEXT;
+    return InstallationLayout.isProgram(path) ? PROGRAM : TEXT;
   }
 }

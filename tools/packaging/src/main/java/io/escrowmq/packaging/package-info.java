@@ -1,5 +1,9 @@
 /**
- * Builds the installation packages of a server. <p>Start at {@link io.escrowmq.packaging.Packages}, which lays out one folder, {@link io.escrowmq.packaging.Installation}, and writes that folder as an archive, a Debian package and a container image.
+ * Builds the installation packages of a server.
+ *
+ * <p>Start at {@link io.escrowmq.packaging.Packages}, which lays out one folder, {@link
+ * io.escrowmq.packaging.InstallationLayout}, and writes that folder as an archive, a Debian package
+ * and a container image.
  */
 @NullMarked
 package io.escrowmq.packaging;

@@ -47,7 +47,7 @@ final class ContainerImageTest {
     SourceTree tree = new SourceTree(directory, "1.2.3", Instant.EPOCH);
     Path target = directory.resolve(name);
     ContainerImage.write(
-        new Installation(home, tree),
+        new InstallationLayout(home, tree),
         base,
         Map.of(ContainerImage.RUNTIME + "/bin/java", java),
         directory.resolve("scratch"),

@@ -44,7 +44,7 @@ final class TarArchiveIT {
     }
     Path target = directory.resolve(name + ".tar.gz");
     SourceTree tree = new SourceTree(directory, "1", TIME);
-    TarArchive.write(new Installation(folder, tree), "escrowmq-1", target);
+    TarArchive.write(new InstallationLayout(folder, tree), "escrowmq-1", target);
     return target;
   }
 }

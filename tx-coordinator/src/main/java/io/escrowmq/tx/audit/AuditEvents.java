@@ -5,20 +5,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.escrowmq.spi.protocol.transactions.AuditEvent;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.storage.Message;
-import io.escrowmq.tx.requests.Handle;
+import io.escrowmq.tx.requests.TxHandle;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Parses records of the audit trail. Missing strings are empty, and missing numbers are -1.
- */
+/** Parses records of the audit trail. Missing strings are empty, and missing numbers are -1. */
 public final class AuditEvents {
 
   private AuditEvents() {}
 
   /**
-   * Parses a message of the audit topic. The result does not include the offset of the transaction's message.
+   * Parses a message of the audit topic. The result does not include the offset of the
+   * transaction's message.
+   *
    * @throws IllegalArgumentException if the message is not an audit record
    */
   static AuditEvent of(Message message) {
@@ -28,7 +28,7 @@ public final class AuditEvents {
         message.queueOffset(),
         text(fields, "event"),
         number(fields, "at"),
-        Handle.parse(text(fields, "handle")).toString(),
+        TxHandle.parse(text(fields, "handle")).toString(),
         text(fields, "group"),
         text(fields, "key"),
         text(fields, "queue"),
@@ -40,9 +40,7 @@ public final class AuditEvents {
         fields);
   }
 
-  /**
-   * Returns a copy with the offset of the message that the decision made visible.
-   */
+  /** Returns a copy with the offset of the message that the decision made visible. */
   public static AuditEvent withOffset(AuditEvent event, long queueOffset) {
     return new AuditEvent(
         event.auditOffset(),
@@ -60,9 +58,7 @@ public final class AuditEvents {
         event.more());
   }
 
-  /**
-   * Whether any message of the transaction was for the topic.
-   */
+  /** Whether any message of the transaction was for the topic. */
   public static boolean isFor(AuditEvent event, String topic) {
     return topicOf(event.queue()).equals(topic)
         || (event.more().get("holds") instanceof List<?> holds
@@ -72,9 +68,7 @@ public final class AuditEvents {
                         && topicOf("" + fields.get("queue")).equals(topic)));
   }
 
-  /**
-   * Returns a numeric field that only some events have.
-   */
+  /** Returns a numeric field that only some events have. */
   public static long number(AuditEvent event, String field) {
     return number(event.more(), field);
   }

@@ -19,11 +19,12 @@ import org.slf4j.LoggerFactory;
 public record AuditReader(Storage storage) {
 
   private static final Logger log = LoggerFactory.getLogger(AuditReader.class);
-  private static final int PAGE = 256;
+  private static final int PAGE_SIZE = 256;
   private static final int PAGE_BYTES = 1 << 20;
 
   /**
-   * @param next the offset from which to continue: the next offset to read or, when reading backwards, the exclusive upper bound; empty at the end
+   * @param next the offset from which to continue: the next offset to read or, when reading
+   *     backwards, the exclusive upper bound; empty at the end
    */
   public record Page(List<AuditEvent> records, Optional<Long> next) {}
 
@@ -31,31 +32,30 @@ public record AuditReader(Storage storage) {
     return storage.log().bounds(AuditTrail.QUEUE);
   }
 
-  /**
-   * Returns the offset of the first record at or after the time, or the end offset.
-   */
+  /** Returns the offset of the first record at or after the time, or the end offset. */
   public long offsetAt(long timeMs) {
     return storage.log().offsetAt(AuditTrail.QUEUE, timeMs);
   }
 
   /**
    * Reads records from the offset on, oldest first.
+   *
    * @param endOffset the end, exclusive
-   * @param look the maximum number of records to scan, whether they match or not
+   * @param maxScanned the maximum number of records to scan, whether they match or not
    */
   public Page forward(
-      long fromOffset, long endOffset, int limit, int look, Predicate<AuditEvent> wanted) {
+      long fromOffset, long endOffset, int limit, int maxScanned, Predicate<AuditEvent> filter) {
     List<AuditEvent> found = new ArrayList<>();
     long at = Math.max(fromOffset, bounds().min());
-    long end = Math.min(endOffset, at + look);
+    long end = Math.min(endOffset, at + maxScanned);
     while (at < end) {
-      List<AuditEvent> page = read(at, (int) Math.min(PAGE, end - at));
+      List<AuditEvent> page = read(at, (int) Math.min(PAGE_SIZE, end - at));
       if (page.isEmpty()) {
         return new Page(found, Optional.empty());
       }
       for (AuditEvent record : page) {
         at = record.auditOffset() + 1;
-        if (wanted.test(record)) {
+        if (filter.test(record)) {
           found.add(record);
           if (found.size() == limit) {
             return new Page(found, at < endOffset ? Optional.of(at) : Optional.empty());
@@ -68,19 +68,20 @@ public record AuditReader(Storage storage) {
 
   /**
    * Reads records below the offset, newest first.
-   * @param look the maximum number of records to scan, whether they match or not
+   *
+   * @param maxScanned the maximum number of records to scan, whether they match or not
    */
   public Page backward(
-      long belowOffset, long minOffset, int limit, int look, Predicate<AuditEvent> wanted) {
+      long belowOffset, long minOffset, int limit, int maxScanned, Predicate<AuditEvent> filter) {
     List<AuditEvent> found = new ArrayList<>();
     long floor = Math.max(minOffset, bounds().min());
     long at = belowOffset;
-    long stop = Math.max(floor, belowOffset - look);
+    long stop = Math.max(floor, belowOffset - maxScanned);
     while (at > stop) {
-      List<AuditEvent> page = between(Math.max(stop, at - PAGE), at);
+      List<AuditEvent> page = between(Math.max(stop, at - PAGE_SIZE), at);
       for (AuditEvent record : page.reversed()) {
         at = record.auditOffset();
-        if (wanted.test(record)) {
+        if (filter.test(record)) {
           found.add(record);
           if (found.size() == limit) {
             return new Page(found, at > floor ? Optional.of(at) : Optional.empty());
@@ -94,21 +95,15 @@ public record AuditReader(Storage storage) {
     return new Page(found, at > floor ? Optional.of(at) : Optional.empty());
   }
 
-  /**
-   * One page of the records that a lookup found, newest first.
-   */
+  /** One page of the records that a lookup found, newest first. */
   public record Found(List<AuditEvent> records, Optional<Bytes> continuation) {}
 
-  /**
-   * Returns the records with the key, which is a handle or a message's unique key.
-   */
+  /** Returns the records with the key, which is a handle or a message's unique key. */
   public Found byKey(String key, int limit, Optional<Bytes> continuation) {
     return byKey(key, 0, Long.MAX_VALUE, limit, continuation);
   }
 
-  /**
-   * Returns the records with the key that were stored in the given millisecond, newest first.
-   */
+  /** Returns the records with the key that were stored in the given millisecond, newest first. */
   public List<AuditEvent> byKeyAt(String key, long storedAtMs, int limit) {
     return byKey(key, storedAtMs, storedAtMs, limit, Optional.empty()).records();
   }
@@ -121,7 +116,7 @@ public record AuditReader(Storage storage) {
                 new MessageIndex.Query(
                     AuditTrail.QUEUE.topic(),
                     MessageIndex.Field.KEY,
-                    AuditTrail.word(key),
+                    AuditTrail.sanitizeKey(key),
                     fromMs,
                     toMs,
                     limit,
@@ -131,9 +126,7 @@ public record AuditReader(Storage storage) {
     return new Found(records, answer.continuation());
   }
 
-  /**
-   * Reads all records of an offset range. A single read may end early at its byte limit.
-   */
+  /** Reads all records of an offset range. A single read may end early at its byte limit. */
   private List<AuditEvent> between(long from, long end) {
     List<AuditEvent> all = new ArrayList<>();
     long at = from;

@@ -9,7 +9,7 @@ import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.tx.requests.DecisionMaker;
-import io.escrowmq.tx.requests.Handle;
+import io.escrowmq.tx.requests.TxHandle;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -20,7 +20,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Builds the audit records of transactions. A record is an ordinary message on a system topic, written in the same atomic batch as the change that it describes. The body is one JSON object ({@code docs/formats/transaction-audit.md}), KEYS are the handle and the message's unique key, and the tag is the event.
+ * Builds the audit records of transactions. A record is an ordinary message on a system topic,
+ * written in the same atomic batch as the change that it describes. The body is one JSON object
+ * ({@code docs/formats/transaction-audit.md}), KEYS are the handle and the message's unique key,
+ * and the tag is the event.
  */
 public final class AuditTrail {
 
@@ -30,14 +33,10 @@ public final class AuditTrail {
 
   private AuditTrail() {}
 
-  /**
-   * The field with the message's keys, by which the record can also be found.
-   */
+  /** The field with the message's keys, by which the record can also be found. */
   public static final String KEYS = "keys";
 
-  /**
-   * The kind of event that an audit record describes.
-   */
+  /** The kind of event that an audit record describes. */
   public enum Event {
     DECIDED,
     CONFLICT,
@@ -49,10 +48,8 @@ public final class AuditTrail {
     RULES
   }
 
-  /**
-   * The handle in records that do not refer to a transaction.
-   */
-  private static final String NO_HANDLE = new Handle(0, 0).toString();
+  /** The handle in records that do not refer to a transaction. */
+  private static final String NO_HANDLE = new TxHandle(0, 0).toString();
 
   /**
    * @param before the previous overrides of the group or topic, as a JSON object
@@ -61,16 +58,15 @@ public final class AuditTrail {
   public record RuleChange(
       Scope scope, String name, String before, String after, String operator) {}
 
-  /**
-   * A field value that is already JSON.
-   */
+  /** A field value that is already JSON. */
   public record Json(String text) {}
 
   /** The fields that all events share. */
   public record Subject(String handle, String producerGroup, String uniqueKey, String queue) {}
 
   /**
-   * Returns the record of a rule change, with the operator, the time, and the old and new rules. KEYS is the name of the group or topic.
+   * Returns the record of a rule change, with the operator, the time, and the old and new rules.
+   * KEYS is the name of the group or topic.
    */
   public static Mutation.Append ruleChange(RuleChange change, long nowMs) {
     String group = change.scope() == Scope.GROUP ? change.name() : "";
@@ -81,7 +77,7 @@ public final class AuditTrail {
     more.put("after", new Json(change.after()));
     return record(
         Event.RULES,
-        word(change.name()),
+        sanitizeKey(change.name()),
         nowMs,
         body(
             Event.RULES,
@@ -94,15 +90,18 @@ public final class AuditTrail {
   public static Mutation.Append append(
       Event event, Subject subject, DecisionMaker decider, long nowMs, Map<String, Object> more) {
     String handle = subject.handle();
-    String keys = subject.uniqueKey().isEmpty() ? handle : handle + " " + word(subject.uniqueKey());
+    String keys =
+        subject.uniqueKey().isEmpty() ? handle : handle + " " + sanitizeKey(subject.uniqueKey());
     if (more.get(KEYS) instanceof List<?> words) {
-      keys += words.stream().map(it -> " " + word(it.toString())).collect(Collectors.joining());
+      keys +=
+          words.stream().map(it -> " " + sanitizeKey(it.toString())).collect(Collectors.joining());
     }
     return record(event, keys, nowMs, body(event, subject, decider, nowMs, more));
   }
 
   /**
-   * Runs for every decision, so it avoids an intermediate map and appends each field name as one literal.
+   * Runs for every decision, so it avoids an intermediate map and appends each field name as one
+   * literal.
    */
   private static String body(
       Event event, Subject subject, DecisionMaker decider, long nowMs, Map<String, Object> more) {
@@ -141,9 +140,10 @@ public final class AuditTrail {
   }
 
   /**
-   * Replaces spaces and control characters, because property values and the entries of KEYS may contain neither spaces nor the separators of the properties' text form.
+   * Replaces spaces and control characters, because property values and the entries of KEYS may
+   * contain neither spaces nor the separators of the properties' text form.
    */
-  public static String word(String text) {
+  public static String sanitizeKey(String text) {
     int plain = 0;
     while (plain < text.length() && text.charAt(plain) > ' ') {
       plain++;
@@ -156,9 +156,7 @@ public final class AuditTrail {
     return out.toString();
   }
 
-  /**
-   * Writes a JSON object of strings, numbers, booleans, lists and nested objects.
-   */
+  /** Writes a JSON object of strings, numbers, booleans, lists and nested objects. */
   public static String json(Map<String, ?> fields) {
     StringBuilder out = new StringBuilder(256).append('{');
     fields.forEach((name, value) -> {

@@ -6,59 +6,65 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The channel for check-backs to producers, which the broker implements. Thread-safe. When a producer connects or announces its group, the broker calls {@code TransactionCoordinator.memberArrived}.
+ * The channel for check-backs to producers, which the broker implements. Thread-safe. When a
+ * producer connects or announces its group, the broker calls {@code
+ * TransactionCoordinator.memberArrived}.
  */
 public interface CheckChannel {
 
-  /**
-   * Whether an instance of the producer group is currently connected. Cheap, and never blocks.
-   */
+  /** Whether an instance of the producer group is currently connected. Cheap, and never blocks. */
   boolean reachable(String producerGroup);
 
   /**
-   * Sends the check-back to one live member of the group. Does not wait for the response, which arrives as a {@link DecisionRequest} of kind {@link DecisionMaker.Kind#CHECK_ANSWER}. <p>The member is {@link Question#preferredClientId()} if that client is connected and is not the one to avoid; otherwise any other member, round-robin. The client to avoid is used only if it is the only member.
-   * @return {@link Asked.Written} once the check-back was written to the connection, {@link Asked.Busy} if every member has reached its rate limit, {@link Asked.NotWritten} if there was no connection or the write failed. An exceptional completion is logged and treated as not written.
+   * Sends the check-back to one live member of the group. Does not wait for the response, which
+   * arrives as a {@link DecisionRequest} of kind {@link DecisionMaker.Kind#CHECK_ANSWER}.
+   *
+   * <p>The member is {@link CheckRequest#preferredClientId()} if that client is connected and is
+   * not the one to avoid; otherwise any other member, round-robin. The client to avoid is used only
+   * if it is the only member.
+   *
+   * @return {@link CheckSendResult.Written} once the check-back was written to the connection,
+   *     {@link CheckSendResult.Busy} if every member has reached its rate limit, {@link
+   *     CheckSendResult.NotWritten} if there was no connection or the write failed. An exceptional
+   *     completion is logged and treated as not written.
    */
-  CompletionStage<Asked> ask(Question question);
+  CompletionStage<CheckSendResult> ask(CheckRequest checkRequest);
 
   /**
    * A check-back request for one transaction.
+   *
    * @param message the held message as it would become visible
    * @param attempt the number of the attempt; 1 for the first check-back that reaches a producer
    * @param preferredClientId the instance that sent the half message
    * @param avoidClientId an instance that received a check-back and did not respond
    */
-  record Question(
-      Handle handle,
+  record CheckRequest(
+      TxHandle handle,
       String producerGroup,
       Message message,
       int attempt,
       String preferredClientId,
       Optional<String> avoidClientId) {}
 
-  /**
-   * The result of sending a check-back.
-   */
-  sealed interface Asked {
+  /** The result of sending a check-back. */
+  sealed interface CheckSendResult {
+
+    /** The check-back was written to a live connection of this instance. Counts as an attempt. */
+    record Written(String clientId) implements CheckSendResult {}
 
     /**
-     * The check-back was written to a live connection of this instance. Counts as an attempt.
+     * Counts as written, and the recipient requests that the next check-back wait for the given
+     * time.
      */
-    record Written(String clientId) implements Asked {}
+    record Later(String clientId, Duration after) implements CheckSendResult {}
 
     /**
-     * Counts as written, and the recipient requests that the next check-back wait for the given time.
+     * All connected members have reached their rate limit. Does not count as an attempt, and is
+     * retried soon.
      */
-    record Later(String clientId, Duration after) implements Asked {}
+    record Busy() implements CheckSendResult {}
 
-    /**
-     * All connected members have reached their rate limit. Does not count as an attempt, and is retried soon.
-     */
-    record Busy() implements Asked {}
-
-    /**
-     * No member received the check-back. Does not count as an attempt.
-     */
-    record NotWritten() implements Asked {}
+    /** No member received the check-back. Does not count as an attempt. */
+    record NotWritten() implements CheckSendResult {}
   }
 }

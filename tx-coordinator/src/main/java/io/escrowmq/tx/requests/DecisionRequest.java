@@ -9,15 +9,20 @@ import java.util.SortedSet;
 
 /**
  * A request from any source to decide a single-message or multi-message transaction.
- * @param producerGroup compared with the group that began the transaction, except for {@link DecisionMaker.Kind#OPERATOR} and {@link DecisionMaker.Kind#POLICY}
+ *
+ * @param producerGroup compared with the group that began the transaction, except for {@link
+ *     DecisionMaker.Kind#OPERATOR} and {@link DecisionMaker.Kind#POLICY}
  * @param decision empty if the producer does not know the outcome yet
- * @param named for a multi-message commit, the sequence numbers of the messages that become visible; all of them must have been added, and any other added messages are discarded. If empty, all added messages are committed. Ignored for a rollback
+ * @param named for a multi-message commit, the sequence numbers of the messages that become
+ *     visible; all of them must have been added, and any other added messages are discarded. If
+ *     empty, all added messages are committed. Ignored for a rollback
  * @param decider the originator of the decision
  * @param awaited false if no caller waits for the outcome, so that the store may delay the write
- * @param approval the permission check, which runs before anything else; empty for callers that may decide any transaction
+ * @param approval the permission check, which runs before anything else; empty for callers that may
+ *     decide any transaction
  */
 public record DecisionRequest(
-    Handle handle,
+    TxHandle handle,
     String producerGroup,
     Optional<Decision> decision,
     Optional<SortedSet<Integer>> named,
@@ -28,13 +33,11 @@ public record DecisionRequest(
   private static final Optional<Decision> COMMIT = Optional.of(Decision.COMMIT);
   private static final Optional<Decision> ROLLBACK = Optional.of(Decision.ROLLBACK);
 
-  /**
-   * Creates the request of a caller that may decide any transaction and waits for the outcome.
-   */
+  /** Creates the request of a caller that may decide any transaction and waits for the outcome. */
   public DecisionRequest(
-      Handle handle, String producerGroup, Decision decision, DecisionMaker decider) {
+      TxHandle txHandle, String producerGroup, Decision decision, DecisionMaker decider) {
     this(
-        handle,
+        txHandle,
         producerGroup,
         Optional.of(decision),
         Optional.empty(),
@@ -44,28 +47,27 @@ public record DecisionRequest(
   }
 
   /**
-   * Converts a producer's END request for a half message. Both numbers of its handle must be 0 or greater.
+   * Converts a producer's END request for a half message. Both numbers of its handle must be 0 or
+   * greater.
    */
   public static DecisionRequest of(
       TransactionServices.EndRequest request, Optional<Approval> approval) {
     return new DecisionRequest(
-        new Handle(request.handle().commitLogOffset(), request.handle().queueOffset()),
+        new TxHandle(request.handle().commitLogOffset(), request.handle().queueOffset()),
         request.producerGroup(),
-        meant(request.decision()),
+        fromProducerDecision(request.decision()),
         Optional.empty(),
         DecisionMaker.member(request.clientId(), request.producerGroup(), request.fromCheck()),
         request.awaited(),
         approval);
   }
 
-  /**
-   * Converts a producer's END request for a multi-message transaction.
-   */
-  public static DecisionRequest of(Handle transaction, JointServices.EndRequest request) {
+  /** Converts a producer's END request for a multi-message transaction. */
+  public static DecisionRequest of(TxHandle transaction, JointServices.EndRequest request) {
     return new DecisionRequest(
         transaction,
         request.producerGroup(),
-        meant(request.decision()),
+        fromProducerDecision(request.decision()),
         request.named(),
         DecisionMaker.member(request.clientId(), request.producerGroup(), request.fromCheck()),
         true,
@@ -75,8 +77,9 @@ public record DecisionRequest(
   /**
    * Converts a producer's decision. Returns empty if the producer does not know the outcome yet.
    */
-  public static Optional<Decision> meant(TransactionServices.Decision word) {
-    return switch (word) {
+  public static Optional<Decision> fromProducerDecision(
+      TransactionServices.Decision producerDecision) {
+    return switch (producerDecision) {
       case COMMIT -> COMMIT;
       case ROLLBACK -> ROLLBACK;
       case UNKNOWN -> Optional.empty();

@@ -10,33 +10,36 @@ import java.util.function.Function;
 
 /**
  * A message to hold until its transaction is decided.
- * @param producerGroup the group that may decide the transaction and receives its check-backs; 1 to 255 bytes of UTF-8
+ *
+ * @param producerGroup the group that may decide the transaction and receives its check-backs; 1 to
+ *     255 bytes of UTF-8
  * @param clientId the connected instance that sends the message, which gets check-backs first
  * @param queue the queue in which the message appears when it is committed
- * @param uniqueKey the UNIQ_KEY property, which together with group, topic and body lets a retried send find the first one; if empty, every send is a separate transaction
+ * @param uniqueKey the UNIQ_KEY property, which together with group, topic and body lets a retried
+ *     send find the first one; if empty, every send is a separate transaction
  * @param body the fingerprint of the body, by which a retried send is recognized
- * @param immunity overrides the policy's first delay for this message; capped at {@link #MAX_IMMUNITY}
- * @param deliverAtMs the earliest time of visibility after the commit, in milliseconds since the epoch; 0 for immediately
- * @param encode builds the complete message for a handle, as consumers will see it (real topic and queue, commit system flag). Called once for each incarnation that is tried. The result's topic and queue equal {@code queue}.
+ * @param immunity overrides the policy's first delay for this message; capped at {@link
+ *     #MAX_IMMUNITY}
+ * @param deliverAtMs the earliest time of visibility after the commit, in milliseconds since the
+ *     epoch; 0 for immediately
+ * @param encode builds the complete message for a handle, as consumers will see it (real topic and
+ *     queue, commit system flag). Called once for each incarnation that is tried. The result's
+ *     topic and queue equal {@code queue}.
  */
 public record HalfMessage(
     String producerGroup,
     String clientId,
     QueueId queue,
     Optional<String> uniqueKey,
-    BodyMark body,
+    BodyFingerprint body,
     Optional<Duration> immunity,
     long deliverAtMs,
-    Function<Handle, Message> encode) {
+    Function<TxHandle, Message> encode) {
 
-  /**
-   * The maximum length of a producer group, in UTF-8 bytes.
-   */
+  /** The maximum length of a producer group, in UTF-8 bytes. */
   public static final int MAX_GROUP_BYTES = 255;
 
-  /**
-   * The maximum delay before the first check-back that a message may request.
-   */
+  /** The maximum delay before the first check-back that a message may request. */
   public static final Duration MAX_IMMUNITY = Duration.ofDays(7);
 
   public HalfMessage {

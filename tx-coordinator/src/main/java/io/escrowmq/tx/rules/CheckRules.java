@@ -7,12 +7,17 @@ import java.util.Optional;
 
 /**
  * The check-back schedule of one transaction, and the action if it is never decided.
- * @param first the delay from the half message to the first check-back, unless the message overrides it
+ *
+ * @param first the delay from the half message to the first check-back, unless the message
+ *     overrides it
  * @param interval the interval between the first and the second check-back
- * @param backoffPercent each further interval as a percentage of the previous one, {@link #NO_BACKOFF} to 1000
+ * @param backoffPercent each further interval as a percentage of the previous one, {@link
+ *     #NO_BACKOFF} to 1000
  * @param maxInterval the upper bound of an interval, unless {@code interval} is longer
- * @param jitterPercent the maximum percentage by which each interval is lengthened or shortened, 0 to 50
- * @param limit the number of check-backs that reach a producer before the transaction is given up; 0 for no limit
+ * @param jitterPercent the maximum percentage by which each interval is lengthened or shortened, 0
+ *     to 50
+ * @param limit the number of check-backs that reach a producer before the transaction is given up;
+ *     0 for no limit
  * @param maxAge the age at which the transaction is given up
  * @param onGiveUp the action on giving up
  */
@@ -32,10 +37,11 @@ public record CheckRules(
   private static final int MAX_BACKOFF = 1000;
   private static final int MAX_JITTER = 50;
   private static final double PERCENT = 100;
-  private static final Duration LONGEST = Duration.ofDays(3650);
+  private static final Duration MAX_DURATION = Duration.ofDays(3650);
 
   /**
-   * RocketMQ's schedule: after 6 s, then every 30 s, 15 times, for at most 72 h. Unlike in RocketMQ, the transaction is then parked.
+   * RocketMQ's schedule: after 6 s, then every 30 s, 15 times, for at most 72 h. Unlike in
+   * RocketMQ, the transaction is then parked.
    */
   public static final CheckRules DEFAULT =
       new CheckRules(
@@ -48,16 +54,12 @@ public record CheckRules(
           Duration.ofDays(3),
           OnGiveUp.PARK);
 
-  /**
-   * Returns rules without backoff and jitter that end with parking.
-   */
+  /** Returns rules without backoff and jitter that end with parking. */
   public static CheckRules regular(Duration first, Duration interval, int limit, Duration maxAge) {
     return new CheckRules(first, interval, NO_BACKOFF, interval, 0, limit, maxAge, OnGiveUp.PARK);
   }
 
-  /**
-   * Returns a copy that ends with parking.
-   */
+  /** Returns a copy that ends with parking. */
   public CheckRules parking() {
     return onGiveUp == OnGiveUp.PARK
         ? this
@@ -74,23 +76,22 @@ public record CheckRules(
 
   /**
    * Returns these rules with the overrides of a narrower scope.
+   *
    * @throws IllegalArgumentException if a value is out of its range
    */
-  public CheckRules changedBy(Rules wishes) {
+  public CheckRules changedBy(Rules overrides) {
     return new CheckRules(
-        wishes.first().orElse(first),
-        wishes.interval().orElse(interval),
-        wishes.backoffPercent().orElse(backoffPercent),
-        wishes.maxInterval().orElse(maxInterval),
-        wishes.jitterPercent().orElse(jitterPercent),
-        wishes.limit().orElse(limit),
-        wishes.maxAge().orElse(maxAge),
-        wishes.onGiveUp().orElse(onGiveUp));
+        overrides.first().orElse(first),
+        overrides.interval().orElse(interval),
+        overrides.backoffPercent().orElse(backoffPercent),
+        overrides.maxInterval().orElse(maxInterval),
+        overrides.jitterPercent().orElse(jitterPercent),
+        overrides.limit().orElse(limit),
+        overrides.maxAge().orElse(maxAge),
+        overrides.onGiveUp().orElse(onGiveUp));
   }
 
-  /**
-   * Returns the rules in the form for operators, with every field set.
-   */
+  /** Returns the rules in the form for operators, with every field set. */
   public Rules rules() {
     return new Rules(
         Optional.of(first),
@@ -116,7 +117,9 @@ public record CheckRules(
 
   /**
    * Returns the delay until the next check-back.
-   * @param attempts the number of check-backs that reached a producer, including this one; at least 1
+   *
+   * @param attempts the number of check-backs that reached a producer, including this one; at least
+   *     1
    * @param seed the seed of the jitter; the same seed and attempt give the same delay
    */
   public long delayAfterMs(int attempts, long seed) {
@@ -127,9 +130,7 @@ public record CheckRules(
     return Math.max(1, Math.round(delayMs * (1 + share)));
   }
 
-  /**
-   * Returns a pseudorandom number from -1 to 1 (the finalizer of SplitMix64).
-   */
+  /** Returns a pseudorandom number from -1 to 1 (the finalizer of SplitMix64). */
   private static double unit(long seed) {
     long z = seed * 0x9E3779B97F4A7C15L;
     z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
@@ -138,10 +139,18 @@ public record CheckRules(
     return (z >> 11) * 0x1.0p-52;
   }
 
-  static void requireDuration(String name, Duration value, boolean zero) {
-    if (value.isNegative() || (!zero && value.isZero()) || value.compareTo(LONGEST) > 0) {
+  static void requireDuration(String name, Duration value, boolean zeroAllowed) {
+    if (value.isNegative()
+        || (!zeroAllowed && value.isZero())
+        || value.compareTo(MAX_DURATION) > 0) {
       throw new IllegalArgumentException(
-          name + " must be " + (zero ? "0" : "above 0") + " to " + LONGEST + ": " + value);
+          name
+              + " must be "
+              + (zeroAllowed ? "0" : "above 0")
+              + " to "
+              + MAX_DURATION
+              + ": "
+              + value);
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.Optional;
 
 /**
  * One message's overrides of the rules of its topic, group and cluster; -1 means no override.
+ *
  * @param intervalSeconds the interval between check-backs
  * @param limit the number of check-backs before the transaction is given up; 0 for no limit
  * @param maxAgeSeconds the age at which the transaction is given up
@@ -19,18 +20,17 @@ public record MessageRules(int intervalSeconds, int limit, int maxAgeSeconds) {
   public static final String LIMIT = "EMQ_CHECK_LIMIT";
   public static final String MAX_AGE = "EMQ_CHECK_MAX_AGE_IN_SECONDS";
 
-  /**
-   * The common prefix of the names above, for a fast check: most messages have none of them.
-   */
-  private static final String COMMON = "EMQ_CHECK_";
+  /** The common prefix of the names above, for a fast check: most messages have none of them. */
+  private static final String PROPERTY_PREFIX = "EMQ_CHECK_";
 
   private static final int MAX_SECONDS = (int) Duration.ofDays(3650).toSeconds();
 
   /**
-   * Reads the overrides from the message's properties. Values that are not numbers in range are ignored.
+   * Reads the overrides from the message's properties. Values that are not numbers in range are
+   * ignored.
    */
   public static MessageRules of(Message message) {
-    if (!message.propertiesText().contains(COMMON)) {
+    if (!message.propertiesText().contains(PROPERTY_PREFIX)) {
       return NONE;
     }
     return new MessageRules(

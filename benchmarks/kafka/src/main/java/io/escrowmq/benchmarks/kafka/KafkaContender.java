@@ -35,13 +35,14 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * The Kafka side of the comparison: one process that is both broker and controller, on the loopback address.
+ * The Kafka side of the comparison: one process that is both broker and controller, on the loopback
+ * address.
  */
 final class KafkaContender implements Contender {
   private static final String HOST = "127.0.0.1";
   private static final String LIBRARIES =
       "kafka-(streams|clients)|rocksdb|lz4|zstd|snappy|jackson-(core|databind|annotations)|slf4j-api|logback-";
-  private static final Duration START_PATIENCE = Duration.ofMinutes(3);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
 
   private final Conditions conditions;
   private final List<String> tuning = new ArrayList<>(KafkaSettings.BROKER);
@@ -91,7 +92,7 @@ final class KafkaContender implements Contender {
     Path log = conditions.folder().resolve("server.log");
     Process process =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-    long deadline = System.nanoTime() + START_PATIENCE.toNanos();
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     while (!Files.readString(log, ISO_8859_1).contains(KafkaBroker.STARTED)) {
       if (process.waitFor(Duration.ofMillis(100)) || System.nanoTime() - deadline > 0) {
         process.destroyForcibly();
@@ -152,7 +153,7 @@ final class KafkaContender implements Contender {
   @Override
   public void createTopic(String topic) throws ExecutionException, InterruptedException {
     admin.createTopics(List.of(new NewTopic(topic, conditions.queues(), (short) 1))).all().get();
-    long deadline = System.nanoTime() + START_PATIENCE.toNanos();
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     while (!hasLeaders(topic)) {
       if (broker.waitFor(Duration.ofMillis(20)) || System.nanoTime() - deadline > 0) {
         throw new IllegalStateException("the Kafka broker does not serve the topic " + topic);
@@ -161,7 +162,8 @@ final class KafkaContender implements Contender {
   }
 
   /**
-   * Returns whether the broker serves all partitions. It learns of a topic shortly after the controller has created it.
+   * Returns whether the broker serves all partitions. It learns of a topic shortly after the
+   * controller has created it.
    */
   private boolean hasLeaders(String topic) throws ExecutionException, InterruptedException {
     try {

@@ -15,10 +15,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * A thread that reads the results of a job. It does not join a consumer group, which saves Kafka some work.
+ * A thread that reads the results of a job. It does not join a consumer group, which saves Kafka
+ * some work.
  */
 final class KafkaReader implements AutoCloseable {
-  private static final Duration LOOK = Duration.ofMillis(100);
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
 
   private final Thread thread;
   private volatile boolean closed;
@@ -37,14 +38,14 @@ final class KafkaReader implements AutoCloseable {
   private void read(KafkaConsumer<byte[], byte[]> consumer, Job.Shape shape, Results results) {
     try (consumer) {
       while (!closed) {
-        consumer.poll(LOOK).forEach(result -> tell(shape, result, results));
+        consumer.poll(POLL_TIMEOUT).forEach(result -> reportResult(shape, result, results));
       }
     } catch (RuntimeException e) {
       results.failed(e);
     }
   }
 
-  private static void tell(
+  private static void reportResult(
       Job.Shape shape, ConsumerRecord<byte[], byte[]> result, Results results) {
     byte[] key = result.key();
     switch (shape) {
@@ -56,9 +57,7 @@ final class KafkaReader implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the trailing long, which is a count or the window start that follows a key.
-   */
+  /** Returns the trailing long, which is a count or the window start that follows a key. */
   private static long last(byte[] bytes) {
     return ByteBuffer.wrap(bytes).getLong(bytes.length - Long.BYTES);
   }

@@ -18,7 +18,9 @@ import java.util.Optional;
 import java.util.zip.InflaterInputStream;
 
 /**
- * A message in the format in which brokers store and deliver it; see {@code docs/formats/remoting.md}.
+ * A message in the format in which brokers store and deliver it; see {@code
+ * docs/formats/remoting.md}.
+ *
  * @param earlierAttempts the number of previous deliveries to the group
  * @param body the body as stored, possibly compressed; a view of the frame
  * @param bytes the whole encoded message; also a view
@@ -34,19 +36,15 @@ public record StoredMessage(
     String properties,
     ByteBuffer bytes) {
 
-  /**
-   * A body that decompresses to more than this size is rejected.
-   */
-  public static final int MOST_UNPACKED_BYTES = 64 << 20;
+  /** A body that decompresses to more than this size is rejected. */
+  public static final int MAX_DECOMPRESSED_BYTES = 64 << 20;
 
   private static final int MAGIC_OF_LONG_TOPICS = 0xDAA320AB;
   private static final int POSITION_AT = 28;
   private static final int SYSTEM_FLAG_AT = 36;
   private static final int BORN_HOST_AT = 48;
 
-  /**
-   * The size of the fields before the body length, if both hosts are IPv4.
-   */
+  /** The size of the fields before the body length, if both hosts are IPv4. */
   private static final int HEAD_BYTES = 84;
 
   private static final int COMPRESSED = 0x1;
@@ -57,6 +55,7 @@ public record StoredMessage(
 
   /**
    * Decodes the messages in a response body.
+   *
    * @throws IllegalArgumentException if the lengths are inconsistent
    */
   public static List<StoredMessage> allOf(ByteBuffer bytes) {
@@ -64,7 +63,7 @@ public record StoredMessage(
     List<StoredMessage> all = new ArrayList<>();
     try {
       while (in.hasRemaining()) {
-        all.add(of(Frames.take(in, in.duplicate().getInt())));
+        all.add(of(ClientFrameCodec.take(in, in.duplicate().getInt())));
       }
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("message " + all.size() + " is cut off", e);
@@ -73,7 +72,8 @@ public record StoredMessage(
   }
 
   /**
-   * Creates a message that was never stored, such as a reply. The message has no position and no hosts.
+   * Creates a message that was never stored, such as a reply. The message has no position and no
+   * hosts.
    */
   public static StoredMessage unstored(
       String topic, ByteBuffer body, String properties, int systemFlag, long bornMs) {
@@ -92,75 +92,69 @@ public record StoredMessage(
 
   private static StoredMessage of(ByteBuffer bytes) {
     ByteBuffer in = bytes.duplicate();
-    Frames.skip(in, Integer.BYTES); // size
+    ClientFrameCodec.skip(in, Integer.BYTES); // size
     int magic = in.getInt();
-    Frames.skip(in, Integer.BYTES); // checksum
+    ClientFrameCodec.skip(in, Integer.BYTES); // checksum
     int queue = in.getInt();
-    Frames.skip(in, Integer.BYTES); // flag
+    ClientFrameCodec.skip(in, Integer.BYTES); // flag
     long offset = in.getLong();
-    Frames.skip(in, Long.BYTES); // position
+    ClientFrameCodec.skip(in, Long.BYTES); // position
     int systemFlag = in.getInt();
     long bornMs = in.getLong();
-    Frames.skip(
+    ClientFrameCodec.skip(
         in,
         hostBytes(systemFlag & BORN_HOST_V6) + Long.BYTES + hostBytes(systemFlag & STORE_HOST_V6));
     int earlierAttempts = in.getInt();
-    Frames.skip(in, Long.BYTES); // transaction handle
-    ByteBuffer body = Frames.take(in, in.getInt());
+    ClientFrameCodec.skip(in, Long.BYTES); // transaction handle
+    ByteBuffer body = ClientFrameCodec.take(in, in.getInt());
     String topic =
-        Frames.text(
+        ClientFrameCodec.text(
             in, magic == MAGIC_OF_LONG_TOPICS ? in.getShort() : Byte.toUnsignedInt(in.get()));
-    String properties = Frames.text(in, Short.toUnsignedInt(in.getShort()));
+    String properties = ClientFrameCodec.text(in, Short.toUnsignedInt(in.getShort()));
     return new StoredMessage(
         topic, queue, offset, systemFlag, bornMs, earlierAttempts, body, properties, bytes);
   }
 
-  /**
-   * Returns a copy with the given number of earlier attempts.
-   */
-  public StoredMessage after(int attempts) {
+  /** Returns a copy with the given number of earlier attempts. */
+  public StoredMessage withAttempts(int attempts) {
     return new StoredMessage(
         topic, queue, offset, systemFlag, bornMs, attempts, body, properties, bytes);
   }
 
-  /**
-   * Returns a property's value.
-   */
+  /** Returns a property's value. */
   public Optional<String> property(String name) {
-    return Properties.find(properties, name);
+    return PropertyCodec.find(properties, name);
   }
 
-  /**
-   * Returns the id assigned by the producer, or the {@link #placeId} if there is none.
-   */
+  /** Returns the id assigned by the producer, or the {@link #offsetId} if there is none. */
   public String id() {
-    return property(Properties.ID).orElseGet(this::placeId);
+    return property(PropertyCodec.ID).orElseGet(this::offsetId);
   }
 
   /**
    * Returns the offset id, which encodes the store host and the position as official clients do.
    */
-  String placeId() {
+  String offsetId() {
     HexFormat hex = HexFormat.of().withUpperCase();
     int from = bytes.arrayOffset() + storeHostAt();
     return hex.formatHex(bytes.array(), from, from + hostBytes(systemFlag & STORE_HOST_V6))
         + hex.toHexDigits(position());
   }
 
-  /**
-   * Returns the compression bits of the system flag.
-   */
+  /** Returns the compression bits of the system flag. */
   int compression() {
     return systemFlag & (COMPRESSED | COMPRESSION);
   }
 
   /**
-   * Like {@link #unpack}, but also decompresses LZ4 and Zstandard if the official client is on the class path.
+   * Like {@link #decompress}, but also decompresses LZ4 and Zstandard if the official client is on
+   * the class path.
+   *
    * @throws IllegalStateException if the body cannot be decompressed
    */
-  public byte[] unpackedByAnyMeans() {
-    if (isOurs(systemFlag)) {
-      return unpack(body, systemFlag);
+  public byte[] decompressWithAnyCodec() {
+    if (isSupportedCodec(systemFlag)) {
+      return decompress(body, systemFlag);
     }
     try {
       Object decoded =
@@ -178,35 +172,27 @@ public record StoredMessage(
     }
   }
 
-  private static boolean isOurs(int systemFlag) {
+  private static boolean isSupportedCodec(int systemFlag) {
     int kind = systemFlag & COMPRESSION;
     return (systemFlag & COMPRESSED) == 0 || kind == 0 || kind == ZLIB;
   }
 
-  /**
-   * Returns the message's position in the broker's store.
-   */
+  /** Returns the message's position in the broker's store. */
   public long position() {
     return bytes.getLong(POSITION_AT);
   }
 
-  /**
-   * Returns the time at which the broker stored the message.
-   */
+  /** Returns the time at which the broker stored the message. */
   public long storeMs() {
     return bytes.getLong(storeHostAt() - Long.BYTES);
   }
 
-  /**
-   * Returns the producer's address.
-   */
+  /** Returns the producer's address. */
   public InetSocketAddress bornHost() {
     return host(BORN_HOST_AT, systemFlag & BORN_HOST_V6);
   }
 
-  /**
-   * Returns the broker's address.
-   */
+  /** Returns the broker's address. */
   public InetSocketAddress storeHost() {
     return host(storeHostAt(), systemFlag & STORE_HOST_V6);
   }
@@ -232,26 +218,28 @@ public record StoredMessage(
   }
 
   /**
-   * Returns a copy of the body, decompressed if necessary. Official producers compress bodies of 4 KiB or more.
+   * Returns a copy of the body, decompressed if necessary. Official producers compress bodies of 4
+   * KiB or more.
+   *
    * @throws IllegalStateException if the body cannot be decompressed
    */
-  public static byte[] unpack(ByteBuffer body, int systemFlag) {
+  public static byte[] decompress(ByteBuffer body, int systemFlag) {
     int from = body.arrayOffset() + body.position();
     if ((systemFlag & COMPRESSED) == 0) {
       return Arrays.copyOfRange(body.array(), from, from + body.remaining());
     }
-    if (!isOurs(systemFlag)) {
+    if (!isSupportedCodec(systemFlag)) {
       throw new IllegalStateException(
           "the body is compressed with LZ4 or Zstandard, and this client has only zlib. Have its"
               + " producer use ZLIB, or receive it with the official client");
     }
     try (InputStream in =
         new InflaterInputStream(new ByteArrayInputStream(body.array(), from, body.remaining()))) {
-      byte[] unpacked = in.readNBytes(MOST_UNPACKED_BYTES);
+      byte[] decompressed = in.readNBytes(MAX_DECOMPRESSED_BYTES);
       if (in.read() >= 0) {
         throw new IllegalStateException("the body has more than 64 MiB when it is decompressed");
       }
-      return unpacked;
+      return decompressed;
     } catch (IOException e) {
       throw new IllegalStateException("the body is marked as compressed, and is damaged: " + e, e);
     }

@@ -40,16 +40,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the process-wide TLS configuration of the official client, which consists of system properties such as {@code tls.enable} (source: {@code TlsSystemConfig} and {@code TlsHelper} of Apache RocketMQ 5.x). Used by the libraries that applications configure in the same way. As in the official client, host names are not verified.
+ * Reads the process-wide TLS configuration of the official client, which consists of system
+ * properties such as {@code tls.enable} (source: {@code TlsSystemConfig} and {@code TlsHelper} of
+ * Apache RocketMQ 5.x). Used by the libraries that applications configure in the same way. As in
+ * the official client, host names are not verified.
  */
 public final class SystemTls {
 
   private static final Logger log = LoggerFactory.getLogger(SystemTls.class);
 
   /**
-   * This class copies the system properties once into static fields, which applications may also set.
+   * This class copies the system properties once into static fields, which applications may also
+   * set.
    */
-  private static final String OFFICIAL = "org.apache.rocketmq.remoting.netty.TlsSystemConfig";
+  private static final String OFFICIAL_CONFIG_CLASS =
+      "org.apache.rocketmq.remoting.netty.TlsSystemConfig";
 
   private static final Pattern KEY =
       Pattern.compile("-----BEGIN (ENCRYPTED )?PRIVATE KEY-----([^-]+)-");
@@ -65,12 +70,12 @@ public final class SystemTls {
 
     private final String property;
     private final String field;
-    private final String otherwise;
+    private final String defaultValue;
 
-    Setting(String property, String field, String otherwise) {
+    Setting(String property, String field, String defaultValue) {
       this.property = property;
       this.field = field;
-      this.otherwise = otherwise;
+      this.defaultValue = defaultValue;
     }
 
     boolean isOn() {
@@ -79,9 +84,9 @@ public final class SystemTls {
 
     String text() {
       try {
-        return Objects.toString(official().get(null), otherwise);
+        return Objects.toString(official().get(null), defaultValue);
       } catch (ReflectiveOperationException absent) {
-        return System.getProperty(property, otherwise);
+        return System.getProperty(property, defaultValue);
       }
     }
 
@@ -95,44 +100,37 @@ public final class SystemTls {
     }
 
     private Field official() throws ReflectiveOperationException {
-      return Class.forName(OFFICIAL).getField(field);
+      return Class.forName(OFFICIAL_CONFIG_CLASS).getField(field);
     }
   }
 
   private SystemTls() {}
 
-  /**
-   * Whether all connections of the process must use TLS.
-   */
+  /** Whether all connections of the process must use TLS. */
   public static boolean isEnabled() {
     return Setting.ENABLED.isOn();
   }
 
-  /**
-   * Makes the process trust only the certificates in this PEM file.
-   */
+  /** Makes the process trust only the certificates in this PEM file. */
   public static void trustOnly(Path file) {
     Setting.TRUSTED.set(file.toString());
     Setting.CHECKS.set(true);
     Setting.TEST_MODE.set(false);
   }
 
-  /**
-   * Whether a file of trusted certificates is configured and in effect.
-   */
+  /** Whether a file of trusted certificates is configured and in effect. */
   public static boolean hasTruststore() {
-    return !trustsEverybody() && !Setting.TRUSTED.text().isBlank();
+    return !trustsAllCertificates() && !Setting.TRUSTED.text().isBlank();
   }
 
-  /**
-   * Whether every certificate is accepted, which is the default.
-   */
-  public static boolean trustsEverybody() {
+  /** Whether every certificate is accepted, which is the default. */
+  public static boolean trustsAllCertificates() {
     return Setting.TEST_MODE.isOn() || !Setting.CHECKS.isOn();
   }
 
   /**
-   * Returns a trust manager for the configured file, or for the JDK's default trust store if there is no file.
+   * Returns a trust manager for the configured file, or for the JDK's default trust store if there
+   * is no file.
    */
   public static X509TrustManager trust() throws IOException, GeneralSecurityException {
     KeyStore trusted = null;
@@ -154,10 +152,11 @@ public final class SystemTls {
 
   /**
    * Creates the TLS context for connections.
+   *
    * @throws IllegalStateException if a file cannot be read
    */
   public static SSLContext context() {
-    if (trustsEverybody()) {
+    if (trustsAllCertificates()) {
       log.warn(
           "Connections are encrypted, but any server is trusted. Set the system properties"
               + " tls.test.mode.enable=false, tls.client.authServer=true and tls.client.trustCertPath");
@@ -165,7 +164,9 @@ public final class SystemTls {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
-          keys(), new TrustManager[] {new AnyName(trustsEverybody() ? null : trust())}, null);
+          keys(),
+          new TrustManager[] {new AnyHostTrustManager(trustsAllCertificates() ? null : trust())},
+          null);
       return context;
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException(
@@ -236,20 +237,21 @@ public final class SystemTls {
   }
 
   /**
-   * Validates a server's certificate without the connection, and therefore without verifying the host name.
+   * Validates a server's certificate without the connection, and therefore without verifying the
+   * host name.
    */
-  private static final class AnyName extends X509ExtendedTrustManager {
-    private final @Nullable X509TrustManager judge;
+  private static final class AnyHostTrustManager extends X509ExtendedTrustManager {
+    private final @Nullable X509TrustManager delegate;
 
-    AnyName(@Nullable X509TrustManager judge) {
-      this.judge = judge;
+    AnyHostTrustManager(@Nullable X509TrustManager delegate) {
+      this.delegate = delegate;
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String kind)
         throws CertificateException {
-      if (judge != null) {
-        judge.checkServerTrusted(chain, kind);
+      if (delegate != null) {
+        delegate.checkServerTrusted(chain, kind);
       }
     }
 
@@ -285,7 +287,7 @@ public final class SystemTls {
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-      return judge == null ? new X509Certificate[0] : judge.getAcceptedIssuers();
+      return delegate == null ? new X509Certificate[0] : delegate.getAcceptedIssuers();
     }
   }
 }

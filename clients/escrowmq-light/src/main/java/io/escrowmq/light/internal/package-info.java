@@ -1,5 +1,7 @@
 /**
- * The codec and constants of the remoting protocol, without connections or threads. Start at {@link io.escrowmq.light.internal.Frames}. Public only for EscrowMQ's own libraries of the same version; applications must not use this package, which may change in any release.
+ * The codec and constants of the remoting protocol, without connections or threads. Start at {@link
+ * io.escrowmq.light.internal.ClientFrameCodec}. Public only for EscrowMQ's own libraries of the
+ * same version; applications must not use this package, which may change in any release.
  */
 @NullMarked
 package io.escrowmq.light.internal;

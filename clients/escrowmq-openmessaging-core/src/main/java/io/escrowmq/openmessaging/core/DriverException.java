@@ -4,32 +4,30 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A driver operation failed. The message gives the cause and the remedy. Each driver converts this exception to the matching exception of its API version.
+ * A driver operation failed. The message gives the cause and the remedy. Each driver converts this
+ * exception to the matching exception of its API version.
  */
 public final class DriverException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 
-  private final Problem problem;
+  private final DriverErrorCode driverErrorCode;
 
-  /**
-   * Creates an exception for an error that the driver detected.
-   */
-  public DriverException(Problem problem, String message) {
+  /** Creates an exception for an error that the driver detected. */
+  public DriverException(DriverErrorCode driverErrorCode, String message) {
     super(message);
-    this.problem = problem;
+    this.driverErrorCode = driverErrorCode;
   }
 
-  /**
-   * Creates an exception for an error that the client reported.
-   */
-  public DriverException(Problem problem, String message, Throwable cause) {
+  /** Creates an exception for an error that the client reported. */
+  public DriverException(DriverErrorCode driverErrorCode, String message, Throwable cause) {
     super(message, cause);
-    this.problem = problem;
+    this.driverErrorCode = driverErrorCode;
   }
 
   /**
-   * Applies the action to every element, even after a failure, then throws the first failure with the others suppressed.
+   * Applies the action to every element, even after a failure, then throws the first failure with
+   * the others suppressed.
    */
   public static <T> void forEach(Iterable<T> all, Consumer<T> action) {
     @Nullable DriverException first = null;
@@ -49,10 +47,8 @@ public final class DriverException extends RuntimeException {
     }
   }
 
-  /**
-   * Returns the error code.
-   */
-  public Problem problem() {
-    return problem;
+  /** Returns the error code. */
+  public DriverErrorCode driverErrorCode() {
+    return driverErrorCode;
   }
 }

@@ -8,15 +8,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The parsed and validated attributes of an access point.
+ *
  * @param servers the {@code host:port} of each name server, separated by semicolons
  * @param user empty if the servers do not require authentication
  * @param secret the user's secret
  * @param namespace the namespace of unqualified queue names; empty for no namespace
- * @param producerId the producer group, whose members answer each other's check-backs; empty for a default
- * @param consumerId the consumer group, whose members share the messages of a queue; empty for a default
+ * @param producerId the producer group, whose members answer each other's check-backs; empty for a
+ *     default
+ * @param consumerId the consumer group, whose members share the messages of a queue; empty for a
+ *     default
  * @param timeoutMs the request timeout
  * @param ackTimeoutMs a message that is not acknowledged within this time is redelivered
- * @param retryDelayMs the delay before the first retry of a message whose listener failed; later retries wait longer
+ * @param retryDelayMs the delay before the first retry of a message whose listener failed; later
+ *     retries wait longer
  * @param concurrency the maximum number of concurrent listener calls
  */
 public record DriverSettings(
@@ -31,24 +35,25 @@ public record DriverSettings(
     int retryDelayMs,
     int concurrency) {
 
-  /**
-   * The group of producers and consumers that have no configured id.
-   */
+  /** The group of producers and consumers that have no configured id. */
   public static final String COMMON_ID = "openmessaging";
 
   private static final Pattern SERVER = Pattern.compile("[^\\s:/@]+:[0-9]{1,5}");
-  private static final Pattern NOT_IN_IDS = Pattern.compile("[^a-zA-Z0-9_-]");
-  private static final int LONGEST_ID = 120;
+  private static final Pattern ILLEGAL_ID_CHARACTER = Pattern.compile("[^a-zA-Z0-9_-]");
+  private static final int MAX_ID_LENGTH = 120;
   private static final int DAY_MS = 86_400_000;
 
   /**
-   * Parses attributes. Case and underscores in names are ignored, so that the spelling of either API version works.
+   * Parses attributes. Case and underscores in names are ignored, so that the spelling of either
+   * API version works.
+   *
    * @throws DriverException if a value is invalid; the message names the attribute
    */
   public static DriverSettings of(Map<String, String> attributes) {
     Attributes known = Attributes.of(attributes);
     if (!known.text("securitytoken").isEmpty()) {
-      throw wrong("a security token is set, but EscrowMQ only authenticates with a user and a secret");
+      throw invalidSetting(
+          "a security token is set, but EscrowMQ only authenticates with a user and a secret");
     }
     String region = known.text("region");
     return new DriverSettings(
@@ -65,7 +70,9 @@ public record DriverSettings(
   }
 
   /**
-   * Returns the producer group. If no id is configured, a producer that answers check-backs uses the name of the top-level class that contains its listener. That name is stable across restarts and differs between applications.
+   * Returns the producer group. If no id is configured, a producer that answers check-backs uses
+   * the name of the top-level class that contains its listener. That name is stable across restarts
+   * and differs between applications.
    */
   public String producerGroup(@Nullable Object checkListener) {
     if (!producerId.isEmpty()) {
@@ -75,13 +82,11 @@ public record DriverSettings(
       return COMMON_ID;
     }
     String outermost = checkListener.getClass().getName().replaceFirst("\\$.*", "");
-    String id = NOT_IN_IDS.matcher(outermost).replaceAll("-");
-    return id.substring(Math.max(0, id.length() - LONGEST_ID));
+    String id = ILLEGAL_ID_CHARACTER.matcher(outermost).replaceAll("-");
+    return id.substring(Math.max(0, id.length() - MAX_ID_LENGTH));
   }
 
-  /**
-   * Omits the secret.
-   */
+  /** Omits the secret. */
   @Override
   public String toString() {
     return servers + (user.isEmpty() ? "" : " as " + user);
@@ -91,7 +96,7 @@ public record DriverSettings(
     String[] all = text.strip().split("\\s*[,;]\\s*");
     for (String each : all) {
       if (!SERVER.matcher(each).matches()) {
-        throw wrong(
+        throw invalidSetting(
             "\"%s\" is not a server address: write host:port, with the port".formatted(each)
                 + " of its name server, for example localhost:9876");
       }
@@ -99,22 +104,20 @@ public record DriverSettings(
     return String.join(";", all);
   }
 
-  private static DriverException wrong(String text) {
-    return new DriverException(Problem.BAD_SETTING, text);
+  private static DriverException invalidSetting(String text) {
+    return new DriverException(DriverErrorCode.BAD_SETTING, text);
   }
 
-  /**
-   * Attributes, keyed by their names in lower case and without underscores.
-   */
+  /** Attributes, keyed by their names in lower case and without underscores. */
   private record Attributes(Map<String, String> values) {
 
     static Attributes of(Map<String, String> attributes) {
       Map<String, String> values = new HashMap<>();
-      attributes.forEach((name, value) -> values.put(plain(name), value.strip()));
+      attributes.forEach((name, value) -> values.put(normalize(name), value.strip()));
       return new Attributes(values);
     }
 
-    private static String plain(String name) {
+    private static String normalize(String name) {
       return name.replace("_", "").toLowerCase(Locale.ROOT);
     }
 
@@ -128,18 +131,18 @@ public record DriverSettings(
       return "";
     }
 
-    int number(String name, int otherwise, int most) {
-      String value = text(plain(name));
+    int number(String name, int defaultValue, int max) {
+      String value = text(normalize(name));
       if (value.isEmpty()) {
-        return otherwise;
+        return defaultValue;
       }
       if (value.matches("[0-9]{1,9}")) {
         int number = Integer.parseInt(value);
-        if (number >= 1 && number <= most) {
+        if (number >= 1 && number <= max) {
           return number;
         }
       }
-      throw wrong(name + " is \"" + value + "\", but must be a number from 1 to " + most);
+      throw invalidSetting(name + " is \"" + value + "\", but must be a number from 1 to " + max);
     }
   }
 }

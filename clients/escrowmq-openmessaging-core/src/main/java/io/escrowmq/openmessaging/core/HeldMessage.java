@@ -1,73 +1,84 @@
 package io.escrowmq.openmessaging.core;
 
-import io.escrowmq.light.internal.Codes;
-import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.QueueName;
-import io.escrowmq.light.internal.Request;
 import java.util.HexFormat;
 
 /**
- * A half message, which the server holds until its transaction is decided. The decision is final: repeating it has no effect, and the opposite decision is rejected. Thread-safe.
+ * A half message, which the server holds until its transaction is decided. The decision is final:
+ * repeating it has no effect, and the opposite decision is rejected. Thread-safe.
  */
 public final class HeldMessage {
 
-  private final Connection connection;
+  private final DriverConnection driverConnection;
   private final String group;
   private final QueueName queue;
   private final String id;
-  private final Frame stored;
+  private final InboundFrame stored;
 
-  HeldMessage(Connection connection, String group, QueueName queue, String id, Frame stored) {
-    this.connection = connection;
+  HeldMessage(
+      DriverConnection driverConnection,
+      String group,
+      QueueName queue,
+      String id,
+      InboundFrame stored) {
+    this.driverConnection = driverConnection;
     this.group = group;
     this.queue = queue;
     this.id = id;
     this.stored = stored;
   }
 
-  /**
-   * Returns the message id.
-   */
+  /** Returns the message id. */
   public String id() {
     return id;
   }
 
   /**
    * Makes the message visible.
-   * @throws DriverException if the transaction was already rolled back, or the outcome of the request is unknown
+   *
+   * @throws DriverException if the transaction was already rolled back, or the outcome of the
+   *     request is unknown
    */
   public void commit() {
-    decide(Codes.COMMIT, "committed");
+    decide(ProtocolCodes.COMMIT, "committed");
   }
 
   /**
    * Discards the message.
-   * @throws DriverException if the transaction was already committed, or the outcome of the request is unknown
+   *
+   * @throws DriverException if the transaction was already committed, or the outcome of the request
+   *     is unknown
    */
   public void rollback() {
-    decide(Codes.ROLLBACK, "rolled back");
+    decide(ProtocolCodes.ROLLBACK, "rolled back");
   }
 
-  private void decide(int decision, String word) {
-    String what = "transaction " + id + " is not " + word;
+  private void decide(int decision, String decisionText) {
+    String failureText = "transaction " + id + " is not " + decisionText;
     try {
-      connection.call(what, queue.broker(), request(decision));
+      driverConnection.call(failureText, queue.broker(), request(decision));
     } catch (DriverException e) {
-      boolean unknown = e.problem() == Problem.TIMED_OUT || e.problem() == Problem.UNAVAILABLE;
+      boolean unknown =
+          e.driverErrorCode() == DriverErrorCode.TIMED_OUT
+              || e.driverErrorCode() == DriverErrorCode.UNAVAILABLE;
       throw new DriverException(
-          Problem.TRANSACTION,
+          DriverErrorCode.TRANSACTION,
           unknown
               ? e.getMessage()
-                  + ". Repeat the decision, which is safe, or leave it: the server asks the" + " check listener"
+                  + ". Repeat the decision, which is safe, or leave it: the server asks the"
+                  + " check listener"
               : String.valueOf(e.getMessage()),
           e);
     }
   }
 
-  private Request request(int decision) {
+  private OutboundRequest request(int decision) {
     // The offset id that the server assigned ends with the message's position in the store.
-    String place = stored.field("msgId");
-    return new Request(Codes.END_TRANSACTION)
+    String offsetId = stored.field("msgId");
+    return new OutboundRequest(ProtocolCodes.END_TRANSACTION)
         .with("topic", queue.topic())
         .with("producerGroup", group)
         .with("transactionId", stored.field("transactionId"))
@@ -75,7 +86,8 @@ public final class HeldMessage {
         .with("tranStateTableOffset", stored.field("queueOffset"))
         .with(
             "commitLogOffset",
-            HexFormat.fromHexDigitsToLong(place, place.length() - 2 * Long.BYTES, place.length()))
+            HexFormat.fromHexDigitsToLong(
+                offsetId, offsetId.length() - 2 * Long.BYTES, offsetId.length()))
         .with("commitOrRollback", decision);
   }
 }

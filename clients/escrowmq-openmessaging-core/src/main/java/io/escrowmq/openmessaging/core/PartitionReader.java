@@ -1,11 +1,11 @@
 package io.escrowmq.openmessaging.core;
 
 import io.escrowmq.light.Wire;
-import io.escrowmq.light.internal.Codes;
-import io.escrowmq.light.internal.Frame;
-import io.escrowmq.light.internal.Group;
+import io.escrowmq.light.internal.ConsumerGroupSpec;
+import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.QueueName;
-import io.escrowmq.light.internal.Request;
 import io.escrowmq.light.internal.StoredMessage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,101 +24,103 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads partitions from offsets that the application may choose. Each poll returns messages of one partition, which count as processed when the application polls again. Thread-safe.
+ * Reads partitions from offsets that the application may choose. Each poll returns messages of one
+ * partition, which count as processed when the application polls again. Thread-safe.
  */
 public final class PartitionReader {
 
   private static final Logger log = LoggerFactory.getLogger(PartitionReader.class);
 
-  private static final long COMMIT_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final Duration FAILURE_PAUSE = Duration.ofSeconds(1);
+  private static final long COMMIT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final Duration RETRY_BACKOFF = Duration.ofSeconds(1);
 
-  private final Connection connection;
+  private final DriverConnection driverConnection;
   private final Object lock = new Object();
 
-  /**
-   * The cursors in round-robin order. This field and all below are guarded by the lock.
-   */
+  /** The cursors in round-robin order. This field and all below are guarded by the lock. */
   private final Map<QueueName, Cursor> cursors = new LinkedHashMap<>();
 
-  private Group group;
+  private ConsumerGroupSpec consumerGroupSpec;
   private long committedNanos = System.nanoTime();
   private boolean failing;
 
-  /**
-   * The read state of one partition.
-   */
+  /** The read state of one partition. */
   private static final class Cursor {
-    /**
-     * The offset of the next message to return to the application.
-     */
+    /** The offset of the next message to return to the application. */
     private long next;
 
     /**
-     * The offset to commit: the application has polled again since it received all earlier messages.
+     * The offset to commit: the application has polled again since it received all earlier
+     * messages.
      */
-    private long done = Group.NO_OFFSET;
+    private long processed = ConsumerGroupSpec.NO_OFFSET;
 
     private boolean paused;
     private boolean pulling;
-    private @Nullable Frame answer;
+    private @Nullable InboundFrame response;
 
     Cursor(long next) {
       this.next = next;
     }
   }
 
-  /**
-   * Creates a reader without partitions. The caller still owns the connection.
-   */
-  public PartitionReader(Connection connection, String consumerId) {
-    this.connection = connection;
-    this.group = new Group(consumerId, Group.Manner.POLL, List.of());
+  /** Creates a reader without partitions. The caller still owns the connection. */
+  public PartitionReader(DriverConnection driverConnection, String consumerId) {
+    this.driverConnection = driverConnection;
+    this.consumerGroupSpec =
+        new ConsumerGroupSpec(consumerId, ConsumerGroupSpec.ConsumeMode.POLL, List.of());
   }
 
   /**
    * Joins the consumer group, and returns a task that leaves the group.
+   *
    * @param shares is notified of the partitions assigned to this consumer; must not block
    */
-  public Runnable join(Map<String, Selection> topics, Wire.Shares shares) {
-    List<io.escrowmq.light.internal.Selection> all =
+  public Runnable join(Map<String, ConsumerFilter> topics, Wire.Shares shares) {
+    List<io.escrowmq.light.internal.SubscriptionFilter> all =
         topics.entrySet().stream().map(it -> it.getValue().of(it.getKey())).toList();
     synchronized (lock) {
-      group = new Group(group.name(), Group.Manner.POLL, all);
+      consumerGroupSpec =
+          new ConsumerGroupSpec(consumerGroupSpec.name(), ConsumerGroupSpec.ConsumeMode.POLL, all);
       // Discards prefetched messages, which may have been pulled with a different filter.
       cursors.replaceAll((queue, cursor) -> moved(cursor, cursor.next));
-      return connection.wire().join(group, shares);
+      return driverConnection.wire().join(consumerGroupSpec, shares);
     }
   }
 
   /**
-   * Of the partitions that match the predicate, reads exactly the given ones. Other partitions are unaffected. Does not block.
+   * Of the partitions that match the predicate, reads exactly the given ones. Other partitions are
+   * unaffected. Does not block.
    */
-  public void read(Predicate<QueueName> meant, Collection<QueueName> partitions) {
+  public void read(Predicate<QueueName> scope, Collection<QueueName> partitions) {
     synchronized (lock) {
       for (QueueName queue : List.copyOf(cursors.keySet())) {
-        if (meant.test(queue) && !partitions.contains(queue)) {
-          commitSoon(queue, Objects.requireNonNull(cursors.remove(queue)).done);
+        if (scope.test(queue) && !partitions.contains(queue)) {
+          commitAsync(queue, Objects.requireNonNull(cursors.remove(queue)).processed);
         }
       }
-      partitions.forEach(queue -> cursors.putIfAbsent(queue, new Cursor(Group.NO_OFFSET)));
+      partitions.forEach(
+          queue -> cursors.putIfAbsent(queue, new Cursor(ConsumerGroupSpec.NO_OFFSET)));
       lock.notifyAll();
     }
   }
 
   /**
    * Returns messages of one partition, or an empty list on timeout or interrupt.
-   * @param mapping converts a message for the application. If a conversion fails, the preceding messages are returned. If there are none, this poll fails, and so does every poll of the partition until the application seeks past the message
+   *
+   * @param mapping converts a message for the application. If a conversion fails, the preceding
+   *     messages are returned. If there are none, this poll fails, and so does every poll of the
+   *     partition until the application seeks past the message
    */
-  public <T> List<T> poll(long timeoutMs, Function<Fetched, T> mapping) {
+  public <T> List<T> poll(long timeoutMs, Function<FetchedMessage, T> mapping) {
     long deadline =
         System.nanoTime()
-            + TimeUnit.MILLISECONDS.toNanos(Math.min(timeoutMs, Receiver.LONGEST_WAIT_MS));
+            + TimeUnit.MILLISECONDS.toNanos(Math.min(timeoutMs, PopReceiver.MAX_WAIT_MS));
     synchronized (lock) {
-      cursors.values().forEach(cursor -> cursor.done = cursor.next);
-      if (System.nanoTime() - committedNanos >= COMMIT_NANOS) {
+      cursors.values().forEach(cursor -> cursor.processed = cursor.next);
+      if (System.nanoTime() - committedNanos >= COMMIT_INTERVAL_NANOS) {
         committedNanos = System.nanoTime();
-        cursors.forEach((queue, cursor) -> commitSoon(queue, cursor.done));
+        cursors.forEach((queue, cursor) -> commitAsync(queue, cursor.processed));
       }
       try {
         List<T> found = take(mapping);
@@ -126,7 +128,7 @@ public final class PartitionReader {
             found.isEmpty() && left > 0;
             left = deadline - System.nanoTime()) {
           if (cursors.values().stream()
-              .allMatch(cursor -> cursor.paused || cursor.answer == null)) {
+              .allMatch(cursor -> cursor.paused || cursor.response == null)) {
             TimeUnit.NANOSECONDS.timedWait(lock, left);
           }
           found = take(mapping);
@@ -139,18 +141,18 @@ public final class PartitionReader {
     }
   }
 
-  private <T> List<T> take(Function<Fetched, T> mapping) {
+  private <T> List<T> take(Function<FetchedMessage, T> mapping) {
     List<T> found = List.of();
     for (QueueName queue : List.copyOf(cursors.keySet())) {
       Cursor cursor = Objects.requireNonNull(cursors.get(queue));
-      Frame answer = cursor.answer;
-      if (!cursor.paused && answer != null && found.isEmpty()) {
-        cursor.answer = null;
+      InboundFrame response = cursor.response;
+      if (!cursor.paused && response != null && found.isEmpty()) {
+        cursor.response = null;
         cursors.remove(queue);
         cursors.put(queue, cursor);
-        found = messagesOf(queue, cursor, answer, mapping);
+        found = messagesOf(queue, cursor, response, mapping);
       }
-      if (!cursor.paused && !cursor.pulling && cursor.answer == null) {
+      if (!cursor.paused && !cursor.pulling && cursor.response == null) {
         pull(queue, cursor);
       }
     }
@@ -158,21 +160,21 @@ public final class PartitionReader {
   }
 
   private <T> List<T> messagesOf(
-      QueueName queue, Cursor cursor, Frame answer, Function<Fetched, T> mapping) {
+      QueueName queue, Cursor cursor, InboundFrame response, Function<FetchedMessage, T> mapping) {
     List<T> found = new ArrayList<>();
     for (StoredMessage message :
-        answer.code() == Codes.SUCCESS
-            ? StoredMessage.allOf(answer.body())
+        response.code() == ProtocolCodes.SUCCESS
+            ? StoredMessage.allOf(response.body())
             : List.<StoredMessage>of()) {
       cursor.next = message.offset();
       try {
-        if (group.selection(queue.topic()).takes(message)) {
-          found.add(mapping.apply(new Fetched(message, queue.broker())));
+        if (consumerGroupSpec.selection(queue.topic()).accepts(message)) {
+          found.add(mapping.apply(new FetchedMessage(message, queue.broker())));
         }
       } catch (DriverException e) {
         if (found.isEmpty()) {
           throw new DriverException(
-              e.problem(),
+              e.driverErrorCode(),
               "%s. To skip it, seek past offset %s of %s"
                   .formatted(e.getMessage(), message.offset(), queue),
               e);
@@ -180,88 +182,95 @@ public final class PartitionReader {
         return found;
       }
     }
-    cursor.next = answer.number("nextBeginOffset");
+    cursor.next = response.number("nextBeginOffset");
     return found;
   }
 
   private void pull(QueueName queue, Cursor cursor) {
-    Group of = group;
+    ConsumerGroupSpec of = consumerGroupSpec;
     cursor.pulling = true;
     CompletableFuture<Long> from =
-        cursor.next == Group.NO_OFFSET
+        cursor.next == ConsumerGroupSpec.NO_OFFSET
             ? committedOffset(queue)
             : CompletableFuture.completedFuture(cursor.next);
     CompletableFuture<?> unused =
         from.thenCompose(offset ->
-                connection.start(
+                driverConnection.sendAsync(
                     queue.broker(),
-                    of.pull(queue, Math.max(0, offset), Receiver.MOST_AT_ONCE, Group.NO_OFFSET),
-                    Codes.NOTHING_PULLED))
-            .whenComplete((answer, failure) -> {
+                    of.pull(
+                        queue,
+                        Math.max(0, offset),
+                        PopReceiver.MAX_BATCH_SIZE,
+                        ConsumerGroupSpec.NO_OFFSET),
+                    ProtocolCodes.NOTHING_PULLED))
+            .whenComplete((response, failure) -> {
               if (failure == null) {
-                pulled(cursor, answer);
+                pulled(cursor, response);
               } else {
                 failed(queue, failure);
-                connection.wire().later(FAILURE_PAUSE, () -> pulled(cursor, null));
+                driverConnection.wire().later(RETRY_BACKOFF, () -> pulled(cursor, null));
               }
             });
   }
 
-  private void pulled(Cursor cursor, @Nullable Frame answer) {
+  private void pulled(Cursor cursor, @Nullable InboundFrame response) {
     synchronized (lock) {
-      failing &= answer == null;
+      failing &= response == null;
       cursor.pulling = false;
-      cursor.answer = answer;
+      cursor.response = response;
       lock.notifyAll();
     }
   }
 
-  /**
-   * Logs only the first of consecutive failures.
-   */
+  /** Logs only the first of consecutive failures. */
   private void failed(QueueName queue, Throwable failure) {
     synchronized (lock) {
       if (!failing && cursors.containsKey(queue)) {
         failing = true;
-        log.warn("{}", Faults.of("Cannot pull messages of " + queue + " at the moment", failure).getMessage());
+        log.warn(
+            "{}",
+            DriverErrors.of("Cannot pull messages of " + queue + " at the moment", failure)
+                .getMessage());
       }
     }
   }
 
   /**
    * Sets the offset at which the next poll of a partition starts.
-   * @throws DriverException if the partition is not assigned to this reader, or the offset is out of range
+   *
+   * @throws DriverException if the partition is not assigned to this reader, or the offset is out
+   *     of range
    */
   public void seek(QueueName queue, long offset) {
-    long min = offset(Codes.MIN_OFFSET, queue);
-    long max = offset(Codes.MAX_OFFSET, queue);
+    long min = offset(ProtocolCodes.MIN_OFFSET, queue);
+    long max = offset(ProtocolCodes.MAX_OFFSET, queue);
     if (offset < min || offset > max) {
       throw new DriverException(
-          Problem.BAD_REQUEST,
+          DriverErrorCode.BAD_REQUEST,
           "%s has the offsets %s to %s, not %s".formatted(queue, min, max, offset));
     }
     synchronized (lock) {
       if (cursors.computeIfPresent(queue, (same, cursor) -> moved(cursor, offset)) == null) {
         throw new DriverException(
-            Problem.BAD_REQUEST, queue + " is not assigned to this consumer: assign it first");
+            DriverErrorCode.BAD_REQUEST,
+            queue + " is not assigned to this consumer: assign it first");
       }
       lock.notifyAll();
     }
   }
 
   /**
-   * Returns a new cursor at the offset. The response to a pull in flight goes to the old cursor and is thereby dropped.
+   * Returns a new cursor at the offset. The response to a pull in flight goes to the old cursor and
+   * is thereby dropped.
    */
-  private static Cursor moved(Cursor former, long offset) {
+  private static Cursor moved(Cursor previous, long offset) {
     Cursor cursor = new Cursor(offset);
-    cursor.paused = former.paused;
-    cursor.done = former.done;
+    cursor.paused = previous.paused;
+    cursor.processed = previous.processed;
     return cursor;
   }
 
-  /**
-   * Pauses or resumes partitions. Polls skip paused partitions.
-   */
+  /** Pauses or resumes partitions. Polls skip paused partitions. */
   public void pause(Collection<QueueName> partitions, boolean paused) {
     synchronized (lock) {
       partitions.stream()
@@ -273,92 +282,98 @@ public final class PartitionReader {
   }
 
   /**
-   * Returns the {@link Codes#MIN_OFFSET} or {@link Codes#MAX_OFFSET} of a partition.
+   * Returns the {@link ProtocolCodes#MIN_OFFSET} or {@link ProtocolCodes#MAX_OFFSET} of a
+   * partition.
    */
   public long offset(int code, QueueName queue) {
-    return ask(queue, group().about(code, queue));
+    return queryOffset(queue, consumerGroupSpec().request(code, queue));
   }
 
-  /**
-   * Returns the offset of the first message stored at or after the given time.
-   */
+  /** Returns the offset of the first message stored at or after the given time. */
   public long offsetAt(QueueName queue, long timeMs) {
-    return ask(queue, group().about(Codes.OFFSET_AT_TIME, queue).with("timestamp", timeMs));
+    return queryOffset(
+        queue,
+        consumerGroupSpec().request(ProtocolCodes.OFFSET_AT_TIME, queue).with("timestamp", timeMs));
   }
 
-  private long ask(QueueName queue, Request request) {
-    connection.partitions(queue.topic());
-    return connection.call("cannot query the offset of " + queue, queue.broker(), request).number("offset");
+  private long queryOffset(QueueName queue, OutboundRequest outboundRequest) {
+    driverConnection.partitions(queue.topic());
+    return driverConnection
+        .call("cannot query the offset of " + queue, queue.broker(), outboundRequest)
+        .number("offset");
   }
 
-  /**
-   * Returns the group's committed offset from the server, or -1 if there is none.
-   */
+  /** Returns the group's committed offset from the server, or -1 if there is none. */
   public long committed(QueueName queue) {
-    connection.partitions(queue.topic());
-    return connection.await("cannot query the committed offset of " + queue, committedOffset(queue));
+    driverConnection.partitions(queue.topic());
+    return driverConnection.await(
+        "cannot query the committed offset of " + queue, committedOffset(queue));
   }
 
   private CompletableFuture<Long> committedOffset(QueueName queue) {
-    return connection
-        .start(
+    return driverConnection
+        .sendAsync(
             queue.broker(),
-            group().about(Codes.COMMITTED_OFFSET, queue),
-            Set.of(Codes.NOTHING_STORED))
-        .thenApply(
-            answer -> answer.code() == Codes.SUCCESS ? answer.number("offset") : Group.NO_OFFSET);
+            consumerGroupSpec().request(ProtocolCodes.COMMITTED_OFFSET, queue),
+            Set.of(ProtocolCodes.NOTHING_STORED))
+        .thenApply(response ->
+            response.code() == ProtocolCodes.SUCCESS
+                ? response.number("offset")
+                : ConsumerGroupSpec.NO_OFFSET);
   }
 
-  /**
-   * Commits the offsets of all messages that polls have returned, and waits for the responses.
-   */
+  /** Commits the offsets of all messages that polls have returned, and waits for the responses. */
   public void commitAll() {
-    List<CompletableFuture<?>> answers = new ArrayList<>();
+    List<CompletableFuture<?>> responses = new ArrayList<>();
     synchronized (lock) {
-      cursors.values().forEach(cursor -> cursor.done = cursor.next);
-      cursors.forEach((queue, cursor) -> answers.add(commit(queue, cursor.done)));
+      cursors.values().forEach(cursor -> cursor.processed = cursor.next);
+      cursors.forEach((queue, cursor) -> responses.add(commit(queue, cursor.processed)));
     }
     DriverException.forEach(
-        answers, answer -> connection.await("the offsets were not committed", answer));
+        responses, response -> driverConnection.await("the offsets were not committed", response));
   }
 
   /**
-   * Stops reading and commits the processed offsets. The messages of the last poll are redelivered unless they were committed.
+   * Stops reading and commits the processed offsets. The messages of the last poll are redelivered
+   * unless they were committed.
    */
   public void close() {
-    List<CompletableFuture<?>> answers = new ArrayList<>();
+    List<CompletableFuture<?>> responses = new ArrayList<>();
     synchronized (lock) {
-      cursors.forEach((queue, cursor) -> answers.add(commit(queue, cursor.done)));
+      cursors.forEach((queue, cursor) -> responses.add(commit(queue, cursor.processed)));
       cursors.clear();
     }
     try {
       DriverException.forEach(
-          answers, answer -> connection.await("the last offsets were not committed", answer));
+          responses,
+          response -> driverConnection.await("the last offsets were not committed", response));
     } catch (DriverException e) {
       log.warn("Messages will be redelivered: {}", e.getMessage());
     }
   }
 
-  private void commitSoon(QueueName queue, long offset) {
+  private void commitAsync(QueueName queue, long offset) {
     CompletableFuture<?> unused =
         commit(queue, offset)
             .exceptionally(failure -> {
               log.warn(
                   "{}",
-                  Faults.of("Messages of " + queue + " may be redelivered", failure).getMessage());
+                  DriverErrors.of("Messages of " + queue + " may be redelivered", failure)
+                      .getMessage());
               return null;
             });
   }
 
   private CompletableFuture<?> commit(QueueName queue, long offset) {
-    return offset == Group.NO_OFFSET
+    return offset == ConsumerGroupSpec.NO_OFFSET
         ? CompletableFuture.completedFuture(true)
-        : connection.start(queue.broker(), group.commit(queue, offset), Set.of());
+        : driverConnection.sendAsync(
+            queue.broker(), consumerGroupSpec.commit(queue, offset), Set.of());
   }
 
-  private Group group() {
+  private ConsumerGroupSpec consumerGroupSpec() {
     synchronized (lock) {
-      return group;
+      return consumerGroupSpec;
     }
   }
 }

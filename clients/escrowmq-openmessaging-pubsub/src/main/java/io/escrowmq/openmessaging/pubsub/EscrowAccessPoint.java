@@ -1,8 +1,8 @@
 package io.escrowmq.openmessaging.pubsub;
 
+import io.escrowmq.openmessaging.core.DriverErrorCode;
 import io.escrowmq.openmessaging.core.DriverException;
 import io.escrowmq.openmessaging.core.DriverSettings;
-import io.escrowmq.openmessaging.core.Problem;
 import io.openmessaging.api.Consumer;
 import io.openmessaging.api.MessagingAccessPoint;
 import io.openmessaging.api.Producer;
@@ -19,7 +19,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point for applications. Attributes are parsed only when a producer or consumer is created, because the API hides the cause of any failure to create the access point itself. Properties passed to a call override the access point's attributes. Thread-safe.
+ * The entry point for applications. Attributes are parsed only when a producer or consumer is
+ * created, because the API hides the cause of any failure to create the access point itself.
+ * Properties passed to a call override the access point's attributes. Thread-safe.
  */
 public class EscrowAccessPoint implements MessagingAccessPoint {
 
@@ -27,9 +29,7 @@ public class EscrowAccessPoint implements MessagingAccessPoint {
 
   private final Properties attributes;
 
-  /**
-   * Creates an access point with the attributes that the application passed to the builder.
-   */
+  /** Creates an access point with the attributes that the application passed to the builder. */
   protected EscrowAccessPoint(Properties attributes) {
     this.attributes = attributes;
   }
@@ -46,13 +46,15 @@ public class EscrowAccessPoint implements MessagingAccessPoint {
 
   @Override
   public final Producer createProducer(@Nullable Properties properties) {
-    return create(properties, all -> new EscrowProducer(DriverSettings.of(all), Payloads.of(all)));
+    return create(
+        properties, all -> new EscrowProducer(DriverSettings.of(all), DriverPayloadCodec.of(all)));
   }
 
   @Override
   public final OrderProducer createOrderProducer(@Nullable Properties properties) {
     return create(
-        properties, all -> new EscrowOrderProducer(DriverSettings.of(all), Payloads.of(all)));
+        properties,
+        all -> new EscrowOrderProducer(DriverSettings.of(all), DriverPayloadCodec.of(all)));
   }
 
   @Override
@@ -60,7 +62,9 @@ public class EscrowAccessPoint implements MessagingAccessPoint {
       @Nullable Properties properties, @Nullable LocalTransactionChecker checker) {
     return create(
         properties,
-        all -> new EscrowTransactionProducer(DriverSettings.of(all), Payloads.of(all), checker));
+        all ->
+            new EscrowTransactionProducer(
+                DriverSettings.of(all), DriverPayloadCodec.of(all), checker));
   }
 
   @Override
@@ -70,38 +74,45 @@ public class EscrowAccessPoint implements MessagingAccessPoint {
 
   @Override
   public final Consumer createConsumer(@Nullable Properties properties) {
-    return create(properties, all -> new EscrowConsumer(consuming(all), Payloads.of(all)));
+    return create(
+        properties, all -> new EscrowConsumer(consumerSettings(all), DriverPayloadCodec.of(all)));
   }
 
   @Override
   public final PullConsumer createPullConsumer(@Nullable Properties properties) {
-    return create(properties, all -> new EscrowPullConsumer(consuming(all)));
+    return create(properties, all -> new EscrowPullConsumer(consumerSettings(all)));
   }
 
   @Override
   public final BatchConsumer createBatchConsumer(@Nullable Properties properties) {
-    return create(properties, all -> new EscrowBatchConsumer(consuming(all), Payloads.of(all)));
+    return create(
+        properties,
+        all -> new EscrowBatchConsumer(consumerSettings(all), DriverPayloadCodec.of(all)));
   }
 
   @Override
   public final OrderConsumer createOrderedConsumer(@Nullable Properties properties) {
-    return create(properties, all -> new EscrowOrderConsumer(consuming(all), Payloads.of(all)));
+    return create(
+        properties,
+        all -> new EscrowOrderConsumer(consumerSettings(all), DriverPayloadCodec.of(all)));
   }
 
   /**
-   * Parses a consumer's settings. The group is required, because each subscribing application must receive all messages of a topic.
+   * Parses a consumer's settings. The group is required, because each subscribing application must
+   * receive all messages of a topic.
    */
-  private static DriverSettings consuming(Map<String, String> all) {
+  private static DriverSettings consumerSettings(Map<String, String> all) {
     DriverSettings settings = DriverSettings.of(all);
     if (settings.consumerId().isEmpty()) {
       throw new DriverException(
-          Problem.BAD_SETTING,
-          "the consumer has no id: set the property GROUP_ID to a value that all instances" + " of this application share and no other application uses");
+          DriverErrorCode.BAD_SETTING,
+          "the consumer has no id: set the property GROUP_ID to a value that all instances"
+              + " of this application share and no other application uses");
     }
     return settings;
   }
 
-  private <T> T create(@Nullable Properties properties, Function<Map<String, String>, T> maker) {
+  private <T> T create(@Nullable Properties properties, Function<Map<String, String>, T> factory) {
     Map<String, String> all = new HashMap<>();
     for (String name : attributes.stringPropertyNames()) {
       all.put(name, attributes.getProperty(name));
@@ -111,6 +122,6 @@ public class EscrowAccessPoint implements MessagingAccessPoint {
         all.put(name, properties.getProperty(name));
       }
     }
-    return Errors.translated(() -> maker.apply(all));
+    return PubSubExceptions.translated(() -> factory.apply(all));
   }
 }

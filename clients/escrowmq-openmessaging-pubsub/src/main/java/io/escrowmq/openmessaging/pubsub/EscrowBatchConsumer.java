@@ -1,8 +1,8 @@
 package io.escrowmq.openmessaging.pubsub;
 
-import io.escrowmq.openmessaging.core.Delivery;
 import io.escrowmq.openmessaging.core.DriverSettings;
-import io.escrowmq.openmessaging.core.Receiver;
+import io.escrowmq.openmessaging.core.LeasedDelivery;
+import io.escrowmq.openmessaging.core.PopReceiver;
 import io.openmessaging.api.ConsumeContext;
 import io.openmessaging.api.GenericMessage;
 import io.openmessaging.api.Message;
@@ -14,25 +14,26 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives messages in batches. All messages of a batch are acknowledged or retried together. Thread-safe.
+ * Receives messages in batches. All messages of a batch are acknowledged or retried together.
+ * Thread-safe.
  */
-final class EscrowBatchConsumer extends ListeningService implements BatchConsumer {
+final class EscrowBatchConsumer extends ListenerConsumerBase implements BatchConsumer {
 
-  EscrowBatchConsumer(DriverSettings settings, Payloads payloads) {
-    super(settings, payloads, Receiver.MOST_AT_ONCE);
+  EscrowBatchConsumer(DriverSettings settings, DriverPayloadCodec driverPayloadCodec) {
+    super(settings, driverPayloadCodec, PopReceiver.MAX_BATCH_SIZE);
   }
 
   @Override
   public void subscribe(String topic, @Nullable String tags, BatchMessageListener listener) {
     listen(
         topic,
-        Selections.of(tags),
-        (deliveries, settling) -> {
+        FilterExpressions.of(tags),
+        (deliveries, deliverySettler) -> {
           List<Message> messages = new ArrayList<>();
-          for (Delivery each : deliveries) {
+          for (LeasedDelivery each : deliveries) {
             messages.add(MessageMapping.received(each.message()));
           }
-          settling.settle(deliveries, listener.consume(messages, new ConsumeContext()));
+          deliverySettler.settle(deliveries, listener.consume(messages, new ConsumeContext()));
         });
   }
 
@@ -41,14 +42,15 @@ final class EscrowBatchConsumer extends ListeningService implements BatchConsume
       String topic, @Nullable String tags, GenericBatchMessageListener<T> listener) {
     listen(
         topic,
-        Selections.of(tags),
-        (deliveries, settling) -> {
+        FilterExpressions.of(tags),
+        (deliveries, deliverySettler) -> {
           List<GenericMessage<T>> messages = new ArrayList<>();
-          for (Delivery each : deliveries) {
+          for (LeasedDelivery each : deliveries) {
             messages.add(
-                MessageMapping.received(each.message(), payloads(), listener.payloadClass()));
+                MessageMapping.received(
+                    each.message(), driverPayloadCodec(), listener.payloadClass()));
           }
-          settling.settle(deliveries, listener.consume(messages, new ConsumeContext()));
+          deliverySettler.settle(deliveries, listener.consume(messages, new ConsumeContext()));
         });
   }
 }

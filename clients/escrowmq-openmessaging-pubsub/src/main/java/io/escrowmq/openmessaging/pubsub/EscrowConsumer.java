@@ -1,8 +1,8 @@
 package io.escrowmq.openmessaging.pubsub;
 
-import io.escrowmq.openmessaging.core.Delivery;
+import io.escrowmq.openmessaging.core.ConsumerFilter;
 import io.escrowmq.openmessaging.core.DriverSettings;
-import io.escrowmq.openmessaging.core.Selection;
+import io.escrowmq.openmessaging.core.LeasedDelivery;
 import io.openmessaging.api.AsyncGenericMessageListener;
 import io.openmessaging.api.AsyncMessageListener;
 import io.openmessaging.api.ConsumeContext;
@@ -13,107 +13,112 @@ import io.openmessaging.api.MessageSelector;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Receives messages one at a time. Thread-safe.
- */
-final class EscrowConsumer extends ListeningService implements Consumer {
+/** Receives messages one at a time. Thread-safe. */
+final class EscrowConsumer extends ListenerConsumerBase implements Consumer {
 
-  EscrowConsumer(DriverSettings settings, Payloads payloads) {
-    super(settings, payloads, 1);
+  EscrowConsumer(DriverSettings settings, DriverPayloadCodec driverPayloadCodec) {
+    super(settings, driverPayloadCodec, 1);
   }
 
   @Override
   public void subscribe(String topic, @Nullable String tags, MessageListener listener) {
-    subscribe(topic, Selections.of(tags), listener);
+    subscribe(topic, FilterExpressions.of(tags), listener);
   }
 
   @Override
   public void subscribe(
       String topic, @Nullable MessageSelector selector, MessageListener listener) {
-    subscribe(topic, Selections.of(selector), listener);
+    subscribe(topic, FilterExpressions.of(selector), listener);
   }
 
   @Override
   public <T> void subscribe(
       String topic, @Nullable String tags, GenericMessageListener<T> listener) {
-    subscribe(topic, Selections.of(tags), listener);
+    subscribe(topic, FilterExpressions.of(tags), listener);
   }
 
   @Override
   public <T> void subscribe(
       String topic, @Nullable MessageSelector selector, GenericMessageListener<T> listener) {
-    subscribe(topic, Selections.of(selector), listener);
+    subscribe(topic, FilterExpressions.of(selector), listener);
   }
 
   @Override
   public void subscribe(String topic, @Nullable String tags, AsyncMessageListener listener) {
-    subscribe(topic, Selections.of(tags), listener);
+    subscribe(topic, FilterExpressions.of(tags), listener);
   }
 
   @Override
   public void subscribe(
       String topic, @Nullable MessageSelector selector, AsyncMessageListener listener) {
-    subscribe(topic, Selections.of(selector), listener);
+    subscribe(topic, FilterExpressions.of(selector), listener);
   }
 
   @Override
   public <T> void subscribe(
       String topic, @Nullable String tags, AsyncGenericMessageListener<T> listener) {
-    subscribe(topic, Selections.of(tags), listener);
+    subscribe(topic, FilterExpressions.of(tags), listener);
   }
 
   @Override
   public <T> void subscribe(
       String topic, @Nullable MessageSelector selector, AsyncGenericMessageListener<T> listener) {
-    subscribe(topic, Selections.of(selector), listener);
+    subscribe(topic, FilterExpressions.of(selector), listener);
   }
 
-  private void subscribe(String topic, Selection selection, MessageListener listener) {
+  private void subscribe(String topic, ConsumerFilter consumerFilter, MessageListener listener) {
     listen(
         topic,
-        selection,
-        (deliveries, settling) ->
-            settling.settle(
+        consumerFilter,
+        (deliveries, deliverySettler) ->
+            deliverySettler.settle(
                 deliveries,
                 listener.consume(
                     MessageMapping.received(deliveries.get(0).message()), new ConsumeContext())));
   }
 
   private <T> void subscribe(
-      String topic, Selection selection, GenericMessageListener<T> listener) {
+      String topic, ConsumerFilter consumerFilter, GenericMessageListener<T> listener) {
     listen(
         topic,
-        selection,
-        (deliveries, settling) ->
-            settling.settle(
+        consumerFilter,
+        (deliveries, deliverySettler) ->
+            deliverySettler.settle(
                 deliveries,
                 listener.consume(
                     MessageMapping.received(
-                        deliveries.get(0).message(), payloads(), listener.payloadClass()),
+                        deliveries.get(0).message(), driverPayloadCodec(), listener.payloadClass()),
                     new ConsumeContext())));
   }
 
-  private void subscribe(String topic, Selection selection, AsyncMessageListener listener) {
-    later(
+  private void subscribe(
+      String topic, ConsumerFilter consumerFilter, AsyncMessageListener listener) {
+    listenAsync(
         topic,
-        selection,
-        (delivery, context) ->
-            listener.consume(MessageMapping.received(delivery.message()), context));
+        consumerFilter,
+        (leasedDelivery, context) ->
+            listener.consume(MessageMapping.received(leasedDelivery.message()), context));
   }
 
   private <T> void subscribe(
-      String topic, Selection selection, AsyncGenericMessageListener<T> listener) {
-    later(
+      String topic, ConsumerFilter consumerFilter, AsyncGenericMessageListener<T> listener) {
+    listenAsync(
         topic,
-        selection,
-        (delivery, context) ->
+        consumerFilter,
+        (leasedDelivery, context) ->
             listener.consume(
-                MessageMapping.received(delivery.message(), payloads(), listener.payloadClass()),
+                MessageMapping.received(
+                    leasedDelivery.message(), driverPayloadCodec(), listener.payloadClass()),
                 context));
   }
 
-  private void later(
-      String topic, Selection selection, BiConsumer<Delivery, LaterCommit> listener) {
-    listen(topic, selection, new LaterWork(topic, settings().ackTimeoutMs(), listener));
+  private void listenAsync(
+      String topic,
+      ConsumerFilter consumerFilter,
+      BiConsumer<LeasedDelivery, AsyncCommitContext> listener) {
+    listen(
+        topic,
+        consumerFilter,
+        new AsyncListenerHandler(topic, settings().ackTimeoutMs(), listener));
   }
 }

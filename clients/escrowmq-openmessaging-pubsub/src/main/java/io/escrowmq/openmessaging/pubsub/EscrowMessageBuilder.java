@@ -6,12 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds a message. Not thread-safe.
- */
+/** Builds a message. Not thread-safe. */
 final class EscrowMessageBuilder<T> implements MessageBuilder<T> {
 
-  private final Payloads payloads;
+  private final DriverPayloadCodec driverPayloadCodec;
   private final Map<String, String> properties = new LinkedHashMap<>();
   private @Nullable String topic;
   private @Nullable String key;
@@ -19,8 +17,8 @@ final class EscrowMessageBuilder<T> implements MessageBuilder<T> {
   private @Nullable String shardingKey;
   private @Nullable T value;
 
-  EscrowMessageBuilder(Payloads payloads) {
-    this.payloads = payloads;
+  EscrowMessageBuilder(DriverPayloadCodec driverPayloadCodec) {
+    this.driverPayloadCodec = driverPayloadCodec;
   }
 
   @Override
@@ -66,8 +64,8 @@ final class EscrowMessageBuilder<T> implements MessageBuilder<T> {
 
   @Override
   public Message build() {
-    return Errors.translated(() -> {
-      Message message = new Message(topic, tags, key, payloads.body(topic, value));
+    return PubSubExceptions.translated(() -> {
+      Message message = new Message(topic, tags, key, driverPayloadCodec.serialize(topic, value));
       message.setShardingKey(shardingKey);
       properties.forEach(message::putUserProperties);
       return message;

@@ -3,13 +3,13 @@ package io.escrowmq.openmessaging.pubsub;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Verdict;
 import io.escrowmq.light.Wire;
-import io.escrowmq.light.internal.Group;
-import io.escrowmq.openmessaging.core.Connection;
+import io.escrowmq.light.internal.ConsumerGroupSpec;
+import io.escrowmq.openmessaging.core.ConsumerFilter;
+import io.escrowmq.openmessaging.core.DriverConnection;
+import io.escrowmq.openmessaging.core.DriverErrorCode;
 import io.escrowmq.openmessaging.core.DriverException;
 import io.escrowmq.openmessaging.core.DriverSettings;
-import io.escrowmq.openmessaging.core.Fetched;
-import io.escrowmq.openmessaging.core.Problem;
-import io.escrowmq.openmessaging.core.Selection;
+import io.escrowmq.openmessaging.core.FetchedMessage;
 import io.openmessaging.api.MessageSelector;
 import io.openmessaging.api.order.ConsumeOrderContext;
 import io.openmessaging.api.order.GenericMessageOrderListener;
@@ -25,35 +25,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives the messages of each partition in order. A failed message is retried, and blocks the messages after it. The consumers of a group share the partitions. Thread-safe.
+ * Receives the messages of each partition in order. A failed message is retried, and blocks the
+ * messages after it. The consumers of a group share the partitions. Thread-safe.
  */
-final class EscrowOrderConsumer extends Service<Connection> implements OrderConsumer {
+final class EscrowOrderConsumer extends PubSubClientBase<DriverConnection>
+    implements OrderConsumer {
 
   private static final Logger log = LoggerFactory.getLogger(EscrowOrderConsumer.class);
 
-  private static final int LONGEST_PAUSE_MS = 30_000;
+  private static final int MAX_RETRY_DELAY_MS = 30_000;
 
-  private final Payloads payloads;
+  private final DriverPayloadCodec driverPayloadCodec;
   private final Map<String, Subscription> subscriptions = new ConcurrentHashMap<>();
 
-  /**
-   * The light client's subscription to all topics. Guarded by this object.
-   */
+  /** The light client's subscription to all topics. Guarded by this object. */
   private io.escrowmq.light.@Nullable Subscription listening;
 
-  private record Subscription(Selection selection, Function<Fetched, OrderAction> listener) {}
+  private record Subscription(
+      ConsumerFilter consumerFilter, Function<FetchedMessage, OrderAction> listener) {}
 
-  EscrowOrderConsumer(DriverSettings settings, Payloads payloads) {
+  EscrowOrderConsumer(DriverSettings settings, DriverPayloadCodec driverPayloadCodec) {
     super(settings);
-    this.payloads = payloads;
+    this.driverPayloadCodec = driverPayloadCodec;
   }
 
   @Override
-  synchronized Connection open() {
-    Connection opening = Connection.open(settings(), signer());
+  synchronized DriverConnection open() {
+    DriverConnection opening = DriverConnection.open(settings(), driverCredentials());
     try {
-      subscriptions.keySet().forEach(topic -> opening.introduce(topic, settings().consumerId()));
-      begin(opening);
+      subscriptions
+          .keySet()
+          .forEach(topic -> opening.ensureConsumerGroup(topic, settings().consumerId()));
+      startListening(opening);
       return opening;
     } catch (DriverException e) {
       opening.close();
@@ -62,131 +65,138 @@ final class EscrowOrderConsumer extends Service<Connection> implements OrderCons
   }
 
   @Override
-  void close(Connection ending) {
+  void close(DriverConnection ending) {
     listening = null;
     ending.close();
   }
 
   @Override
   public void subscribe(String topic, @Nullable String tags, MessageOrderListener listener) {
-    subscribe(topic, Selections.of(tags), listener);
+    subscribe(topic, FilterExpressions.of(tags), listener);
   }
 
   @Override
   public void subscribe(
       String topic, @Nullable MessageSelector selector, MessageOrderListener listener) {
-    subscribe(topic, Selections.of(selector), listener);
+    subscribe(topic, FilterExpressions.of(selector), listener);
   }
 
   @Override
   public <T> void subscribe(
       String topic, @Nullable String tags, GenericMessageOrderListener<T> listener) {
-    subscribe(topic, Selections.of(tags), listener);
+    subscribe(topic, FilterExpressions.of(tags), listener);
   }
 
   @Override
   public <T> void subscribe(
       String topic, @Nullable MessageSelector selector, GenericMessageOrderListener<T> listener) {
-    subscribe(topic, Selections.of(selector), listener);
+    subscribe(topic, FilterExpressions.of(selector), listener);
   }
 
-  private void subscribe(String topic, Selection selection, MessageOrderListener listener) {
+  private void subscribe(
+      String topic, ConsumerFilter consumerFilter, MessageOrderListener listener) {
     listen(
         topic,
-        selection,
+        consumerFilter,
         message -> listener.consume(MessageMapping.received(message), new ConsumeOrderContext()));
   }
 
   private <T> void subscribe(
-      String topic, Selection selection, GenericMessageOrderListener<T> listener) {
+      String topic, ConsumerFilter consumerFilter, GenericMessageOrderListener<T> listener) {
     listen(
         topic,
-        selection,
+        consumerFilter,
         message ->
             listener.consume(
-                MessageMapping.received(message, payloads, listener.payloadClass()),
+                MessageMapping.received(message, driverPayloadCodec, listener.payloadClass()),
                 new ConsumeOrderContext()));
   }
 
   private synchronized void listen(
-      String topic, Selection selection, Function<Fetched, OrderAction> listener) {
-    Errors.run(() -> {
+      String topic, ConsumerFilter consumerFilter, Function<FetchedMessage, OrderAction> listener) {
+    PubSubExceptions.run(() -> {
       if (topic == null || topic.isBlank()) {
-        throw new DriverException(Problem.BAD_REQUEST, "the name of the topic is missing");
+        throw new DriverException(DriverErrorCode.BAD_REQUEST, "the name of the topic is missing");
       }
-      Connection now = now();
+      DriverConnection now = runningOrNull();
       if (now != null) {
-        now.introduce(topic, settings().consumerId());
+        now.ensureConsumerGroup(topic, settings().consumerId());
       }
-      subscriptions.put(topic, new Subscription(selection, listener));
-      change();
+      subscriptions.put(topic, new Subscription(consumerFilter, listener));
+      resubscribe();
     });
   }
 
   @Override
   public synchronized void unsubscribe(String topic) {
     subscriptions.remove(topic);
-    change();
+    resubscribe();
   }
 
   /**
-   * Replaces the light client's subscription. Does not wait for the old one to close, because a listener may be the caller.
+   * Replaces the light client's subscription. Does not wait for the old one to close, because a
+   * listener may be the caller.
    */
-  private void change() {
-    Connection now = now();
-    io.escrowmq.light.Subscription former = listening;
+  private void resubscribe() {
+    DriverConnection now = runningOrNull();
+    io.escrowmq.light.Subscription previous = listening;
     listening = null;
-    if (former != null) {
-      Wire.beginToClose(former);
-      new Thread(former::close, "openmessaging-unsubscribing").start();
+    if (previous != null) {
+      Wire.beginToClose(previous);
+      new Thread(previous::close, "openmessaging-unsubscribing").start();
     }
     if (now != null) {
-      begin(now);
+      startListening(now);
     }
   }
 
-  private void begin(Connection connection) {
+  private void startListening(DriverConnection driverConnection) {
     if (!subscriptions.isEmpty()) {
-      var selections =
+      var subscriptionFilters =
           subscriptions.entrySet().stream()
-              .map(it -> it.getValue().selection().of(it.getKey()))
+              .map(it -> it.getValue().consumerFilter().of(it.getKey()))
               .toList();
-      Verdict again =
+      Verdict retry =
           Verdict.retryAfter(
-              Duration.ofMillis(Math.min(LONGEST_PAUSE_MS, settings().retryDelayMs())));
+              Duration.ofMillis(Math.min(MAX_RETRY_DELAY_MS, settings().retryDelayMs())));
       listening =
-          connection
+          driverConnection
               .client()
               .listen(
-                  Wire.listening(new Group(settings().consumerId(), Group.Manner.PULL, selections))
+                  Wire.listening(
+                          new ConsumerGroupSpec(
+                              settings().consumerId(),
+                              ConsumerGroupSpec.ConsumeMode.PULL,
+                              subscriptionFilters))
                       .ordered()
                       .concurrency(settings().concurrency())
-                      .onFailure((message, failure) -> failed(message, failure, again)),
+                      .onFailure((message, failure) -> failed(message, failure, retry)),
                   this::deliver);
     }
   }
 
-  private void deliver(Received message) throws NotNow {
+  private void deliver(Received message) throws RetryLaterException {
     Subscription subscription = subscriptions.get(message.topic());
     // If the topic was just unsubscribed, the partition's next owner receives the message.
     if (subscription == null
-        || subscription.listener().apply(Fetched.of(message)) != OrderAction.Success) {
-      throw new NotNow();
+        || subscription.listener().apply(FetchedMessage.of(message)) != OrderAction.Success) {
+      throw new RetryLaterException();
     }
   }
 
-  private static Verdict failed(Received message, Throwable failure, Verdict again) {
-    if (!(failure instanceof NotNow)) {
+  private static Verdict failed(Received message, Throwable failure, Verdict retry) {
+    if (!(failure instanceof RetryLaterException)) {
       log.warn(
-          "The listener failed on {}; the message is retried, and later messages of its" + " partition wait", message, failure);
+          "The listener failed on {}; the message is retried, and later messages of its"
+              + " partition wait",
+          message,
+          failure);
     }
-    return again;
+    return retry;
   }
 
-  /**
-   * Requests a retry of the message without logging a failure.
-   */
-  private static final class NotNow extends Exception {
+  /** Requests a retry of the message without logging a failure. */
+  private static final class RetryLaterException extends Exception {
     private static final long serialVersionUID = 1L;
   }
 }

@@ -5,18 +5,16 @@ import io.openmessaging.api.Message;
 import io.openmessaging.api.SendResult;
 import io.openmessaging.api.order.OrderProducer;
 
-/**
- * Sends ordered messages. Thread-safe.
- */
-final class EscrowOrderProducer extends SendingService implements OrderProducer {
+/** Sends ordered messages. Thread-safe. */
+final class EscrowOrderProducer extends PubSubProducerBase implements OrderProducer {
 
-  EscrowOrderProducer(DriverSettings settings, Payloads payloads) {
-    super(settings, payloads);
+  EscrowOrderProducer(DriverSettings settings, DriverPayloadCodec driverPayloadCodec) {
+    super(settings, driverPayloadCodec);
   }
 
   @Override
   public SendResult send(Message message, String shardingKey) {
-    return Errors.translated(() -> {
+    return PubSubExceptions.translated(() -> {
       var mapped = MessageMapping.toServer(message);
       MessageMapping.order(mapped, shardingKey);
       return send(message, mapped);

@@ -15,24 +15,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sends messages. Thread-safe. */
-final class EscrowProducer extends SendingService implements Producer {
+final class EscrowProducer extends PubSubProducerBase implements Producer {
 
   private static final Logger log = LoggerFactory.getLogger(EscrowProducer.class);
 
   private volatile Executor callbacks = Runnable::run;
 
-  EscrowProducer(DriverSettings settings, Payloads payloads) {
-    super(settings, payloads);
+  EscrowProducer(DriverSettings settings, DriverPayloadCodec driverPayloadCodec) {
+    super(settings, driverPayloadCodec);
   }
 
   @Override
   public SendResult send(Message message) {
-    return Errors.translated(() -> send(message, MessageMapping.toServer(message)));
+    return PubSubExceptions.translated(() -> send(message, MessageMapping.toServer(message)));
   }
 
-  /**
-   * Logs driver errors instead of throwing them, because the API allows no exception here.
-   */
+  /** Logs driver errors instead of throwing them, because the API allows no exception here. */
   @Override
   public void sendOneway(Message message) {
     try {
@@ -46,16 +44,16 @@ final class EscrowProducer extends SendingService implements Producer {
   @Override
   public void sendAsync(Message message, SendCallback callback) {
     CompletableFuture<?> unused =
-        started(message)
+        startSend(message)
             .handleAsync(
                 (stored, failure) -> {
-                  tell(message, callback, stored, failure);
+                  notifyCallback(message, callback, stored, failure);
                   return true;
                 },
                 callbacks);
   }
 
-  private CompletableFuture<String> started(Message message) {
+  private CompletableFuture<String> startSend(Message message) {
     try {
       var mapped = MessageMapping.toServer(message);
       return running().sendAsync(mapped, MessageMapping.placement(mapped));
@@ -64,7 +62,7 @@ final class EscrowProducer extends SendingService implements Producer {
     }
   }
 
-  private static void tell(
+  private static void notifyCallback(
       Message message,
       SendCallback callback,
       @Nullable String stored,
@@ -76,7 +74,7 @@ final class EscrowProducer extends SendingService implements Producer {
         OnExceptionContext context = new OnExceptionContext();
         context.setTopic(message.getTopic());
         context.setMessageId(message.getMsgID());
-        context.setException(Errors.any(failure));
+        context.setException(PubSubExceptions.ofFailure(failure));
         callback.onException(context);
       }
     } catch (RuntimeException e) {

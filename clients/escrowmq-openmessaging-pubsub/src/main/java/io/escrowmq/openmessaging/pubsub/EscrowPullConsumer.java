@@ -1,13 +1,13 @@
 package io.escrowmq.openmessaging.pubsub;
 
-import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.QueueName;
-import io.escrowmq.openmessaging.core.Connection;
+import io.escrowmq.openmessaging.core.ConsumerFilter;
+import io.escrowmq.openmessaging.core.DriverConnection;
+import io.escrowmq.openmessaging.core.DriverErrorCode;
 import io.escrowmq.openmessaging.core.DriverException;
 import io.escrowmq.openmessaging.core.DriverSettings;
 import io.escrowmq.openmessaging.core.PartitionReader;
-import io.escrowmq.openmessaging.core.Problem;
-import io.escrowmq.openmessaging.core.Selection;
 import io.openmessaging.api.Message;
 import io.openmessaging.api.MessageSelector;
 import io.openmessaging.api.PullConsumer;
@@ -31,21 +31,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads partitions from offsets that the application may choose. Subscriptions and assignments made before the start take effect at the start, and survive a restart. Thread-safe.
+ * Reads partitions from offsets that the application may choose. Subscriptions and assignments made
+ * before the start take effect at the start, and survive a restart. Thread-safe.
  */
-final class EscrowPullConsumer extends Service<EscrowPullConsumer.Running> implements PullConsumer {
+final class EscrowPullConsumer extends PubSubClientBase<EscrowPullConsumer.PullResources>
+    implements PullConsumer {
 
   private static final Logger log = LoggerFactory.getLogger(EscrowPullConsumer.class);
 
-  /**
-   * The interval between checks for new partitions.
-   */
-  private static final int LOOK_MS = 2_000;
+  /** The interval between checks for new partitions. */
+  private static final int PARTITION_POLL_MS = 2_000;
 
-  /**
-   * This field and the next two are guarded by this object.
-   */
-  private final Map<String, Selection> subscribed = new LinkedHashMap<>();
+  /** This field and the next two are guarded by this object. */
+  private final Map<String, ConsumerFilter> subscribed = new LinkedHashMap<>();
 
   private List<QueueName> assigned = List.of();
   private Runnable leave = () -> {};
@@ -56,15 +54,16 @@ final class EscrowPullConsumer extends Service<EscrowPullConsumer.Running> imple
 
   /**
    * The resources of a started consumer.
-   * @param telling calls the application's listeners
-   * @param shares the last reported assignment of each topic
+   *
+   * @param listenerExecutor calls the application's listeners
+   * @param assignments the last reported assignment of each topic
    * @param partitions the last known partitions of each topic
    */
-  record Running(
-      Connection connection,
+  record PullResources(
+      DriverConnection driverConnection,
       PartitionReader reader,
-      ScheduledExecutorService telling,
-      Map<String, List<QueueName>> shares,
+      ScheduledExecutorService listenerExecutor,
+      Map<String, List<QueueName>> assignments,
       Map<String, List<QueueName>> partitions) {}
 
   EscrowPullConsumer(DriverSettings settings) {
@@ -72,19 +71,21 @@ final class EscrowPullConsumer extends Service<EscrowPullConsumer.Running> imple
   }
 
   @Override
-  synchronized Running open() {
-    Connection connection = Connection.open(settings(), signer());
-    Running starting =
-        new Running(
-            connection,
-            new PartitionReader(connection, settings().consumerId()),
+  synchronized PullResources open() {
+    DriverConnection driverConnection = DriverConnection.open(settings(), driverCredentials());
+    PullResources starting =
+        new PullResources(
+            driverConnection,
+            new PartitionReader(driverConnection, settings().consumerId()),
             new ScheduledThreadPoolExecutor(
                 1, EscrowPullConsumer::daemon, new ThreadPoolExecutor.DiscardPolicy()),
             new ConcurrentHashMap<>(),
             new ConcurrentHashMap<>());
     try {
-      topics().keySet().forEach(topic -> connection.introduce(topic, settings().consumerId()));
-      topicListeners.keySet().forEach(topic -> look(starting, topic));
+      topics()
+          .keySet()
+          .forEach(topic -> driverConnection.ensureConsumerGroup(topic, settings().consumerId()));
+      topicListeners.keySet().forEach(topic -> refreshPartitions(starting, topic));
       join(starting);
     } catch (DriverException e) {
       close(starting);
@@ -92,12 +93,14 @@ final class EscrowPullConsumer extends Service<EscrowPullConsumer.Running> imple
     }
     Future<?> unused =
         starting
-            .telling()
+            .listenerExecutor()
             .scheduleWithFixedDelay(
                 () ->
-                    topicListeners.keySet().forEach(topic -> guarded(() -> look(starting, topic))),
-                LOOK_MS,
-                LOOK_MS,
+                    topicListeners
+                        .keySet()
+                        .forEach(topic -> guarded(() -> refreshPartitions(starting, topic))),
+                PARTITION_POLL_MS,
+                PARTITION_POLL_MS,
                 TimeUnit.MILLISECONDS);
     return starting;
   }
@@ -109,48 +112,51 @@ final class EscrowPullConsumer extends Service<EscrowPullConsumer.Running> imple
   }
 
   @Override
-  synchronized void close(Running ending) {
-    ending.telling().shutdown();
+  synchronized void close(PullResources ending) {
+    ending.listenerExecutor().shutdown();
     ending.reader().close();
     leave.run();
     leave = () -> {};
-    ending.connection().close();
+    ending.driverConnection().close();
   }
 
-  private Map<String, Selection> topics() {
-    Map<String, Selection> all = new LinkedHashMap<>(subscribed);
-    assigned.forEach(queue -> all.put(queue.topic(), Selection.ALL));
+  private Map<String, ConsumerFilter> topics() {
+    Map<String, ConsumerFilter> all = new LinkedHashMap<>(subscribed);
+    assigned.forEach(queue -> all.put(queue.topic(), ConsumerFilter.ALL));
     return all;
   }
 
   /**
-   * Joins the group even with manually assigned partitions, so that operators can see the consumer and reset its offsets.
+   * Joins the group even with manually assigned partitions, so that operators can see the consumer
+   * and reset its offsets.
    */
-  private void join(Running now) {
+  private void join(PullResources now) {
     leave.run();
     if (subscribed.isEmpty()) {
       now.reader().read(any -> true, assigned);
-      leave = now.reader().join(topics(), (topic, all, mine) -> {});
+      leave = now.reader().join(topics(), (topic, all, owned) -> {});
     } else {
-      leave = now.reader().join(topics(), (topic, all, mine) -> shared(now, topic, all, mine));
+      leave =
+          now.reader().join(topics(), (topic, all, owned) -> onAssignment(now, topic, all, owned));
     }
   }
 
-  private void shared(Running now, String topic, List<QueueName> all, List<QueueName> mine) {
-    if (!mine.equals(now.shares().put(topic, mine))) {
-      now.telling()
+  private void onAssignment(
+      PullResources now, String topic, List<QueueName> all, List<QueueName> owned) {
+    if (!owned.equals(now.assignments().put(topic, owned))) {
+      now.listenerExecutor()
           .execute(() -> {
-            now.reader().read(queue -> queue.topic().equals(topic), mine);
+            now.reader().read(queue -> queue.topic().equals(topic), owned);
             AssignedTopicPartitionChangeListener listener = assignedListeners.get(topic);
             if (listener != null) {
-              guarded(() -> listener.onChanged(topic, partitions(all), partitions(mine)));
+              guarded(() -> listener.onChanged(topic, partitions(all), partitions(owned)));
             }
           });
     }
   }
 
-  private void look(Running now, String topic) {
-    List<QueueName> all = now.connection().partitions(topic);
+  private void refreshPartitions(PullResources now, String topic) {
+    List<QueueName> all = now.driverConnection().partitions(topic);
     List<QueueName> before = now.partitions().put(topic, all);
     TopicPartitionChangeListener listener = topicListeners.get(topic);
     if (before != null && !before.equals(all) && listener != null) {
@@ -168,21 +174,22 @@ final class EscrowPullConsumer extends Service<EscrowPullConsumer.Running> imple
 
   @Override
   public Set<TopicPartition> topicPartitions(String topic) {
-    return Errors.translated(() -> partitions(running().connection().partitions(topic)));
+    return PubSubExceptions.translated(
+        () -> partitions(running().driverConnection().partitions(topic)));
   }
 
   @Override
   public void subscribe(String topic, @Nullable String tags) {
-    subscribe(topic, Selections.of(tags));
+    subscribe(topic, FilterExpressions.of(tags));
   }
 
   @Override
   public void subscribe(String topic, @Nullable MessageSelector selector) {
-    subscribe(topic, Selections.of(selector));
+    subscribe(topic, FilterExpressions.of(selector));
   }
 
-  private void subscribe(String topic, Selection selection) {
-    change(List.of(topic), () -> assigned.isEmpty(), () -> subscribed.put(topic, selection));
+  private void subscribe(String topic, ConsumerFilter consumerFilter) {
+    change(List.of(topic), () -> assigned.isEmpty(), () -> subscribed.put(topic, consumerFilter));
   }
 
   @Override
@@ -194,16 +201,18 @@ final class EscrowPullConsumer extends Service<EscrowPullConsumer.Running> imple
         () -> assigned = queues);
   }
 
-  private synchronized void change(List<String> topics, BooleanSupplier fits, Runnable change) {
-    Errors.run(() -> {
-      if (!fits.getAsBoolean()) {
+  private synchronized void change(List<String> topics, BooleanSupplier allowed, Runnable change) {
+    PubSubExceptions.run(() -> {
+      if (!allowed.getAsBoolean()) {
         throw new DriverException(
-            Problem.BAD_REQUEST,
-            "a consumer either subscribes to topics or is assigned partitions: use a second" + " consumer");
+            DriverErrorCode.BAD_REQUEST,
+            "a consumer either subscribes to topics or is assigned partitions: use a second"
+                + " consumer");
       }
-      Running now = now();
+      PullResources now = runningOrNull();
       if (now != null) {
-        topics.forEach(topic -> now.connection().introduce(topic, settings().consumerId()));
+        topics.forEach(
+            topic -> now.driverConnection().ensureConsumerGroup(topic, settings().consumerId()));
       }
       change.run();
       if (now != null) {
@@ -215,9 +224,10 @@ final class EscrowPullConsumer extends Service<EscrowPullConsumer.Running> imple
   @Override
   public synchronized void registerTopicPartitionChangedListener(
       String topic, TopicPartitionChangeListener callback) {
-    Running now = now();
+    PullResources now = runningOrNull();
     if (now != null) {
-      Errors.run(() -> now.partitions().put(topic, now.connection().partitions(topic)));
+      PubSubExceptions.run(
+          () -> now.partitions().put(topic, now.driverConnection().partitions(topic)));
     }
     topicListeners.put(topic, callback);
   }
@@ -230,11 +240,12 @@ final class EscrowPullConsumer extends Service<EscrowPullConsumer.Running> imple
 
   @Override
   public List<Message> poll(long timeoutMs) {
-    return ask(reader -> {
+    return withReader(reader -> {
       synchronized (this) {
         if (subscribed.isEmpty() && assigned.isEmpty()) {
           throw new DriverException(
-              Problem.BAD_REQUEST, "the consumer has no subscription or assignment: call subscribe or assign first");
+              DriverErrorCode.BAD_REQUEST,
+              "the consumer has no subscription or assignment: call subscribe or assign first");
         }
       }
       return reader.poll(timeoutMs, MessageMapping::received);
@@ -243,48 +254,52 @@ final class EscrowPullConsumer extends Service<EscrowPullConsumer.Running> imple
 
   @Override
   public void seek(TopicPartition partition, long offset) {
-    Errors.run(() -> running().reader().seek(MessageMapping.queue(partition), offset));
+    PubSubExceptions.run(() -> running().reader().seek(MessageMapping.queue(partition), offset));
   }
 
   @Override
   public void seekToBeginning(TopicPartition partition) {
     seek(
-        partition, ask(reader -> reader.offset(Codes.MIN_OFFSET, MessageMapping.queue(partition))));
+        partition,
+        withReader(
+            reader -> reader.offset(ProtocolCodes.MIN_OFFSET, MessageMapping.queue(partition))));
   }
 
   @Override
   public void seekToEnd(TopicPartition partition) {
     seek(
-        partition, ask(reader -> reader.offset(Codes.MAX_OFFSET, MessageMapping.queue(partition))));
+        partition,
+        withReader(
+            reader -> reader.offset(ProtocolCodes.MAX_OFFSET, MessageMapping.queue(partition))));
   }
 
   @Override
   public void pause(Collection<TopicPartition> partitions) {
-    Errors.run(() -> running().reader().pause(queues(partitions), true));
+    PubSubExceptions.run(() -> running().reader().pause(queues(partitions), true));
   }
 
   @Override
   public void resume(Collection<TopicPartition> partitions) {
-    Errors.run(() -> running().reader().pause(queues(partitions), false));
+    PubSubExceptions.run(() -> running().reader().pause(queues(partitions), false));
   }
 
   @Override
   public Long offsetForTimestamp(TopicPartition partition, Long timestampMs) {
-    return ask(reader -> reader.offsetAt(MessageMapping.queue(partition), timestampMs));
+    return withReader(reader -> reader.offsetAt(MessageMapping.queue(partition), timestampMs));
   }
 
   @Override
   public Long committed(TopicPartition partition) {
-    return ask(reader -> reader.committed(MessageMapping.queue(partition)));
+    return withReader(reader -> reader.committed(MessageMapping.queue(partition)));
   }
 
   @Override
   public void commitSync() {
-    Errors.run(() -> running().reader().commitAll());
+    PubSubExceptions.run(() -> running().reader().commitAll());
   }
 
-  private <T> T ask(Function<PartitionReader, T> question) {
-    return Errors.translated(() -> question.apply(running().reader()));
+  private <T> T withReader(Function<PartitionReader, T> action) {
+    return PubSubExceptions.translated(() -> action.apply(running().reader()));
   }
 
   private static List<QueueName> queues(Collection<TopicPartition> partitions) {

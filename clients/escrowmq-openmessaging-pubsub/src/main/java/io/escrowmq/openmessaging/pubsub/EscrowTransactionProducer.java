@@ -1,11 +1,11 @@
 package io.escrowmq.openmessaging.pubsub;
 
 import io.escrowmq.light.Outcome;
+import io.escrowmq.openmessaging.core.DriverErrorCode;
 import io.escrowmq.openmessaging.core.DriverException;
+import io.escrowmq.openmessaging.core.DriverSender;
 import io.escrowmq.openmessaging.core.DriverSettings;
-import io.escrowmq.openmessaging.core.Fetched;
-import io.escrowmq.openmessaging.core.Problem;
-import io.escrowmq.openmessaging.core.Sender;
+import io.escrowmq.openmessaging.core.FetchedMessage;
 import io.openmessaging.api.Message;
 import io.openmessaging.api.SendResult;
 import io.openmessaging.api.TransactionalResult;
@@ -23,37 +23,38 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Sends transactional messages. Thread-safe.
- */
-final class EscrowTransactionProducer extends SendingService implements TransactionProducer {
+/** Sends transactional messages. Thread-safe. */
+final class EscrowTransactionProducer extends PubSubProducerBase implements TransactionProducer {
 
   private static final Logger log = LoggerFactory.getLogger(EscrowTransactionProducer.class);
 
-  private final @Nullable LocalTransactionChecker common;
+  private final @Nullable LocalTransactionChecker globalChecker;
   private final Map<String, Checker> byTopic = new ConcurrentHashMap<>();
 
   /**
    * The checker that answers the check-backs of one topic.
+   *
    * @param written the application's checker object
    */
-  private record Checker(Object written, Function<Fetched, TransactionStatus> answer) {}
+  private record Checker(Object written, Function<FetchedMessage, TransactionStatus> answer) {}
 
   EscrowTransactionProducer(
-      DriverSettings settings, Payloads payloads, @Nullable LocalTransactionChecker common) {
-    super(settings, payloads);
-    this.common = common;
+      DriverSettings settings,
+      DriverPayloadCodec driverPayloadCodec,
+      @Nullable LocalTransactionChecker globalChecker) {
+    super(settings, driverPayloadCodec);
+    this.globalChecker = globalChecker;
   }
 
   @Override
-  Sender open() {
+  DriverSender open() {
     Object first =
-        common != null
-            ? common
+        globalChecker != null
+            ? globalChecker
             : byTopic.values().stream().map(Checker::written).findFirst().orElse(null);
     if (first == null && settings().producerId().isEmpty()) {
       throw new DriverException(
-          Problem.BAD_SETTING,
+          DriverErrorCode.BAD_SETTING,
           "the producer of transactions has neither an id nor a checker: set the property GROUP_ID,"
               + " or register a checker before start()");
     }
@@ -72,28 +73,31 @@ final class EscrowTransactionProducer extends SendingService implements Transact
         message,
         () ->
             executer.execute(
-                MessageMapping.own(message, payloads(), executer.payloadClass()), argument));
+                MessageMapping.own(message, driverPayloadCodec(), executer.payloadClass()),
+                argument));
   }
 
   /**
-   * If the local transaction throws, no decision is sent, and a check-back resolves the transaction.
+   * If the local transaction throws, no decision is sent, and a check-back resolves the
+   * transaction.
    */
   private SendResult execute(Message message, Supplier<TransactionStatus> localTransaction) {
     TransactionalResult result = prepare(message);
     switch (localTransaction.get()) {
       case CommitTransaction -> result.commit();
       case RollbackTransaction -> result.rollback();
-      case Unknow -> log.debug("The outcome of message {} is left to a check-back", result.getMessageId());
+      case Unknow ->
+          log.debug("The outcome of message {} is left to a check-back", result.getMessageId());
     }
     return result;
   }
 
   @Override
   public TransactionalResult prepare(Message message) {
-    return Errors.translated(() -> {
+    return PubSubExceptions.translated(() -> {
       var mapped = MessageMapping.toServer(message);
       var held = running().hold(mapped, MessageMapping.placement(mapped));
-      return MessageMapping.stored(message, held.id(), new Prepared(held));
+      return MessageMapping.stored(message, held.id(), new PreparedMessageResult(held));
     });
   }
 
@@ -106,7 +110,8 @@ final class EscrowTransactionProducer extends SendingService implements Transact
             checker,
             message ->
                 checker.check(
-                    MessageMapping.received(message, payloads(), checker.payloadClass()))));
+                    MessageMapping.received(
+                        message, driverPayloadCodec(), checker.payloadClass()))));
   }
 
   @Override
@@ -116,22 +121,24 @@ final class EscrowTransactionProducer extends SendingService implements Transact
   }
 
   /**
-   * Registers a checker, unless the topic already has one or the producer has a checker for all topics.
+   * Registers a checker, unless the topic already has one or the producer has a checker for all
+   * topics.
    */
   private boolean register(String topic, Checker checker) {
-    return common == null && byTopic.putIfAbsent(topic, checker) == null;
+    return globalChecker == null && byTopic.putIfAbsent(topic, checker) == null;
   }
 
-  private Outcome check(Fetched message) {
+  private Outcome check(FetchedMessage message) {
     Checker checker = byTopic.get(message.topic());
     TransactionStatus status = TransactionStatus.Unknow;
-    if (common != null) {
-      status = common.check(MessageMapping.received(message));
+    if (globalChecker != null) {
+      status = globalChecker.check(MessageMapping.received(message));
     } else if (checker != null) {
       status = checker.answer().apply(message);
     } else {
       log.warn(
-          "Received a check-back for a message to {}, but no checker is registered for that" + " topic",
+          "Received a check-back for a message to {}, but no checker is registered for that"
+              + " topic",
           message.topic());
     }
     return switch (status) {

@@ -1,60 +1,50 @@
 package io.escrowmq.openmessaging.pubsub;
 
-import io.escrowmq.light.internal.Properties;
+import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.QueueName;
-import io.escrowmq.openmessaging.core.Draft;
-import io.escrowmq.openmessaging.core.Fetched;
-import io.escrowmq.openmessaging.core.Placement;
+import io.escrowmq.openmessaging.core.DriverMessageDraft;
+import io.escrowmq.openmessaging.core.FetchedMessage;
+import io.escrowmq.openmessaging.core.PartitionSelector;
 import io.escrowmq.openmessaging.core.UserProperties;
 import io.openmessaging.api.Message;
 import io.openmessaging.api.Message.SystemPropKey;
 import io.openmessaging.api.SendResult;
 import io.openmessaging.api.TopicPartition;
 
-/**
- * Converts messages, results and partitions between the API's types and the server's.
- */
+/** Converts messages, results and partitions between the API's types and the server's. */
 final class MessageMapping {
 
   private static final char PARTITION_NUMBER = '#';
 
   private MessageMapping() {}
 
-  /**
-   * Converts a message for sending.
-   */
-  static Draft toServer(Message message) {
-    Draft mapped = new Draft(message.getTopic(), message.getBody());
+  /** Converts a message for sending. */
+  static DriverMessageDraft toServer(Message message) {
+    DriverMessageDraft mapped = new DriverMessageDraft(message.getTopic(), message.getBody());
     for (String name : message.getUserProperties().stringPropertyNames()) {
       UserProperties.put(mapped, name, message.getUserProperties().getProperty(name));
     }
-    mapped.put(Properties.TAG, message.getTag());
-    mapped.put(Properties.KEYS, message.getKey());
-    mapped.put(Properties.ORDERING_KEY, message.getShardingKey());
+    mapped.put(PropertyCodec.TAG, message.getTag());
+    mapped.put(PropertyCodec.KEYS, message.getKey());
+    mapped.put(PropertyCodec.ORDERING_KEY, message.getShardingKey());
     if (message.getStartDeliverTime() > 0) {
-      mapped.put(Properties.DELIVER_AT, Long.toString(message.getStartDeliverTime()));
+      mapped.put(PropertyCodec.DELIVER_AT, Long.toString(message.getStartDeliverTime()));
     }
     return mapped;
   }
 
-  /**
-   * Sets the ordering key. Messages with the same key are delivered in order.
-   */
-  static void order(Draft message, String shardingKey) {
-    message.put(Properties.ORDERING_KEY, shardingKey);
+  /** Sets the ordering key. Messages with the same key are delivered in order. */
+  static void order(DriverMessageDraft message, String shardingKey) {
+    message.put(PropertyCodec.ORDERING_KEY, shardingKey);
   }
 
-  /**
-   * Returns the partition selector of a message.
-   */
-  static Placement placement(Draft message) {
-    String key = message.property(Properties.ORDERING_KEY);
-    return key == null ? Placement.ANYWHERE : Placement.by(key);
+  /** Returns the partition selector of a message. */
+  static PartitionSelector placement(DriverMessageDraft message) {
+    String key = message.property(PropertyCodec.ORDERING_KEY);
+    return key == null ? PartitionSelector.ANYWHERE : PartitionSelector.by(key);
   }
 
-  /**
-   * Sets the id of a stored message on the message and on the result.
-   */
+  /** Sets the id of a stored message on the message and on the result. */
   static <R extends SendResult> R stored(Message message, String id, R result) {
     message.setMsgID(id);
     result.setMessageId(id);
@@ -62,27 +52,26 @@ final class MessageMapping {
     return result;
   }
 
-  /**
-   * Converts a received message.
-   */
-  static Message received(Fetched message) {
+  /** Converts a received message. */
+  static Message received(FetchedMessage message) {
     return fill(new Message(), message);
   }
 
-  /**
-   * Converts a received message and deserializes its body.
-   */
-  static <T> ReceivedMessage<T> received(Fetched message, Payloads payloads, Class<T> type) {
+  /** Converts a received message and deserializes its body. */
+  static <T> ReceivedMessage<T> received(
+      FetchedMessage message, DriverPayloadCodec driverPayloadCodec, Class<T> type) {
     return fill(
-        new ReceivedMessage<>(payloads.value(message.topic(), message.body(), type)), message);
+        new ReceivedMessage<>(
+            driverPayloadCodec.deserialize(message.topic(), message.body(), type)),
+        message);
   }
 
-  /**
-   * Copies an outgoing message and deserializes its body, for the local transaction.
-   */
-  static <T> ReceivedMessage<T> own(Message message, Payloads payloads, Class<T> type) {
+  /** Copies an outgoing message and deserializes its body, for the local transaction. */
+  static <T> ReceivedMessage<T> own(
+      Message message, DriverPayloadCodec driverPayloadCodec, Class<T> type) {
     ReceivedMessage<T> own =
-        new ReceivedMessage<>(payloads.value(message.getTopic(), message.getBody(), type));
+        new ReceivedMessage<>(
+            driverPayloadCodec.deserialize(message.getTopic(), message.getBody(), type));
     own.setTopic(message.getTopic());
     own.setBody(message.getBody());
     own.setSystemProperties(message.getSystemProperties());
@@ -90,18 +79,18 @@ final class MessageMapping {
     return own;
   }
 
-  private static <M extends Message> M fill(M mapped, Fetched message) {
+  private static <M extends Message> M fill(M mapped, FetchedMessage message) {
     mapped.setTopic(message.topic());
     mapped.setBody(message.body());
     UserProperties.of(message).forEach(mapped::putUserProperties);
-    mapped.setTag(message.property(Properties.TAG));
-    mapped.setKey(message.property(Properties.KEYS));
+    mapped.setTag(message.property(PropertyCodec.TAG));
+    mapped.setKey(message.property(PropertyCodec.KEYS));
     mapped.setMsgID(message.id());
-    mapped.setShardingKey(message.property(Properties.ORDERING_KEY));
+    mapped.setShardingKey(message.property(PropertyCodec.ORDERING_KEY));
     mapped.setReconsumeTimes(message.earlierAttempts());
     mapped.setBornTimestamp(message.stored().bornMs());
     mapped.setBornHost(message.bornHost());
-    String time = message.property(Properties.DELIVER_AT);
+    String time = message.property(PropertyCodec.DELIVER_AT);
     if (time != null) {
       mapped.setStartDeliverTime(Long.parseLong(time));
     }

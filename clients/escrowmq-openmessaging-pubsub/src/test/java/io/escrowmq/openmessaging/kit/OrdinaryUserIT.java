@@ -2,10 +2,10 @@ package io.escrowmq.openmessaging.kit;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.escrowmq.light.internal.Request;
-import io.escrowmq.openmessaging.core.Connection;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.openmessaging.core.DriverConnection;
+import io.escrowmq.openmessaging.core.DriverCredentials;
 import io.escrowmq.openmessaging.core.DriverSettings;
-import io.escrowmq.openmessaging.core.Signer;
 import io.openmessaging.api.Action;
 import io.openmessaging.api.Consumer;
 import io.openmessaging.api.MessageListener;
@@ -49,20 +49,23 @@ final class OrdinaryUserIT {
                 Kit.SECRET,
                 "OPERATION_TIMEOUT",
                 Kit.CALL_TIMEOUT_MS));
-    try (Connection connection = Connection.open(settings, new Signer(settings))) {
-      for (String broker : connection.brokers(topic)) {
+    try (DriverConnection driverConnection =
+        DriverConnection.open(settings, new DriverCredentials(settings))) {
+      for (String broker : driverConnection.brokers(topic)) {
         String user =
             "{'username':'%s','password':'%s','userType':'Normal'}".formatted(name, secret);
-        connection.call(
-            "no user", broker, new Request(CREATE_USER).with("username", name).withBody(user));
-        connection.call("no right", broker, right(name, "Topic:" + topic, "'Pub','Sub'"));
-        connection.call("no right", broker, right(name, "Group:" + group, "'All'"));
+        driverConnection.call(
+            "no user",
+            broker,
+            new OutboundRequest(CREATE_USER).with("username", name).withBody(user));
+        driverConnection.call("no right", broker, right(name, "Topic:" + topic, "'Pub','Sub'"));
+        driverConnection.call("no right", broker, right(name, "Group:" + group, "'All'"));
       }
     }
   }
 
-  private static Request right(String user, String resource, String actions) {
-    return new Request(CREATE_RIGHTS)
+  private static OutboundRequest right(String user, String resource, String actions) {
+    return new OutboundRequest(CREATE_RIGHTS)
         .with("subject", "User:" + user)
         .withBody(
             "{'subject':'User:%s','policies':[{'entries':[{'resource':'%s','actions':[%s],'decision':'Allow'}]}]}"

@@ -1,7 +1,7 @@
 package io.escrowmq.openmessaging.standard;
 
+import io.escrowmq.openmessaging.core.DriverSender;
 import io.escrowmq.openmessaging.core.DriverSettings;
-import io.escrowmq.openmessaging.core.Sender;
 import io.openmessaging.KeyValue;
 import io.openmessaging.MessagingAccessPoint;
 import io.openmessaging.OMSBuiltinKeys;
@@ -17,23 +17,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point for applications. Attributes are parsed only when a producer, consumer or resource manager is created, because the API hides the cause of any failure to create the access point itself. Thread-safe.
+ * The entry point for applications. Attributes are parsed only when a producer, consumer or
+ * resource manager is created, because the API hides the cause of any failure to create the access
+ * point itself. Thread-safe.
  */
 public class EscrowAccessPoint implements MessagingAccessPoint {
 
   private static final String VERSION = "1.0.0-alpha";
   private static final int BODY_TOO_LARGE = 1413;
 
-  /**
-   * The value that the API sets when the URL has no account.
-   */
+  /** The value that the API sets when the URL has no account. */
   private static final String NO_ACCOUNT = "null";
 
   private final KeyValue attributes;
   private volatile @Nullable String namespace;
 
   /**
-   * Creates an access point from the parts of the URL and the attributes that the application added.
+   * Creates an access point from the parts of the URL and the attributes that the application
+   * added.
    */
   protected EscrowAccessPoint(KeyValue attributes) {
     this.attributes = attributes;
@@ -51,22 +52,23 @@ public class EscrowAccessPoint implements MessagingAccessPoint {
 
   @Override
   public final Producer createProducer() {
-    return Errors.translated(() -> new EscrowProducer(settings(), names(), null));
+    return StandardExceptions.translated(() -> new EscrowProducer(settings(), names(), null));
   }
 
   @Override
   public final Producer createProducer(TransactionStateCheckListener checkListener) {
-    return Errors.translated(() -> new EscrowProducer(settings(), names(), checkListener));
+    return StandardExceptions.translated(
+        () -> new EscrowProducer(settings(), names(), checkListener));
   }
 
   @Override
   public final Consumer createConsumer() {
-    return Errors.translated(() -> new EscrowConsumer(settings(), names()));
+    return StandardExceptions.translated(() -> new EscrowConsumer(settings(), names()));
   }
 
   @Override
   public final ResourceManager resourceManager() {
-    return Errors.translated(() -> new QueueResources(settings(), this));
+    return StandardExceptions.translated(() -> new EscrowResourceManager(settings(), this));
   }
 
   @Override
@@ -74,33 +76,28 @@ public class EscrowAccessPoint implements MessagingAccessPoint {
     return EscrowAccessPoint::message;
   }
 
-  /**
-   * Creates a message addressed to a queue.
-   */
+  /** Creates a message addressed to a queue. */
   static Message message(@Nullable String queue, byte @Nullable [] body) {
-    if (body != null && body.length > Sender.LONGEST_BODY) {
+    if (body != null && body.length > DriverSender.MAX_BODY_BYTES) {
       throw new OMSMessageFormatException(
           BODY_TOO_LARGE,
-          "the body has %s bytes, but at most %s are".formatted(body.length, Sender.LONGEST_BODY)
+          "the body has %s bytes, but at most %s are"
+                  .formatted(body.length, DriverSender.MAX_BODY_BYTES)
               + " allowed: split the message, or send a reference to the data");
     }
-    EscrowMessage message = new EscrowMessage(Receipt.NOT_RECEIVED, body);
+    EscrowMessage message = new EscrowMessage(EscrowMessageReceipt.NOT_RECEIVED, body);
     message.header().setDestination(queue);
     return message;
   }
 
-  /**
-   * Returns the mapping of queue names for the current namespace.
-   */
+  /** Returns the mapping of queue names for the current namespace. */
   final QueueNames names() {
     String current = namespace;
     return new QueueNames(current == null ? settings().namespace() : current);
   }
 
-  /**
-   * Sets the namespace of producers and consumers created after this call.
-   */
-  final void use(String newNamespace) {
+  /** Sets the namespace of producers and consumers created after this call. */
+  final void switchNamespace(String newNamespace) {
     namespace = newNamespace;
   }
 

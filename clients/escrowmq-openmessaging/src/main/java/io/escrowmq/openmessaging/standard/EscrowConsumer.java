@@ -1,13 +1,13 @@
 package io.escrowmq.openmessaging.standard;
 
-import io.escrowmq.openmessaging.core.Connection;
-import io.escrowmq.openmessaging.core.Delivery;
+import io.escrowmq.openmessaging.core.DriverConnection;
+import io.escrowmq.openmessaging.core.DriverCredentials;
+import io.escrowmq.openmessaging.core.DriverErrorCode;
 import io.escrowmq.openmessaging.core.DriverException;
 import io.escrowmq.openmessaging.core.DriverSettings;
-import io.escrowmq.openmessaging.core.Listening;
-import io.escrowmq.openmessaging.core.Problem;
-import io.escrowmq.openmessaging.core.Receiver;
-import io.escrowmq.openmessaging.core.Signer;
+import io.escrowmq.openmessaging.core.LeasedDelivery;
+import io.escrowmq.openmessaging.core.ListenerDispatcher;
+import io.escrowmq.openmessaging.core.PopReceiver;
 import io.openmessaging.consumer.BatchMessageListener;
 import io.openmessaging.consumer.Consumer;
 import io.openmessaging.consumer.MessageListener;
@@ -20,38 +20,37 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Receives messages of one queue, through a listener or by polling. Thread-safe.
- */
-final class EscrowConsumer extends Service<EscrowConsumer.Running> implements Consumer {
+/** Receives messages of one queue, through a listener or by polling. Thread-safe. */
+final class EscrowConsumer extends StandardClientBase<EscrowConsumer.ConsumerResources>
+    implements Consumer {
 
   private final DriverSettings settings;
   private final QueueNames names;
   private final List<ConsumerInterceptor> interceptors = new CopyOnWriteArrayList<>();
   private volatile @Nullable Binding binding;
 
-  /**
-   * The resources of a started consumer.
-   */
-  record Running(Connection connection, MessageMapping mapping, QueueRules rules) {}
+  /** The resources of a started consumer. */
+  record ConsumerResources(
+      DriverConnection driverConnection, MessageMapping mapping, QueueRules rules) {}
 
   /**
    * A bound queue and its listener.
+   *
    * @param calls null for a consumer that polls
-   * @param active null while the consumer is not running
+   * @param activeBinding null while the consumer is not running
    */
-  private record Binding(String queue, @Nullable ListenerCalls calls, @Nullable Active active) {}
+  private record Binding(
+      String queue, @Nullable InterceptedListener calls, @Nullable ActiveBinding activeBinding) {}
 
-  /**
-   * The receiver of a binding while the consumer runs, and its listener's dispatcher, if any.
-   */
-  private record Active(Receiver receiver, @Nullable Listening listening) {
+  /** The receiver of a binding while the consumer runs, and its listener's dispatcher, if any. */
+  private record ActiveBinding(
+      PopReceiver popReceiver, @Nullable ListenerDispatcher listenerDispatcher) {
 
     void end() {
-      if (listening == null) {
-        receiver.close();
+      if (listenerDispatcher == null) {
+        popReceiver.close();
       } else {
-        listening.close();
+        listenerDispatcher.close();
       }
     }
   }
@@ -62,38 +61,42 @@ final class EscrowConsumer extends Service<EscrowConsumer.Running> implements Co
   }
 
   @Override
-  synchronized Running open() {
-    Connection connection = Connection.open(settings, new Signer(settings));
-    Running starting =
-        new Running(connection, new MessageMapping(names, connection), new QueueRules(connection));
+  synchronized ConsumerResources open() {
+    DriverConnection driverConnection =
+        DriverConnection.open(settings, new DriverCredentials(settings));
+    ConsumerResources starting =
+        new ConsumerResources(
+            driverConnection,
+            new MessageMapping(names, driverConnection),
+            new QueueRules(driverConnection));
     boolean complete = false;
     try {
       Binding wanted = binding;
       if (wanted != null) {
-        binding = activated(wanted, starting);
+        binding = activate(wanted, starting);
       }
       complete = true;
       return starting;
     } finally {
       if (!complete) {
-        connection.close();
+        driverConnection.close();
       }
     }
   }
 
   @Override
-  void close(Running ending) {
+  void close(ConsumerResources ending) {
     Binding ended = binding;
-    if (ended != null && ended.active() != null) {
-      ended.active().end();
+    if (ended != null && ended.activeBinding() != null) {
+      ended.activeBinding().end();
       binding = new Binding(ended.queue(), ended.calls(), null);
     }
-    ending.connection().close();
+    ending.driverConnection().close();
   }
 
   @Override
-  Connection connection() {
-    return running().connection();
+  DriverConnection driverConnection() {
+    return running().driverConnection();
   }
 
   @Override
@@ -108,41 +111,42 @@ final class EscrowConsumer extends Service<EscrowConsumer.Running> implements Co
 
   @Override
   public void bindQueue(String queue, MessageListener listener) {
-    bind(queue, ListenerCalls.of(listener, interceptors));
+    bind(queue, InterceptedListener.of(listener, interceptors));
   }
 
   @Override
   public void bindQueue(String queue, BatchMessageListener listener) {
-    bind(queue, ListenerCalls.of(listener, interceptors));
+    bind(queue, InterceptedListener.of(listener, interceptors));
   }
 
-  private synchronized void bind(String queue, @Nullable ListenerCalls calls) {
-    Errors.run(() -> {
+  private synchronized void bind(String queue, @Nullable InterceptedListener calls) {
+    StandardExceptions.run(() -> {
       Binding before = binding;
       if (before != null) {
         throw new DriverException(
-            Problem.BAD_REQUEST,
+            DriverErrorCode.BAD_REQUEST,
             "the consumer is bound to "
                 + before.queue()
                 + " already: call unbindQueue first, or create another consumer");
       }
       Binding wanted = new Binding(names.queue(names.topic(queue)), calls, null);
-      Running now = now();
-      binding = now == null ? wanted : activated(wanted, now);
+      ConsumerResources now = runningOrNull();
+      binding = now == null ? wanted : activate(wanted, now);
     });
   }
 
   @Override
   public void unbindQueue(String queue) {
-    Errors.run(() -> {
+    StandardExceptions.run(() -> {
       Binding ended = binding;
       if (ended == null || !ended.queue().equals(names.queue(names.topic(queue)))) {
         throw new DriverException(
-            Problem.BAD_REQUEST, "the consumer is not bound to " + queue + ": see getBindQueue()");
+            DriverErrorCode.BAD_REQUEST,
+            "the consumer is not bound to " + queue + ": see getBindQueue()");
       }
       binding = null;
-      if (ended.active() != null) {
-        ended.active().end();
+      if (ended.activeBinding() != null) {
+        ended.activeBinding().end();
       }
     });
   }
@@ -175,25 +179,29 @@ final class EscrowConsumer extends Service<EscrowConsumer.Running> implements Co
 
   @Override
   public void suspend(long timeoutMs) {
-    Errors.run(() -> listening().suspend(Math.max(0, timeoutMs)));
+    StandardExceptions.run(() -> listenerDispatcher().suspend(Math.max(0, timeoutMs)));
   }
 
   @Override
   public void resume() {
-    Errors.run(() -> {
-      if (!listening().isSuspended()) {
+    StandardExceptions.run(() -> {
+      if (!listenerDispatcher().isSuspended()) {
         throw new DriverException(
-            Problem.BAD_REQUEST, "the consumer is not suspended: there is nothing to resume");
+            DriverErrorCode.BAD_REQUEST,
+            "the consumer is not suspended: there is nothing to resume");
       }
-      listening().resume();
+      listenerDispatcher().resume();
     });
   }
 
   @Override
   public boolean isSuspended() {
     Binding now = binding;
-    Listening listening = now == null || now.active() == null ? null : now.active().listening();
-    return listening != null && listening.isSuspended();
+    ListenerDispatcher listenerDispatcher =
+        now == null || now.activeBinding() == null
+            ? null
+            : now.activeBinding().listenerDispatcher();
+    return listenerDispatcher != null && listenerDispatcher.isSuspended();
   }
 
   @Override
@@ -204,80 +212,81 @@ final class EscrowConsumer extends Service<EscrowConsumer.Running> implements Co
 
   @Override
   public List<Message> batchReceive(long timeoutMs) {
-    return receive(Receiver.MOST_AT_ONCE, timeoutMs);
+    return receive(PopReceiver.MAX_BATCH_SIZE, timeoutMs);
   }
 
   @Override
   public void ack(MessageReceipt receipt) {
-    Errors.run(() -> Receipt.acknowledge(Collections.singletonList(receipt)));
+    StandardExceptions.run(
+        () -> EscrowMessageReceipt.acknowledge(Collections.singletonList(receipt)));
   }
 
   private List<Message> receive(int max, long timeoutMs) {
-    return Errors.translated(() -> {
+    return StandardExceptions.translated(() -> {
       MessageMapping mapping = running().mapping();
-      Active active = active();
-      if (active.listening() != null) {
+      ActiveBinding activeBinding = activeBinding();
+      if (activeBinding.listenerDispatcher() != null) {
         throw new DriverException(
-            Problem.BAD_REQUEST,
-            "the consumer has a listener, which receives the messages: to poll, bind the" + " queue without a listener");
+            DriverErrorCode.BAD_REQUEST,
+            "the consumer has a listener, which receives the messages: to poll, bind the"
+                + " queue without a listener");
       }
       long end =
           System.nanoTime()
-              + TimeUnit.MILLISECONDS.toNanos(Math.min(timeoutMs, Receiver.LONGEST_WAIT_MS));
-      List<Delivery> found;
+              + TimeUnit.MILLISECONDS.toNanos(Math.min(timeoutMs, PopReceiver.MAX_WAIT_MS));
+      List<LeasedDelivery> found;
       List<Message> messages;
       do {
         long leftMs = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
-        found = active.receiver().receive(max, Math.max(0, leftMs));
+        found = activeBinding.popReceiver().receive(max, Math.max(0, leftMs));
         messages = mapping.received(found);
       } while (messages.isEmpty() && !found.isEmpty());
       return messages;
     });
   }
 
-  /**
-   * Starts receiving. Fails if the queue does not exist.
-   */
-  private Binding activated(Binding wanted, Running now) {
+  /** Starts receiving. Fails if the queue does not exist. */
+  private Binding activate(Binding wanted, ConsumerResources now) {
     String topic = names.topic(wanted.queue());
     String id = settings.consumerId().isEmpty() ? DriverSettings.COMMON_ID : settings.consumerId();
-    now.connection().partitions(topic);
+    now.driverConnection().partitions(topic);
     // A consumer without permission gets an exception here, rather than only a log entry later.
-    now.connection().introduce(topic, id);
-    Receiver receiver =
-        new Receiver(
-            now.connection(),
-            new Receiver.Subscription(
+    now.driverConnection().ensureConsumerGroup(topic, id);
+    PopReceiver popReceiver =
+        new PopReceiver(
+            now.driverConnection(),
+            new PopReceiver.Subscription(
                 id, topic, () -> now.rules().filter(topic), settings.ackTimeoutMs()));
-    ListenerCalls calls = wanted.calls();
+    InterceptedListener calls = wanted.calls();
     if (calls == null) {
-      return new Binding(wanted.queue(), null, new Active(receiver, null));
+      return new Binding(wanted.queue(), null, new ActiveBinding(popReceiver, null));
     }
-    Listening.Manner manner =
-        new Listening.Manner(
+    ListenerDispatcher.DispatchOptions dispatchOptions =
+        new ListenerDispatcher.DispatchOptions(
             wanted.queue(), settings.concurrency(), calls.batch(), settings.retryDelayMs());
-    Listening listening =
-        Listening.start(receiver, manner, batch -> calls.accept(now.mapping().received(batch)));
-    return new Binding(wanted.queue(), calls, new Active(receiver, listening));
+    ListenerDispatcher listenerDispatcher =
+        ListenerDispatcher.start(
+            popReceiver, dispatchOptions, batch -> calls.accept(now.mapping().received(batch)));
+    return new Binding(wanted.queue(), calls, new ActiveBinding(popReceiver, listenerDispatcher));
   }
 
-  private Listening listening() {
-    Listening listening = active().listening();
-    if (listening == null) {
+  private ListenerDispatcher listenerDispatcher() {
+    ListenerDispatcher listenerDispatcher = activeBinding().listenerDispatcher();
+    if (listenerDispatcher == null) {
       throw new DriverException(
-          Problem.BAD_REQUEST,
+          DriverErrorCode.BAD_REQUEST,
           "the consumer has no listener to suspend: it receives messages only when it polls");
     }
-    return listening;
+    return listenerDispatcher;
   }
 
-  private Active active() {
+  private ActiveBinding activeBinding() {
     running();
     Binding now = binding;
-    if (now == null || now.active() == null) {
+    if (now == null || now.activeBinding() == null) {
       throw new DriverException(
-          Problem.BAD_REQUEST, "the consumer is bound to no queue: call bindQueue first");
+          DriverErrorCode.BAD_REQUEST, "the consumer is bound to no queue: call bindQueue first");
     }
-    return now.active();
+    return now.activeBinding();
   }
 }

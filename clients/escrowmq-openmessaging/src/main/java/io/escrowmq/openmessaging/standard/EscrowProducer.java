@@ -1,14 +1,14 @@
 package io.escrowmq.openmessaging.standard;
 
 import io.escrowmq.light.Outcome;
-import io.escrowmq.openmessaging.core.Connection;
+import io.escrowmq.openmessaging.core.DriverConnection;
+import io.escrowmq.openmessaging.core.DriverCredentials;
+import io.escrowmq.openmessaging.core.DriverErrorCode;
 import io.escrowmq.openmessaging.core.DriverException;
+import io.escrowmq.openmessaging.core.DriverSender;
 import io.escrowmq.openmessaging.core.DriverSettings;
-import io.escrowmq.openmessaging.core.Fetched;
+import io.escrowmq.openmessaging.core.FetchedMessage;
 import io.escrowmq.openmessaging.core.HeldMessage;
-import io.escrowmq.openmessaging.core.Problem;
-import io.escrowmq.openmessaging.core.Sender;
-import io.escrowmq.openmessaging.core.Signer;
 import io.openmessaging.Future;
 import io.openmessaging.interceptor.ProducerInterceptor;
 import io.openmessaging.message.Header;
@@ -27,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sends messages. Thread-safe. */
-final class EscrowProducer extends Service<EscrowProducer.Running> implements Producer {
+final class EscrowProducer extends StandardClientBase<EscrowProducer.ProducerResources>
+    implements Producer {
 
   private static final Logger log = LoggerFactory.getLogger(EscrowProducer.class);
 
@@ -36,10 +37,8 @@ final class EscrowProducer extends Service<EscrowProducer.Running> implements Pr
   private final @Nullable TransactionStateCheckListener checkListener;
   private final List<ProducerInterceptor> interceptors = new CopyOnWriteArrayList<>();
 
-  /**
-   * The resources of a started producer.
-   */
-  record Running(Sender sender, MessageMapping mapping, QueueRules rules) {}
+  /** The resources of a started producer. */
+  record ProducerResources(DriverSender driverSender, MessageMapping mapping, QueueRules rules) {}
 
   /** The id of a sent message. */
   private record Sent(String messageId) implements SendResult {}
@@ -54,27 +53,27 @@ final class EscrowProducer extends Service<EscrowProducer.Running> implements Pr
   }
 
   @Override
-  Running open() {
-    Sender sender =
-        Sender.start(
+  ProducerResources open() {
+    DriverSender driverSender =
+        DriverSender.start(
             settings,
-            new Signer(settings),
+            new DriverCredentials(settings),
             settings.producerGroup(checkListener),
             checkListener == null ? null : this::check);
-    return new Running(
-        sender,
-        new MessageMapping(names, sender.connection()),
-        new QueueRules(sender.connection()));
+    return new ProducerResources(
+        driverSender,
+        new MessageMapping(names, driverSender.driverConnection()),
+        new QueueRules(driverSender.driverConnection()));
   }
 
   @Override
-  void close(Running ending) {
-    ending.sender().close();
+  void close(ProducerResources ending) {
+    ending.driverSender().close();
   }
 
   @Override
-  Connection connection() {
-    return running().sender().connection();
+  DriverConnection driverConnection() {
+    return running().driverSender().driverConnection();
   }
 
   @Override
@@ -89,24 +88,27 @@ final class EscrowProducer extends Service<EscrowProducer.Running> implements Pr
 
   @Override
   public SendResult send(Message message) {
-    return Errors.translated(() -> {
-      Interception interception = new Interception(interceptors, List.of(message));
-      for (Outgoing each : outgoing(message)) {
-        running().sender().send(each.message(), each.placement());
+    return StandardExceptions.translated(() -> {
+      SendInterceptorChain sendInterceptorChain =
+          new SendInterceptorChain(interceptors, List.of(message));
+      for (AddressedMessage each : outgoing(message)) {
+        running().driverSender().send(each.message(), each.partitionSelector());
       }
-      interception.sent();
+      sendInterceptorChain.sent();
       return new Sent(message.header().getMessageId());
     });
   }
 
   @Override
   public void send(List<Message> messages) {
-    Errors.run(() -> {
-      Interception interception = new Interception(interceptors, messages);
-      Parcel parcel = Parcel.of(outgoing(messages));
-      parcel.batches().forEach(running().sender()::send);
-      parcel.single().forEach(each -> running().sender().send(each.message(), each.placement()));
-      interception.sent();
+    StandardExceptions.run(() -> {
+      SendInterceptorChain sendInterceptorChain = new SendInterceptorChain(interceptors, messages);
+      SendPlan sendPlan = SendPlan.of(outgoing(messages));
+      sendPlan.batches().forEach(running().driverSender()::send);
+      sendPlan
+          .single()
+          .forEach(each -> running().driverSender().send(each.message(), each.partitionSelector()));
+      sendInterceptorChain.sent();
     });
   }
 
@@ -118,14 +120,15 @@ final class EscrowProducer extends Service<EscrowProducer.Running> implements Pr
   @Override
   public Future<SendResult> sendAsync(List<Message> messages) {
     try {
-      Interception interception = new Interception(interceptors, messages);
-      Sender sender = running().sender();
-      Parcel parcel = Parcel.of(outgoing(messages));
+      SendInterceptorChain sendInterceptorChain = new SendInterceptorChain(interceptors, messages);
+      DriverSender driverSender = running().driverSender();
+      SendPlan sendPlan = SendPlan.of(outgoing(messages));
       List<CompletableFuture<?>> results = new ArrayList<>();
-      parcel.batches().forEach(batch -> results.add(sender.sendAsync(batch)));
-      parcel
+      sendPlan.batches().forEach(batch -> results.add(driverSender.sendAsync(batch)));
+      sendPlan
           .single()
-          .forEach(each -> results.add(sender.sendAsync(each.message(), each.placement())));
+          .forEach(each ->
+              results.add(driverSender.sendAsync(each.message(), each.partitionSelector())));
       String ids =
           messages.stream()
               .map(each -> each.header().getMessageId())
@@ -133,7 +136,7 @@ final class EscrowProducer extends Service<EscrowProducer.Running> implements Pr
       return new SendFuture<>(
           CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
               .thenApply(stored -> {
-                interception.sent();
+                sendInterceptorChain.sent();
                 return new Sent(ids);
               }));
     } catch (DriverException e) {
@@ -146,17 +149,15 @@ final class EscrowProducer extends Service<EscrowProducer.Running> implements Pr
     sendOneway(List.of(message));
   }
 
-  /**
-   * Logs driver errors instead of throwing them, because the standard allows no exception here.
-   */
+  /** Logs driver errors instead of throwing them, because the standard allows no exception here. */
   @Override
   public void sendOneway(List<Message> messages) {
     try {
-      Interception interception = new Interception(interceptors, messages);
-      for (Outgoing each : outgoing(messages)) {
-        running().sender().sendOneway(each.message(), each.placement());
+      SendInterceptorChain sendInterceptorChain = new SendInterceptorChain(interceptors, messages);
+      for (AddressedMessage each : outgoing(messages)) {
+        running().driverSender().sendOneway(each.message(), each.partitionSelector());
       }
-      interception.sent();
+      sendInterceptorChain.sent();
     } catch (DriverException e) {
       log.warn("A one-way send failed; its messages are lost", e);
     }
@@ -174,30 +175,30 @@ final class EscrowProducer extends Service<EscrowProducer.Running> implements Pr
 
   @Override
   public TransactionalResult prepare(Message message) {
-    return Errors.translated(() -> {
+    return StandardExceptions.translated(() -> {
       if (checkListener == null) {
         throw new DriverException(
-            Problem.TRANSACTION,
-            "this producer has no listener for transaction check-backs: create it with" + " createProducer(TransactionStateCheckListener)");
+            DriverErrorCode.TRANSACTION,
+            "this producer has no listener for transaction check-backs: create it with"
+                + " createProducer(TransactionStateCheckListener)");
       }
-      Interception interception = new Interception(interceptors, List.of(message));
+      SendInterceptorChain sendInterceptorChain =
+          new SendInterceptorChain(interceptors, List.of(message));
       List<HeldMessage> held = hold(outgoing(message));
-      interception.sent();
+      sendInterceptorChain.sent();
       String id = message.header().getMessageId();
       message.extensionHeader().ifPresent(extension -> extension.setTransactionId(id));
-      return new Prepared(id, id, held);
+      return new PreparedMessageGroup(id, id, held);
     });
   }
 
-  /**
-   * Sends all messages as half messages. If one fails, rolls back those already sent.
-   */
-  private List<HeldMessage> hold(List<Outgoing> messages) {
+  /** Sends all messages as half messages. If one fails, rolls back those already sent. */
+  private List<HeldMessage> hold(List<AddressedMessage> messages) {
     List<HeldMessage> held = new ArrayList<>();
     try {
-      for (Outgoing each : messages) {
+      for (AddressedMessage each : messages) {
         MessageMapping.inTransaction(each.message());
-        held.add(running().sender().hold(each.message(), each.placement()));
+        held.add(running().driverSender().hold(each.message(), each.partitionSelector()));
       }
       return List.copyOf(held);
     } catch (DriverException e) {
@@ -210,47 +211,48 @@ final class EscrowProducer extends Service<EscrowProducer.Running> implements Pr
     }
   }
 
-  private List<Outgoing> outgoing(List<Message> messages) {
+  private List<AddressedMessage> outgoing(List<Message> messages) {
     if (messages.isEmpty()) {
-      throw new DriverException(Problem.BAD_REQUEST, "the list of messages is empty");
+      throw new DriverException(DriverErrorCode.BAD_REQUEST, "the list of messages is empty");
     }
     return messages.stream().flatMap(each -> outgoing(each).stream()).toList();
   }
 
   /**
-   * Returns a copy for each routing target, followed by the message itself. The original comes last, so that the copies are stored once the original is.
+   * Returns a copy for each routing target, followed by the message itself. The original comes
+   * last, so that the copies are stored once the original is.
    */
-  private List<Outgoing> outgoing(Message message) {
-    Running now = running();
+  private List<AddressedMessage> outgoing(Message message) {
+    ProducerResources now = running();
     String topic = names.topic(message.header().getDestination());
-    stamp(message, now.sender());
-    List<Outgoing> all = new ArrayList<>();
+    stamp(message, now.driverSender());
+    List<AddressedMessage> all = new ArrayList<>();
     for (String target : now.rules().targets(topic)) {
       all.add(
-          new Outgoing(now.mapping().toServer(message, target), MessageMapping.orderOnly(message)));
+          new AddressedMessage(
+              now.mapping().toServer(message, target), MessageMapping.placementOfCopy(message)));
     }
     all.add(
-        new Outgoing(now.mapping().toServer(message, topic), MessageMapping.placement(message)));
+        new AddressedMessage(
+            now.mapping().toServer(message, topic), MessageMapping.placement(message)));
     return all;
   }
 
-  /**
-   * Sets the headers that the standard requires a message to have when the send returns.
-   */
-  private static void stamp(Message message, Sender sender) {
+  /** Sets the headers that the standard requires a message to have when the send returns. */
+  private static void stamp(Message message, DriverSender driverSender) {
     Header header = message.header();
     if (header.getMessageId() == null) {
-      header.setMessageId(sender.newId());
+      header.setMessageId(driverSender.newId());
     }
     header.setBornTimestamp(System.currentTimeMillis());
-    header.setBornHost(sender.host());
+    header.setBornHost(driverSender.host());
   }
 
-  private Outcome check(Fetched message) {
-    CheckAnswer answer = new CheckAnswer();
+  private Outcome check(FetchedMessage message) {
+    CheckBackContext answer = new CheckBackContext();
     TransactionStateCheckListener listener = checkListener;
     if (listener != null) {
-      listener.check(MessageMapping.asked(message, names), answer);
+      listener.check(MessageMapping.forCheckBack(message, names), answer);
     }
     return answer.end();
   }

@@ -1,12 +1,12 @@
 package io.escrowmq.openmessaging.standard;
 
-import io.escrowmq.light.internal.Properties;
+import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.QueueName;
-import io.escrowmq.openmessaging.core.Connection;
-import io.escrowmq.openmessaging.core.Delivery;
-import io.escrowmq.openmessaging.core.Draft;
-import io.escrowmq.openmessaging.core.Fetched;
-import io.escrowmq.openmessaging.core.Placement;
+import io.escrowmq.openmessaging.core.DriverConnection;
+import io.escrowmq.openmessaging.core.DriverMessageDraft;
+import io.escrowmq.openmessaging.core.FetchedMessage;
+import io.escrowmq.openmessaging.core.LeasedDelivery;
+import io.escrowmq.openmessaging.core.PartitionSelector;
 import io.escrowmq.openmessaging.core.UserProperties;
 import io.openmessaging.extension.ExtensionHeader;
 import io.openmessaging.message.Header;
@@ -18,11 +18,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between OpenMessaging messages and server messages. Headers that the server has no field for are carried in driver properties. Thread-safe.
+ * Converts between OpenMessaging messages and server messages. Headers that the server has no field
+ * for are carried in driver properties. Thread-safe.
  */
 final class MessageMapping {
 
-  private static final String PREFIX = UserProperties.OF_DRIVERS;
+  private static final String PREFIX = UserProperties.DRIVER_PREFIX;
   private static final String BORN_TIMESTAMP = PREFIX + "BORN_TIMESTAMP";
   private static final String BORN_HOST = PREFIX + "BORN_HOST";
   private static final String PRIORITY = PREFIX + "PRIORITY";
@@ -35,25 +36,26 @@ final class MessageMapping {
   private static final String EXPIRE_TIME = PREFIX + "EXPIRE_TIME";
 
   private final QueueNames names;
-  private final Connection connection;
+  private final DriverConnection driverConnection;
   private final Map<String, List<QueueName>> partitions = new ConcurrentHashMap<>();
 
-  MessageMapping(QueueNames names, Connection connection) {
+  MessageMapping(QueueNames names, DriverConnection driverConnection) {
     this.names = names;
-    this.connection = connection;
+    this.driverConnection = driverConnection;
   }
 
   /**
    * Converts a message for sending.
+   *
    * @param topic the target topic, which differs from the message's destination for a routed copy
    */
-  Draft toServer(Message message, String topic) {
-    Draft mapped = new Draft(topic, message.getData());
+  DriverMessageDraft toServer(Message message, String topic) {
+    DriverMessageDraft mapped = new DriverMessageDraft(topic, message.getData());
     for (String name : message.properties().keySet()) {
       UserProperties.put(mapped, name, String.valueOf(message.properties().getString(name)));
     }
     Header header = message.header();
-    put(mapped, Properties.ID, header.getMessageId());
+    put(mapped, PropertyCodec.ID, header.getMessageId());
     put(mapped, BORN_TIMESTAMP, header.getBornTimestamp());
     put(mapped, BORN_HOST, header.getBornHost());
     put(mapped, DURABILITY, header.getDurability());
@@ -65,7 +67,7 @@ final class MessageMapping {
     return mapped;
   }
 
-  private static void extend(Draft mapped, ExtensionHeader extension) {
+  private static void extend(DriverMessageDraft mapped, ExtensionHeader extension) {
     put(mapped, CORRELATION_ID, extension.getCorrelationId());
     put(mapped, TRANSACTION_ID, extension.getTransactionId());
     put(mapped, TRACE_ID, extension.getTraceId());
@@ -73,84 +75,78 @@ final class MessageMapping {
     put(mapped, EXPIRE_TIME, extension.getExpireTime());
     String key = extension.getMessageKey();
     if (key != null && !key.isEmpty()) {
-      put(mapped, Properties.KEYS, key);
-      put(mapped, Properties.ORDERING_KEY, key);
+      put(mapped, PropertyCodec.KEYS, key);
+      put(mapped, PropertyCodec.ORDERING_KEY, key);
     }
     if (extension.getDelayTime() > 0) {
-      put(mapped, Draft.DELAY, extension.getDelayTime());
+      put(mapped, DriverMessageDraft.DELAY, extension.getDelayTime());
     }
   }
 
-  /**
-   * Returns the partition selector that the message's headers request.
-   */
-  static Placement placement(Message message) {
+  /** Returns the partition selector that the message's headers request. */
+  static PartitionSelector placement(Message message) {
     ExtensionHeader extension = message.extensionHeader().orElse(null);
     if (extension == null) {
-      return Placement.ANYWHERE;
+      return PartitionSelector.ANYWHERE;
     }
     if (extension.getPartiton() >= 0) {
-      return Placement.at(extension.getPartiton());
+      return PartitionSelector.at(extension.getPartiton());
     }
     String key = extension.getMessageKey();
-    return key == null || key.isEmpty() ? Placement.ANYWHERE : Placement.by(key);
+    return key == null || key.isEmpty() ? PartitionSelector.ANYWHERE : PartitionSelector.by(key);
   }
 
   /**
-   * Returns the partition selector for a routed copy: keeps the ordering key, but ignores a partition number, which applies only to the original queue.
+   * Returns the partition selector for a routed copy: keeps the ordering key, but ignores a
+   * partition number, which applies only to the original queue.
    */
-  static Placement orderOnly(Message message) {
-    Placement wish = placement(message);
-    return wish.partition() >= 0 ? Placement.ANYWHERE : wish;
+  static PartitionSelector placementOfCopy(Message message) {
+    PartitionSelector requested = placement(message);
+    return requested.partition() >= 0 ? PartitionSelector.ANYWHERE : requested;
   }
 
-  /**
-   * Sets the transaction id to the message id, unless a transaction id is already set.
-   */
-  static void inTransaction(Draft message) {
+  /** Sets the transaction id to the message id, unless a transaction id is already set. */
+  static void inTransaction(DriverMessageDraft message) {
     if (message.property(TRANSACTION_ID) == null) {
-      put(message, TRANSACTION_ID, message.property(Properties.ID));
+      put(message, TRANSACTION_ID, message.property(PropertyCodec.ID));
     }
   }
 
-  /**
-   * Converts received messages. Expired messages are acknowledged and left out.
-   */
-  List<Message> received(List<Delivery> deliveries) {
+  /** Converts received messages. Expired messages are acknowledged and left out. */
+  List<Message> received(List<LeasedDelivery> deliveries) {
     List<Message> messages = new ArrayList<>();
-    for (Delivery delivery : deliveries) {
-      if (isExpired(delivery.message())) {
-        delivery.acknowledge();
+    for (LeasedDelivery leasedDelivery : deliveries) {
+      if (isExpired(leasedDelivery.message())) {
+        leasedDelivery.acknowledge();
       } else {
-        messages.add(received(delivery));
+        messages.add(received(leasedDelivery));
       }
     }
     return messages;
   }
 
-  private EscrowMessage received(Delivery delivery) {
-    Fetched message = delivery.message();
-    EscrowMessage mapped = fromServer(message, names, new Receipt(delivery));
+  private EscrowMessage received(LeasedDelivery leasedDelivery) {
+    FetchedMessage message = leasedDelivery.message();
+    EscrowMessage mapped = fromServer(message, names, new EscrowMessageReceipt(leasedDelivery));
     mapped.extension().setPartition(partition(message)).setOffset(message.stored().offset());
     return mapped;
   }
 
-  /**
-   * Converts the message of a check-back.
-   */
-  static EscrowMessage asked(Fetched message, QueueNames names) {
-    return fromServer(message, names, Receipt.NOT_RECEIVED);
+  /** Converts the message of a check-back. */
+  static EscrowMessage forCheckBack(FetchedMessage message, QueueNames names) {
+    return fromServer(message, names, EscrowMessageReceipt.NOT_RECEIVED);
   }
 
-  private static boolean isExpired(Fetched message) {
-    long life = number(message, EXPIRE_TIME, 0);
-    return life > 0
+  private static boolean isExpired(FetchedMessage message) {
+    long ttlMs = number(message, EXPIRE_TIME, 0);
+    return ttlMs > 0
         && System.currentTimeMillis() - number(message, BORN_TIMESTAMP, message.stored().bornMs())
-            > life;
+            > ttlMs;
   }
 
-  private static EscrowMessage fromServer(Fetched message, QueueNames names, Receipt receipt) {
-    EscrowMessage mapped = new EscrowMessage(receipt, message.body());
+  private static EscrowMessage fromServer(
+      FetchedMessage message, QueueNames names, EscrowMessageReceipt escrowMessageReceipt) {
+    EscrowMessage mapped = new EscrowMessage(escrowMessageReceipt, message.body());
     UserProperties.of(message).forEach(mapped.properties()::put);
     String bornHost = message.property(BORN_HOST);
     mapped
@@ -170,42 +166,43 @@ final class MessageMapping {
         .setTraceId(message.property(TRACE_ID))
         .setDelayTime(number(message, DELAY_TIME, 0))
         .setExpireTime(number(message, EXPIRE_TIME, 0))
-        .setMessageKey(message.property(Properties.KEYS))
+        .setMessageKey(message.property(PropertyCodec.KEYS))
         .setStoreTimestamp(message.stored().storeMs())
         .setStoreHost(String.valueOf(message.stored().storeHost()).replaceFirst("^.*/", ""));
     return mapped;
   }
 
   /**
-   * Returns the message's partition number. A queue's partitions are cached, and reloaded when a message comes from an unknown partition.
+   * Returns the message's partition number. A queue's partitions are cached, and reloaded when a
+   * message comes from an unknown partition.
    */
-  private int partition(Fetched message) {
+  private int partition(FetchedMessage message) {
     String topic = message.topic();
     int number =
-        partitions.computeIfAbsent(topic, connection::partitions).indexOf(message.partition());
+        partitions
+            .computeIfAbsent(topic, driverConnection::partitions)
+            .indexOf(message.partition());
     if (number >= 0) {
       return number;
     }
-    List<QueueName> now = connection.partitions(topic);
+    List<QueueName> now = driverConnection.partitions(topic);
     partitions.put(topic, now);
     return now.indexOf(message.partition());
   }
 
-  private static void put(Draft message, String name, @Nullable String value) {
+  private static void put(DriverMessageDraft message, String name, @Nullable String value) {
     message.put(name, value);
   }
 
-  /**
-   * Omits the property if the value is 0, which is the default.
-   */
-  private static void put(Draft message, String name, long value) {
+  /** Omits the property if the value is 0, which is the default. */
+  private static void put(DriverMessageDraft message, String name, long value) {
     if (value != 0) {
       message.put(name, Long.toString(value));
     }
   }
 
-  private static long number(Fetched message, String name, long otherwise) {
+  private static long number(FetchedMessage message, String name, long defaultValue) {
     String value = message.property(name);
-    return value == null ? otherwise : Long.parseLong(value);
+    return value == null ? defaultValue : Long.parseLong(value);
   }
 }

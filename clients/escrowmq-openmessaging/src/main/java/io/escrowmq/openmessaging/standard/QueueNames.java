@@ -1,19 +1,20 @@
 package io.escrowmq.openmessaging.standard;
 
+import io.escrowmq.openmessaging.core.DriverErrorCode;
 import io.escrowmq.openmessaging.core.DriverException;
-import io.escrowmq.openmessaging.core.Problem;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps queue names to topics. The topic of a queue in a namespace is prefixed with the namespace. An application writes {@code orders} for a queue in the current namespace, or {@code shop://orders}.
+ * Maps queue names to topics. The topic of a queue in a namespace is prefixed with the namespace.
+ * An application writes {@code orders} for a queue in the current namespace, or {@code
+ * shop://orders}.
+ *
  * @param namespace the current namespace
  */
 record QueueNames(String namespace) {
 
-  /**
-   * The namespace of topics without a prefix.
-   */
+  /** The namespace of topics without a prefix. */
   static final String DEFAULT = "default";
 
   private static final String SCHEME = "://";
@@ -25,21 +26,19 @@ record QueueNames(String namespace) {
     namespace = namespace.isEmpty() ? DEFAULT : valid(namespace);
   }
 
-  /**
-   * Validates and returns a namespace name.
-   */
+  /** Validates and returns a namespace name. */
   static String valid(@Nullable String namespace) {
     if (namespace == null || !NAMESPACE.matcher(namespace).matches()) {
       throw new DriverException(
-          Problem.BAD_REQUEST,
-          "\"" + namespace + "\" cannot be a namespace: a name has 1 to 60 letters, digits, - and _");
+          DriverErrorCode.BAD_REQUEST,
+          "\""
+              + namespace
+              + "\" cannot be a namespace: a name has 1 to 60 letters, digits, - and _");
     }
     return namespace;
   }
 
-  /**
-   * Returns the topic of a queue.
-   */
+  /** Returns the topic of a queue. */
   String topic(@Nullable String queue) {
     String name = queue == null ? "" : queue;
     int end = name.indexOf(SCHEME);
@@ -48,34 +47,32 @@ record QueueNames(String namespace) {
     String topic = space.equals(DEFAULT) || plain.isEmpty() ? plain : space + SEPARATOR + plain;
     if (!TOPIC.matcher(topic).matches()) {
       throw new DriverException(
-          Problem.BAD_REQUEST,
-          "\"%s\" cannot be a queue: a name has only letters, digits, - and _, and with its".formatted(name)
+          DriverErrorCode.BAD_REQUEST,
+          "\"%s\" cannot be a queue: a name has only letters, digits, - and _, and with its"
+                  .formatted(name)
               + " namespace at most 127 characters");
     }
     return topic;
   }
 
-  /**
-   * Returns the queue name that an application uses for a topic.
-   */
+  /** Returns the queue name that an application uses for a topic. */
   String queue(String topic) {
     String space = namespaceOf(topic);
-    String plain = plain(topic);
+    String plain = localName(topic);
     return space.equals(namespace) ? plain : space + SCHEME + plain;
   }
 
   /**
-   * Returns the namespace of a topic. Retry and dead-letter topics ({@code %DLQ%...}) are in the default namespace.
+   * Returns the namespace of a topic. Retry and dead-letter topics ({@code %DLQ%...}) are in the
+   * default namespace.
    */
   static String namespaceOf(String topic) {
     int end = topic.indexOf(SEPARATOR);
     return end <= 0 ? DEFAULT : topic.substring(0, end);
   }
 
-  /**
-   * Returns a topic's name without its namespace.
-   */
-  static String plain(String topic) {
+  /** Returns a topic's name without its namespace. */
+  static String localName(String topic) {
     return topic.substring(namespaceOf(topic).equals(DEFAULT) ? 0 : topic.indexOf(SEPARATOR) + 1);
   }
 }

@@ -16,15 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The result of an asynchronous send. Cancelling only ends the wait: the message may still be stored. Thread-safe.
+ * The result of an asynchronous send. Cancelling only ends the wait: the message may still be
+ * stored. Thread-safe.
  */
 final class SendFuture<V> implements Future<V> {
 
   private static final Logger log = LoggerFactory.getLogger(SendFuture.class);
 
-  /**
-   * The standard's status codes for a timeout and for a bad request.
-   */
+  /** The standard's status codes for a timeout and for a bad request. */
   private static final int TIMED_OUT = 1410;
 
   private static final int BAD_REQUEST = 1400;
@@ -111,7 +110,7 @@ final class SendFuture<V> implements Future<V> {
         return known;
       }
       if (each instanceof DriverException known) {
-        return Errors.of(known);
+        return StandardExceptions.of(known);
       }
     }
     return new OMSRuntimeException(

@@ -61,7 +61,8 @@ import reactor.core.publisher.Hooks;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Auto-configures the template and the listeners; each bean can be replaced. Also used with Spring Boot 3.5: classes that this version lacks appear only in nested classes, which it does not load.
+ * Auto-configures the template and the listeners; each bean can be replaced. Also used with Spring
+ * Boot 3.5: classes that this version lacks appear only in nested classes, which it does not load.
  */
 @AutoConfiguration(
     // Lists only what is needed: each class named here is configured earlier than usual, with all
@@ -99,7 +100,7 @@ public class EscrowAutoConfiguration {
     try {
       ServerAddress address =
           new ServerAddress(servers.servers(), servers.user(), servers.secret(), encrypted);
-      ServerTrust.look(address);
+      ServerTrust.logCertificateProblems(address);
       return address;
     } catch (IllegalArgumentException e) {
       throw new SetupException(
@@ -171,7 +172,8 @@ public class EscrowAutoConfiguration {
   }
 
   /**
-   * Applies the defaults separately, because the listeners bean is created before settings can be read.
+   * Applies the defaults separately, because the listeners bean is created before settings can be
+   * read.
    */
   @Bean
   SmartInitializingSingleton escrowListenerDefaults(
@@ -195,9 +197,7 @@ public class EscrowAutoConfiguration {
     return factory;
   }
 
-  /**
-   * Derives a group name that the server accepts: letters, digits and a few symbols.
-   */
+  /** Derives a group name that the server accepts: letters, digits and a few symbols. */
   private static Optional<String> group(@Nullable String wanted, String application) {
     if (wanted != null && !wanted.isBlank()) {
       return Optional.of(wanted.strip());
@@ -207,18 +207,14 @@ public class EscrowAutoConfiguration {
         : Optional.of(application.replaceAll("[^A-Za-z0-9_%|-]", "-"));
   }
 
-  /**
-   * Lets a send determine which database its transaction belongs to.
-   */
+  /** Lets a send determine which database its transaction belongs to. */
   @Bean
   @ConditionalOnMissingBean
   static WatchedTransactions escrowWatchedTransactions() {
     return new WatchedTransactions();
   }
 
-  /**
-   * Not used with Spring Boot 3.5, whose starter has its own JSON configuration.
-   */
+  /** Not used with Spring Boot 3.5, whose starter has its own JSON configuration. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass({JsonMapper.class, JacksonJsonMessageConverter.class})
   static class WithJackson3 {
@@ -231,9 +227,7 @@ public class EscrowAutoConfiguration {
     }
   }
 
-  /**
-   * The Jackson 3 configuration for sagas.
-   */
+  /** The Jackson 3 configuration for sagas. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass({JsonMapper.class, JacksonJsonMessageConverter.class, Saga.class})
   static class SagasWithJackson3 {
@@ -257,9 +251,7 @@ public class EscrowAutoConfiguration {
     }
   }
 
-  /**
-   * Skipped if the application excludes the saga library.
-   */
+  /** Skipped if the application excludes the saga library. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(Saga.class)
   static class WithSagas {
@@ -278,9 +270,7 @@ public class EscrowAutoConfiguration {
     }
   }
 
-  /**
-   * Skipped if the application excludes the streams library.
-   */
+  /** Skipped if the application excludes the streams library. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(Topology.class)
   @EnableConfigurationProperties(EscrowStreamsProperties.class)
@@ -309,7 +299,8 @@ public class EscrowAutoConfiguration {
   static class WithReactiveTransactions {
 
     /**
-     * Checks once all beans exist, because ordering this configuration after R2DBC's would make that one run earlier.
+     * Checks once all beans exist, because ordering this configuration after R2DBC's would make
+     * that one run earlier.
      */
     @Bean
     SmartInitializingSingleton escrowReactiveSends(ListableBeanFactory beans) {
@@ -322,7 +313,8 @@ public class EscrowAutoConfiguration {
   }
 
   /**
-   * For applications with health indicators; not used with Spring Boot 3.5, whose starter has its own.
+   * For applications with health indicators; not used with Spring Boot 3.5, whose starter has its
+   * own.
    */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(HealthIndicator.class)
@@ -360,16 +352,12 @@ public class EscrowAutoConfiguration {
     }
   }
 
-  /**
-   * The additional beans of an application with a database.
-   */
+  /** The additional beans of an application with a database. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnBean(DataSource.class)
   static class WithDatabase {
 
-    /**
-     * Runs after Flyway and Liquibase, which expect to create the first tables.
-     */
+    /** Runs after Flyway and Liquibase, which expect to create the first tables. */
     @Bean
     @ConditionalOnMissingBean
     @ConditionalOnSingleCandidate(DataSource.class)
@@ -380,9 +368,7 @@ public class EscrowAutoConfiguration {
       return database;
     }
 
-    /**
-     * Lazy, so that an application without listeners need not choose a database for them.
-     */
+    /** Lazy, so that an application without listeners need not choose a database for them. */
     @Bean
     @Lazy
     @ConditionalOnMissingBean
@@ -390,8 +376,8 @@ public class EscrowAutoConfiguration {
         ObjectProvider<BusinessDatabase> database,
         ListableBeanFactory beans,
         ObjectProvider<PlatformTransactionManager> managers) {
-      BusinessDatabase its = database.getIfAvailable();
-      if (its == null) {
+      BusinessDatabase target = database.getIfAvailable();
+      if (target == null) {
         throw new SetupException(
             "The application has several DataSources and none is @Primary: nobody knows in which of"
                 + " them @EscrowListener methods have effects",
@@ -399,19 +385,18 @@ public class EscrowAutoConfiguration {
                 + " once = false need neither.");
       }
       return OnceInDatabase.among(
-          its, beans.getBeansOfType(PlatformTransactionManager.class), managers.getIfUnique());
+          target, beans.getBeansOfType(PlatformTransactionManager.class), managers.getIfUnique());
     }
   }
 
-  /**
-   * The replacement beans for an application without a {@code DataSource}.
-   */
+  /** The replacement beans for an application without a {@code DataSource}. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnMissingBean(DataSource.class)
   static class WithoutDatabase {
 
     /**
-     * Provides no bean, and warns if the application has only reactive transactions. The check is deferred until listeners start, when all beans exist.
+     * Provides no bean, and warns if the application has only reactive transactions. The check is
+     * deferred until listeners start, when all beans exist.
      */
     @Bean
     @Lazy

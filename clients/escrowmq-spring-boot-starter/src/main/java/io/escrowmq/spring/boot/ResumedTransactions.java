@@ -12,20 +12,20 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.EventListener;
 
 /**
- * Resumes answering check-backs for transactions that the application left undecided when it crashed. It also connects a sending application during startup, so that the first message need not wait. In a test, nothing connects before its first use.
+ * Resumes answering check-backs for transactions that the application left undecided when it
+ * crashed. It also connects a sending application during startup, so that the first message need
+ * not wait. In a test, nothing connects before its first use.
  */
 public final class ResumedTransactions {
 
-  /**
-   * The property that Boot's test framework adds to the environment.
-   */
+  /** The property that Boot's test framework adds to the environment. */
   private static final String TEST =
       "org.springframework.boot.test.context.SpringBootTestContextBootstrapper";
 
   /** The bean that a {@code SpringApplication} adds, unlike the context runners of tests. */
   private static final String ARGUMENTS = "springApplicationArguments";
 
-  private static final long CONNECTING_MS = 500;
+  private static final long CONNECT_WAIT_MS = 500;
 
   private final ObjectProvider<Outbox> outbox;
   private volatile @Nullable Thread connecting;
@@ -34,17 +34,13 @@ public final class ResumedTransactions {
     this.outbox = outbox;
   }
 
-  /**
-   * Runs when the application is ready, so that startup does not wait for it.
-   */
+  /** Runs when the application is ready, so that startup does not wait for it. */
   @EventListener(ApplicationReadyEvent.class)
   void resume() {
     outbox.ifAvailable(Outbox::resume);
   }
 
-  /**
-   * Starts connecting in the background once all beans exist.
-   */
+  /** Starts connecting in the background once all beans exist. */
   void connect(ConfigurableApplicationContext application) {
     boolean tested = application.getEnvironment().containsProperty(TEST);
     if (!tested && application.containsBean(ARGUMENTS) && sends(application.getBeanFactory())) {
@@ -58,19 +54,18 @@ public final class ResumedTransactions {
   }
 
   /**
-   * Waits briefly for the connection, because runners may send immediately. An unavailable server or database does not delay startup for long.
+   * Waits briefly for the connection, because runners may send immediately. An unavailable server
+   * or database does not delay startup for long.
    */
   @EventListener(ApplicationStartedEvent.class)
   void awaitConnection() throws InterruptedException {
     Thread thread = connecting;
     if (thread != null) {
-      thread.join(CONNECTING_MS);
+      thread.join(CONNECT_WAIT_MS);
     }
   }
 
-  /**
-   * Returns whether a bean of the application depends on a template.
-   */
+  /** Returns whether a bean of the application depends on a template. */
   private static boolean sends(ConfigurableListableBeanFactory beans) {
     return Arrays.stream(beans.getBeanNamesForType(EscrowTemplate.class, true, false))
         .anyMatch(name -> beans.getDependentBeans(name).length > 0);

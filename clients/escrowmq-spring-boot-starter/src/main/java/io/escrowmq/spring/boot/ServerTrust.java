@@ -21,14 +21,17 @@ import org.springframework.boot.ssl.SslStoreBundle;
 import org.springframework.util.ClassUtils;
 
 /**
- * Makes the client trust only the certificates of an SSL bundle. The trust applies to the whole process, and so also to any official clients in the application.
+ * Makes the client trust only the certificates of an SSL bundle. The trust applies to the whole
+ * process, and so also to any official clients in the application.
  */
 final class ServerTrust {
 
   private static final int LINE = 64;
 
   /**
-   * Since 4.2, Netty verifies host names by default, and the official client passes no host name, so no connection succeeds. Other Netty-based libraries request the verification explicitly, as earlier versions required.
+   * Since 4.2, Netty verifies host names by default, and the official client passes no host name,
+   * so no connection succeeds. Other Netty-based libraries request the verification explicitly, as
+   * earlier versions required.
    */
   private static final String HOST_NAMES =
       "io.netty.handler.ssl.defaultEndpointVerificationAlgorithm";
@@ -38,9 +41,10 @@ final class ServerTrust {
   private ServerTrust() {}
 
   /**
-   * Logs at startup which certificates must be renewed. Runs in the background, and tolerates an unavailable server.
+   * Logs at startup which certificates must be renewed. Runs in the background, and tolerates an
+   * unavailable server.
    */
-  static void look(ServerAddress address) {
+  static void logCertificateProblems(ServerAddress address) {
     if (!address.tls()) {
       return;
     }
@@ -57,9 +61,7 @@ final class ServerTrust {
     looking.start();
   }
 
-  /**
-   * Call before the first connection.
-   */
+  /** Call before the first connection. */
   static void use(String name, SslBundle bundle) {
     SslStoreBundle stores = bundle.getStores();
     if (stores.getKeyStore() != null) {

@@ -21,35 +21,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers gauges for each task of this process, and removes them with the task. The counts are gauges too: they move with the task, and a counter would report them again after each reassignment.
+ * Registers gauges for each task of this process, and removes them with the task. The counts are
+ * gauges too: they move with the task, and a counter would report them again after each
+ * reassignment.
  */
 final class TaskMeters implements MeterBinder, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TaskMeters.class);
-  private static final long LOOK_MS = 1_000;
+  private static final long REFRESH_INTERVAL_MS = 1_000;
   private static final String SECONDS = "seconds";
 
-  private static final List<Figure> FIGURES =
+  private static final List<GaugeDefinition> GAUGES =
       List.of(
-          new Figure("lag", null, "Events that wait for the task", Task::lag),
-          new Figure(
+          new GaugeDefinition("lag", null, "Events that wait for the task", Task::lag),
+          new GaugeDefinition(
               "watermark.age",
               SECONDS,
               "How far the task's event time is behind the clock",
               task -> task.watermark().map(TaskMeters::secondsSince).orElse(Double.NaN)),
-          new Figure(
+          new GaugeDefinition(
               "commit.time",
               SECONDS,
               "How long the last commit on the task's broker took",
               task -> task.commitTime().toMillis() / 1e3),
-          new Figure("events", null, "Events that the task has processed in total", Task::events),
-          new Figure("late", null, "Of these, those that arrived too late for their window", Task::late),
-          new Figure("failed", null, "Of these, those that were given up", Task::failed),
-          new Figure(
+          new GaugeDefinition(
+              "events", null, "Events that the task has processed in total", Task::events),
+          new GaugeDefinition(
+              "late", null, "Of these, those that arrived too late for their window", Task::late),
+          new GaugeDefinition("failed", null, "Of these, those that were given up", Task::failed),
+          new GaugeDefinition(
               "parked", null, "1 while it is parked", task -> task.stop().isPresent() ? 1 : 0));
 
   private final EscrowStreams streams;
   private final List<Bound> bound = new CopyOnWriteArrayList<>();
-  private final ScheduledExecutorService looks =
+  private final ScheduledExecutorService scheduler =
       Executors.newSingleThreadScheduledExecutor(work -> {
         Thread thread = new Thread(work, "escrowmq-streams-meters");
         thread.setDaemon(true);
@@ -57,15 +61,16 @@ final class TaskMeters implements MeterBinder, AutoCloseable {
       });
   private volatile Map<Tags, Task> tasks = Map.of();
 
-  private record Figure(
+  private record GaugeDefinition(
       String name, @Nullable String unit, String meaning, ToDoubleFunction<Task> value) {}
 
-  private record Bound(Figure figure, MultiGauge gauges) {}
+  private record Bound(GaugeDefinition figure, MultiGauge gauges) {}
 
   TaskMeters(EscrowStreams streams) {
     this.streams = streams;
     Future<?> unused =
-        looks.scheduleWithFixedDelay(this::look, LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS);
+        scheduler.scheduleWithFixedDelay(
+            this::refresh, REFRESH_INTERVAL_MS, REFRESH_INTERVAL_MS, TimeUnit.MILLISECONDS);
   }
 
   private static double secondsSince(Instant time) {
@@ -74,21 +79,21 @@ final class TaskMeters implements MeterBinder, AutoCloseable {
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    for (Figure figure : FIGURES) {
+    for (GaugeDefinition gaugeDefinition : GAUGES) {
       MultiGauge.Builder gauges =
-          MultiGauge.builder("escrowmq.streams.task." + figure.name())
-              .description(figure.meaning())
-              .baseUnit(figure.unit());
-      bound.add(new Bound(figure, gauges.register(registry)));
+          MultiGauge.builder("escrowmq.streams.task." + gaugeDefinition.name())
+              .description(gaugeDefinition.meaning())
+              .baseUnit(gaugeDefinition.unit());
+      bound.add(new Bound(gaugeDefinition, gauges.register(registry)));
     }
   }
 
-  private void look() {
+  private void refresh() {
     try {
       Map<Tags, Task> now = new HashMap<>();
       streams
           .tasks()
-          .forEach((topology, its) -> its.forEach(it -> now.put(tags(topology, it), it)));
+          .forEach((topology, owned) -> owned.forEach(it -> now.put(tags(topology, it), it)));
       tasks = now;
       for (Bound one : bound) {
         one.gauges()
@@ -103,7 +108,7 @@ final class TaskMeters implements MeterBinder, AutoCloseable {
       // keep up.
       log.error("The meters of streams have stopped", e);
       tasks = Map.of();
-      looks.shutdown();
+      scheduler.shutdown();
     }
   }
 
@@ -111,13 +116,13 @@ final class TaskMeters implements MeterBinder, AutoCloseable {
     return Tags.of("topology", topology, "task", task.name(), "broker", task.broker());
   }
 
-  private double value(Figure figure, Tags tags) {
+  private double value(GaugeDefinition gaugeDefinition, Tags tags) {
     Task task = tasks.get(tags);
-    return task == null ? Double.NaN : figure.value().applyAsDouble(task);
+    return task == null ? Double.NaN : gaugeDefinition.value().applyAsDouble(task);
   }
 
   @Override
   public void close() {
-    looks.shutdown();
+    scheduler.shutdown();
   }
 }

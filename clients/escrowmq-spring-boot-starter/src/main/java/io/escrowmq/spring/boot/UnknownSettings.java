@@ -17,7 +17,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
- * Warns about misspelt settings. Spring ignores them, so with {@code server} instead of {@code servers} an application would silently use the default address.
+ * Warns about misspelt settings. Spring ignores them, so with {@code server} instead of {@code
+ * servers} an application would silently use the default address.
  */
 final class UnknownSettings {
 
@@ -39,9 +40,7 @@ final class UnknownSettings {
 
   private UnknownSettings() {}
 
-  /**
-   * Returns no names if the application excludes the streams library.
-   */
+  /** Returns no names if the application excludes the streams library. */
   private static Stream<String> ofStreams() {
     return ClassUtils.isPresent(
             "io.escrowmq.streams.Topology", UnknownSettings.class.getClassLoader())
@@ -54,24 +53,20 @@ final class UnknownSettings {
         .forEach(name -> log.warn("{} is not a setting of EscrowMQ, and has no effect", name));
   }
 
-  /**
-   * Inspects only names, because values may contain unresolvable placeholders.
-   */
+  /** Inspects only names, because values may contain unresolvable placeholders. */
   static List<String> in(Environment environment) {
     return StreamSupport.stream(ConfigurationPropertySources.get(environment).spliterator(), false)
         .filter(IterableConfigurationPropertySource.class::isInstance)
         .flatMap(source -> ((IterableConfigurationPropertySource) source).stream())
         .filter(name -> PREFIXES.stream().anyMatch(it -> it.isAncestorOf(name)))
         .map(ConfigurationPropertyName::toString)
-        .filter(name -> !KNOWN.contains(plain(name)))
+        .filter(name -> !KNOWN.contains(normalize(name)))
         .distinct()
         .toList();
   }
 
-  /**
-   * Environment variables replace dashes with dots or drop them, and list entries have indexes.
-   */
-  private static String plain(String name) {
+  /** Environment variables replace dashes with dots or drop them, and list entries have indexes. */
+  private static String normalize(String name) {
     return name.replaceAll("\\[.*|[.-]", "").toLowerCase(Locale.ROOT);
   }
 

@@ -3,7 +3,6 @@ package io.escrowmq.streams.runtime;
 import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.stream.coordinator.ApplicationRow;
-import io.escrowmq.stream.coordinator.Assignment;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.CommitRules;
 import io.escrowmq.stream.coordinator.Open;
@@ -14,6 +13,7 @@ import io.escrowmq.stream.coordinator.StateSize;
 import io.escrowmq.stream.coordinator.StreamLimits;
 import io.escrowmq.stream.coordinator.StreamRequests;
 import io.escrowmq.stream.coordinator.Take;
+import io.escrowmq.stream.coordinator.TaskAssignment;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
 import java.time.InstantSource;
@@ -32,10 +32,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * An in-memory broker for testing one application. It applies the same rules as a real broker and responds immediately. Not thread-safe.
+ * An in-memory broker for testing one application. It applies the same rules as a real broker and
+ * responds immediately. Not thread-safe.
  */
 public final class MemoryBroker implements StreamRequests {
-  private static final int MOST_BODY_BYTES = 4 << 20;
+  private static final int MAX_BODY_BYTES = 4 << 20;
 
   private final String name;
   private final InstantSource clock;
@@ -43,7 +44,7 @@ public final class MemoryBroker implements StreamRequests {
   private final Map<String, List<Queue>> topics = new HashMap<>();
   private final NavigableMap<byte[], byte[]> state = new TreeMap<>(Arrays::compareUnsigned);
   private final Map<TaskName, TaskRow> tasks = new TreeMap<>();
-  private final Assignment assignment = new Assignment(1);
+  private final TaskAssignment taskAssignment = new TaskAssignment(1);
   private final List<Commit.Letter> letters = new ArrayList<>();
   private final Map<String, List<Commit.Output>> results = new HashMap<>();
   private Optional<ApplicationRow> application = Optional.empty();
@@ -64,9 +65,7 @@ public final class MemoryBroker implements StreamRequests {
     topics.computeIfAbsent(topic, it -> Stream.generate(Queue::new).limit(queues).toList());
   }
 
-  /**
-   * {@code queue} may be any number; equal numbers select the same queue.
-   */
+  /** {@code queue} may be any number; equal numbers select the same queue. */
   public void append(String topic, int queue, String key, long bornMs, byte[] body) {
     queue(topic, queue).events.add(new ReadEvents.Event(bornMs, clock.millis(), 0, key, "", body));
   }
@@ -76,16 +75,12 @@ public final class MemoryBroker implements StreamRequests {
     return queues.get(Math.abs(number % queues.size()));
   }
 
-  /**
-   * Deletes all messages of a topic, as retention would.
-   */
+  /** Deletes all messages of a topic, as retention would. */
   public void deleteMessages(String topic) {
     requireNonNull(topics.get(topic), topic).forEach(it -> it.first = it.events.size());
   }
 
-  /**
-   * Returns all messages that were sent to a topic, in order.
-   */
+  /** Returns all messages that were sent to a topic, in order. */
   public List<Commit.Output> results(String topic) {
     return results.getOrDefault(topic, List.of());
   }
@@ -98,32 +93,26 @@ public final class MemoryBroker implements StreamRequests {
     return tasks.values();
   }
 
-  /**
-   * Returns the state size, computed from the rows themselves.
-   */
+  /** Returns the state size, computed from the rows themselves. */
   public StateSize size() {
     return new StateSize(
         state.size(),
         state.entrySet().stream().mapToLong(it -> it.getKey().length + it.getValue().length).sum());
   }
 
-  /**
-   * Removes a member, as if its connection had closed.
-   */
-  public void lose(String member) {
-    assignment.leave(member);
+  /** Removes a member, as if its connection had closed. */
+  public void disconnect(String member) {
+    taskAssignment.leave(member);
   }
 
-  /**
-   * Fences the next commit, as if its task had moved in the meantime.
-   */
+  /** Fences the next commit, as if its task had moved in the meantime. */
   public void refuseNextCommit() {
     refusesCommit = true;
   }
 
   public void resume(boolean skip) {
     tasks.replaceAll((task, row) -> row.stop().isPresent() ? row.resumed(skip) : row);
-    assignment.touch();
+    taskAssignment.touch();
   }
 
   private static <T> CompletionStage<T> answer(Supplier<T> call) {
@@ -141,18 +130,18 @@ public final class MemoryBroker implements StreamRequests {
             row.plan()
                 .handOvers()
                 .forEach(step -> createTopic(row.handOverTopic(step), row.layout().partitions()));
-            assignment.touch();
+            taskAssignment.touch();
           });
       return new Open.Answer(
           name,
           application.map(ApplicationRow::layout),
-          MOST_BODY_BYTES,
+          MAX_BODY_BYTES,
           StreamLimits.COMMIT_CHANGES);
     });
   }
 
   private void refresh() {
-    assignment.update(
+    taskAssignment.update(
         application
             .orElseThrow()
             .tasks(name, topic -> topics.getOrDefault(topic, List.of()).size()),
@@ -166,15 +155,15 @@ public final class MemoryBroker implements StreamRequests {
       List<TaskRow> rows = new ArrayList<>();
       refresh();
       if (replaced || request.wish() == Take.Wish.LEAVE) {
-        lose(request.member());
+        disconnect(request.member());
       } else if (request.wish() == Take.Wish.SHARE) {
-        for (TaskName task : assignment.share(request.member(), Long.MAX_VALUE, () -> true)) {
+        for (TaskName task : taskAssignment.share(request.member(), Long.MAX_VALUE, () -> true)) {
           TaskRow row = rowOf(task);
           rows.add(request.held().contains(Take.Held.of(row)) ? row : row.takenOver());
           tasks.put(task, rows.get(rows.size() - 1));
         }
       }
-      return new Take.Answer(assignment.revision(), replaced, rows);
+      return new Take.Answer(taskAssignment.revision(), replaced, rows);
     });
   }
 
@@ -193,14 +182,14 @@ public final class MemoryBroker implements StreamRequests {
     return answer(() -> {
       refresh();
       List<ReadEvents.Standing> standings = new ArrayList<>();
-      for (TaskName task : assignment.tasks()) {
+      for (TaskName task : taskAssignment.tasks()) {
         long end = task.isPartition() ? 0 : queue(task.topic(), task.number()).events.size();
         standings.add(new ReadEvents.Standing(task, rowOf(task).progress(), end));
       }
       return new ReadEvents.Answer(
           clock.millis(),
           servingSinceMs,
-          assignment.revision(),
+          taskAssignment.revision(),
           request.cursors().stream().map(this::page).toList(),
           standings);
     });

@@ -10,224 +10,256 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a batch in which partitions process the events of one step, or fire the due timers of one store. Missing state is first loaded in bulk. Not thread-safe.
+ * The part of a batch in which partitions process the events of one step, or fire the due timers of
+ * one store. Missing state is first loaded in bulk. Not thread-safe.
  */
 record PartitionRun(
-    Lane.World world,
-    Cycle cycle,
-    Routing routing,
-    Poisons poisons,
-    Memory memory,
-    List<Task> partitions) {
+    TaskRunner.RunnerContext runnerContext,
+    CommitBatch commitBatch,
+    RepartitionRouter repartitionRouter,
+    PoisonPillHandler poisonPillHandler,
+    StateCache stateCache,
+    List<ActiveTask> partitions) {
 
-  /**
-   * The number of events whose state is prefetched into the CPU cache together.
-   */
-  private static final int LOOKED_AHEAD = 128;
+  /** The number of events whose state is prefetched into the CPU cache together. */
+  private static final int PREFETCH_EVENTS = 128;
 
-  private record Arrived(Task task, @Nullable Input input, Handed event) {}
+  private record PartitionEvent(
+      ActiveTask activeTask, @Nullable InputQueue inputQueue, RepartitionedEvent event) {}
 
-  void run(Program.HandOver step, Watermarks watermarks) {
-    List<Arrived> events = new ArrayList<>();
-    for (Task task : partitions) {
-      for (Input input : task.inputsOf(step.name())) {
-        addQueued(step, input, events);
+  void run(CompiledTopology.Repartition step, WatermarkCalculator watermarkCalculator) {
+    List<PartitionEvent> events = new ArrayList<>();
+    for (ActiveTask activeTask : partitions) {
+      for (InputQueue inputQueue : activeTask.inputsOf(step.name())) {
+        addQueued(step, inputQueue, events);
       }
     }
-    for (Handed event : cycle.handedTo(step.name())) {
-      Task task = routing.owner(event.key());
-      if (task.isParked() || waitsForTable(step, task, event.arrivedMs())) {
-        throw new Cycle.Again(step.name());
+    for (RepartitionedEvent event : commitBatch.drainInMemory(step.name())) {
+      ActiveTask activeTask = repartitionRouter.owner(event.stateKey());
+      if (activeTask.isParked() || waitsForTable(step, activeTask, event.arrivedMs())) {
+        throw new CommitBatch.RerunException(step.name());
       }
-      events.add(new Arrived(task, null, event));
+      events.add(new PartitionEvent(activeTask, null, event));
     }
-    for (Store store : step.stores()) {
-      events.forEach(it -> memory.want(it.task().part(store), it.event().key()));
+    for (StateStore stateStore : step.stateStores()) {
+      events.forEach(
+          it -> stateCache.request(it.activeTask().part(stateStore), it.event().stateKey()));
     }
-    memory.load(!cycle.single);
-    for (int from = 0; from < events.size(); from += LOOKED_AHEAD) {
-      List<Arrived> next = events.subList(from, Math.min(events.size(), from + LOOKED_AHEAD));
-      step.stores().forEach(store -> lookAhead(store, next));
-      next.forEach(it -> take(step, it));
+    stateCache.load(!commitBatch.single);
+    for (int from = 0; from < events.size(); from += PREFETCH_EVENTS) {
+      List<PartitionEvent> next =
+          events.subList(from, Math.min(events.size(), from + PREFETCH_EVENTS));
+      step.stateStores().forEach(stateStore -> prefetch(stateStore, next));
+      next.forEach(it -> process(step, it));
     }
-    advance(step, watermarks);
+    advance(step, watermarkCalculator);
   }
 
   /**
-   * Prefetches the events' state into the CPU cache. On its own, each event would stall on about ten memory accesses; in these short loops the stalls overlap. In {@code ./mq bench streams} this saves a third of the time that partitions take.
+   * Prefetches the events' state into the CPU cache. On its own, each event would stall on about
+   * ten memory accesses; in these short loops the stalls overlap. In {@code ./mq bench streams}
+   * this saves a third of the time that partitions take.
    */
-  private static void lookAhead(Store store, List<Arrived> events) {
+  private static void prefetch(StateStore stateStore, List<PartitionEvent> events) {
     @Nullable KeyState[] states = new KeyState[events.size()];
     for (int i = 0; i < states.length; i++) {
-      states[i] = events.get(i).task().part(store).find(events.get(i).event().key());
+      states[i] =
+          events.get(i).activeTask().part(stateStore).find(events.get(i).event().stateKey());
     }
     for (KeyState state : states) {
       if (state != null) {
-        state.lookAtValue();
+        state.prefetchValue();
       }
     }
     for (KeyState state : states) {
       if (state != null) {
-        state.lookAtChanges();
+        state.prefetchChanges();
       }
     }
   }
 
-  private void addQueued(Program.HandOver step, Input input, List<Arrived> events) {
-    Task task = input.source.task();
-    input.blocked = false;
-    for (int i = 0; !task.isParked() && i <= input.allowed; i++) {
-      ReadEvents.Event event = input.peek(i);
+  private void addQueued(
+      CompiledTopology.Repartition step, InputQueue inputQueue, List<PartitionEvent> events) {
+    ActiveTask activeTask = inputQueue.source.activeTask();
+    inputQueue.blocked = false;
+    for (int i = 0; !activeTask.isParked() && i <= inputQueue.allowed; i++) {
+      ReadEvents.Event event = inputQueue.peek(i);
       if (event == null) {
         return;
       }
-      long arrivedMs = Math.min(event.storedMs(), input.bounds.answeredMs);
-      if (waitsForTable(step, task, arrivedMs)) {
-        input.blocked = true;
+      long arrivedMs = Math.min(event.storedMs(), inputQueue.bounds.answeredMs);
+      if (waitsForTable(step, activeTask, arrivedMs)) {
+        inputQueue.blocked = true;
         return;
       }
-      if (i < input.allowed) {
-        events.add(new Arrived(task, input, Handed.of(event, arrivedMs)));
+      if (i < inputQueue.allowed) {
+        events.add(
+            new PartitionEvent(activeTask, inputQueue, RepartitionedEvent.of(event, arrivedMs)));
       }
     }
   }
 
-  private static boolean waitsForTable(Program.HandOver step, Task task, long arrivedMs) {
+  private static boolean waitsForTable(
+      CompiledTopology.Repartition step, ActiveTask activeTask, long arrivedMs) {
     for (int i = 0; i < step.tables().size(); i++) {
-      if (task.tablesRead.getOrDefault(step.tables().get(i), Task.NO_TIME) < arrivedMs) {
+      if (activeTask.tablesRead.getOrDefault(step.tables().get(i), ActiveTask.NO_TIME)
+          < arrivedMs) {
         return true;
       }
     }
     return false;
   }
 
-  private void take(Program.HandOver step, Arrived arrived) {
-    Task task = arrived.task();
-    Handed event = arrived.event();
-    Input input = arrived.input();
-    Cycle.Failure failure = null;
-    if (!task.isParked()) {
+  private void process(CompiledTopology.Repartition step, PartitionEvent partitionEvent) {
+    ActiveTask activeTask = partitionEvent.activeTask();
+    RepartitionedEvent event = partitionEvent.event();
+    InputQueue inputQueue = partitionEvent.inputQueue();
+    CommitBatch.Failure failure = null;
+    if (!activeTask.isParked()) {
       failure =
-          cycle.attempt(
+          commitBatch.attempt(
               () ->
-                  new Work(
-                          cycle,
-                          task,
+                  new ProcessingContext(
+                          commitBatch,
+                          activeTask,
                           event.origin(),
                           event.timeMs(),
                           event.arrivedMs(),
                           step.name())
-                      .about(event.key()),
-              work -> step.sink().accept(event.value(step), work));
+                      .withKey(event.stateKey()),
+              processingContext -> step.sink().accept(event.value(step), processingContext));
     }
     boolean taken =
-        !task.isParked()
+        !activeTask.isParked()
             && (failure == null
-                || poisons.giveUp(
-                    cycle,
-                    task,
+                || poisonPillHandler.giveUp(
+                    commitBatch,
+                    activeTask,
                     event.origin().toString(),
                     failure,
-                    cause -> letter(step, event, cause),
+                    cause -> deadLetter(step, event, cause),
                     0));
     if (taken) {
-      task.now.events++;
-      if (input != null) {
-        input.taken++;
+      activeTask.current.events++;
+      if (inputQueue != null) {
+        inputQueue.taken++;
       }
-    } else if (input == null) {
-      throw new Cycle.Again(step.name()); // the event needs a place in a queue, where it can wait
+    } else if (inputQueue == null) {
+      throw new CommitBatch.RerunException(
+          step.name()); // the event needs a place in a queue, where it can wait
     } else if (failure != null) {
-      poisons.park(task, event.origin().toString(), failure);
+      poisonPillHandler.park(activeTask, event.origin().toString(), failure);
     }
-    cycle.changed(task);
+    commitBatch.changed(activeTask);
   }
 
-  private Optional<Commit.Letter> letter(Program.HandOver step, Handed event, String cause) {
+  private Optional<Commit.Letter> deadLetter(
+      CompiledTopology.Repartition step, RepartitionedEvent event, String cause) {
     try {
       return Optional.of(event.bytes(step))
-          .filter(body -> body.length <= Math.min(world.mostBodyBytes(), Cycle.EVENT_BYTES))
+          .filter(body ->
+              body.length <= Math.min(runnerContext.maxBodyBytes(), CommitBatch.MAX_EVENT_BYTES))
           .map(body ->
               new Commit.Letter(
                   event.origin().task(), event.origin().number(), event.route(step), body, cause));
     } catch (RuntimeException unwritable) {
       // When the event is sent through the queue, it fails for this same reason in the task that
       // produced it.
-      throw new Cycle.Again(step.name());
+      throw new CommitBatch.RerunException(step.name());
     }
   }
 
-  private void advance(Program.HandOver step, Watermarks watermarks) {
-    int watermark = cycle.watermarkOf(step.name());
-    List<Program.Upstream> table = List.of(new Program.Upstream(step.table(), TaskRow.ARRIVAL, 0));
-    for (Task task : partitions) {
-      if (!step.upstream().isEmpty() && !task.isParked()) {
-        task.advance(watermark, watermarks.reached(task, step.name(), step.upstream()));
+  private void advance(CompiledTopology.Repartition step, WatermarkCalculator watermarkCalculator) {
+    int watermark = commitBatch.watermarkOf(step.name());
+    List<CompiledTopology.Upstream> table =
+        List.of(new CompiledTopology.Upstream(step.table(), TaskRow.ARRIVAL, 0));
+    for (ActiveTask activeTask : partitions) {
+      if (!step.upstream().isEmpty() && !activeTask.isParked()) {
+        activeTask.advance(
+            watermark, watermarkCalculator.reached(activeTask, step.name(), step.upstream()));
       }
-      if (!step.table().isEmpty() && !task.isParked()) {
-        task.tablesRead.put(step.name(), watermarks.reached(task, step.name(), table));
+      if (!step.table().isEmpty() && !activeTask.isParked()) {
+        activeTask.tablesRead.put(
+            step.name(), watermarkCalculator.reached(activeTask, step.name(), table));
       }
     }
   }
 
-  /**
-   * Fires at most {@code most} timers, and returns the number fired.
-   */
-  int run(Program.Timed step, int most) {
+  /** Fires at most {@code maxTimers} timers, and returns the number fired. */
+  int run(CompiledTopology.TimerStep step, int maxTimers) {
 
-    int wanted = 0;
-    for (Task task : partitions) {
-      StorePart part = task.part(step.store());
-      long untilMs = routing.reached(task, step.store());
-      for (Timers.Timer timer : part.timers.earliest()) {
-        if (task.isParked() || timer.dueMs() > untilMs || wanted++ >= most) {
+    int requested = 0;
+    for (ActiveTask activeTask : partitions) {
+      StorePartition part = activeTask.part(step.stateStore());
+      long untilMs = repartitionRouter.reached(activeTask, step.stateStore());
+      for (TimerCache.Timer timer : part.timerCache.earliest()) {
+        if (activeTask.isParked() || timer.dueMs() > untilMs || requested++ >= maxTimers) {
           break;
         }
-        memory.want(part, timer.key());
+        stateCache.request(part, timer.stateKey());
       }
     }
-    memory.load(!cycle.single);
+    stateCache.load(!commitBatch.single);
     int taken = 0;
-    for (Task task : partitions) {
+    for (ActiveTask activeTask : partitions) {
       taken +=
-          fire(step, task.part(step.store()), routing.reached(task, step.store()), most - taken);
+          fire(
+              step,
+              activeTask.part(step.stateStore()),
+              repartitionRouter.reached(activeTask, step.stateStore()),
+              maxTimers - taken);
     }
     return taken;
   }
 
-  private int fire(Program.Timed step, StorePart part, long untilMs, int most) {
+  private int fire(
+      CompiledTopology.TimerStep step, StorePartition part, long untilMs, int maxTimers) {
     int taken = 0;
-    while (taken < most && !part.task.isParked() && !part.timers.earliest().isEmpty()) {
-      Timers.Timer timer = part.timers.earliest().first();
-      if (timer.dueMs() > untilMs || part.lacks(timer.key())) {
+    while (taken < maxTimers
+        && !part.activeTask.isParked()
+        && !part.timerCache.earliest().isEmpty()) {
+      TimerCache.Timer timer = part.timerCache.earliest().first();
+      if (timer.dueMs() > untilMs || part.needsLoad(timer.stateKey())) {
         break;
       }
       fire(step, part, timer);
       taken++;
     }
-    long firstDueMs = part.timers.firstDueMs();
+    long firstDueMs = part.timerCache.firstDueMs();
     if (firstDueMs != Long.MIN_VALUE) {
-      part.task.advance(cycle.watermarkOf(step.name()), Math.min(untilMs, firstDueMs - 1));
+      part.activeTask.advance(
+          commitBatch.watermarkOf(step.name()), Math.min(untilMs, firstDueMs - 1));
     }
     return taken;
   }
 
-  private void fire(Program.Timed step, StorePart part, Timers.Timer timer) {
-    Task task = part.task;
-    Handed.Origin origin = new Handed.Origin(task.name(), world.home(), timer.dueMs());
-    Supplier<Work> fresh =
+  private void fire(CompiledTopology.TimerStep step, StorePartition part, TimerCache.Timer timer) {
+    ActiveTask activeTask = part.activeTask;
+    RepartitionedEvent.Origin origin =
+        new RepartitionedEvent.Origin(activeTask.name(), runnerContext.home(), timer.dueMs());
+    Supplier<ProcessingContext> fresh =
         () ->
-            new Work(cycle, task, origin, timer.dueMs(), cycle.nowMs, step.name())
-                .about(timer.key());
-    Cycle.Failure failure =
-        cycle.attempt(fresh, work -> step.sink().accept(work.state(step.store()), work));
+            new ProcessingContext(
+                    commitBatch, activeTask, origin, timer.dueMs(), commitBatch.nowMs, step.name())
+                .withKey(timer.stateKey());
+    CommitBatch.Failure failure =
+        commitBatch.attempt(
+            fresh,
+            processingContext ->
+                step.sink().accept(processingContext.state(step.stateStore()), processingContext));
     if (failure != null
-        && poisons.giveUp(cycle, task, origin.toString(), failure, cause -> Optional.empty(), 0)) {
-      failure = cycle.attempt(fresh, work -> step.drop().accept(work.state(step.store()), work));
+        && poisonPillHandler.giveUp(
+            commitBatch, activeTask, origin.toString(), failure, cause -> Optional.empty(), 0)) {
+      failure =
+          commitBatch.attempt(
+              fresh,
+              processingContext ->
+                  step.drop()
+                      .accept(processingContext.state(step.stateStore()), processingContext));
     }
     if (failure != null) {
-      poisons.park(task, origin.toString(), failure);
+      poisonPillHandler.park(activeTask, origin.toString(), failure);
     }
-    cycle.changed(task);
+    commitBatch.changed(activeTask);
   }
 }

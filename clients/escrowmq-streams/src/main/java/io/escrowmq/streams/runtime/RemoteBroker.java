@@ -2,8 +2,8 @@ package io.escrowmq.streams.runtime;
 
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.light.Wire;
-import io.escrowmq.light.internal.Codes;
-import io.escrowmq.light.internal.Request;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.ReadEvents;
@@ -14,62 +14,64 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/**
- * Accesses a broker through the light client, which retries a request that gets no response.
- */
+/** Accesses a broker through the light client, which retries a request that gets no response. */
 public record RemoteBroker(Wire wire, String name) implements StreamRequests {
   /**
-   * The commit timeout. A large commit on a busy database is slow, and a retry would add to the load.
+   * The commit timeout. A large commit on a busy database is slow, and a retry would add to the
+   * load.
    */
-  private static final long COMMIT_LIMIT_MS = 10_000;
+  private static final long COMMIT_TIMEOUT_MS = 10_000;
 
-  /**
-   * Returns one instance for each broker name that a name server knows. Blocks.
-   */
+  /** Returns one instance for each broker name that a name server knows. Blocks. */
   public static List<StreamRequests> all(Wire wire) {
-    return wire.brokers(Codes.TRANSACTION_TOPIC).stream()
+    return wire.brokers(ProtocolCodes.TRANSACTION_TOPIC).stream()
         .<StreamRequests>map(name -> new RemoteBroker(wire, name))
         .toList();
   }
 
   @Override
   public CompletionStage<Open.Answer> open(Open request) {
-    return ask(
-        new Request(OPEN_STREAMS).withBody(request.bytes()),
+    return send(
+        new OutboundRequest(OPEN_STREAMS).withBody(request.bytes()),
         "opening " + request.application(),
         Open.Answer::read);
   }
 
   @Override
   public CompletionStage<Take.Answer> take(Take request) {
-    return ask(
-        new Request(TAKE_TASKS).withBody(request.bytes()), "taking tasks", Take.Answer::read);
+    return send(
+        new OutboundRequest(TAKE_TASKS).withBody(request.bytes()),
+        "taking tasks",
+        Take.Answer::read);
   }
 
   @Override
   public CompletionStage<ReadEvents.Answer> events(ReadEvents request) {
-    return ask(
-        new Request(READ_EVENTS).withBody(request.bytes()),
+    return send(
+        new OutboundRequest(READ_EVENTS).withBody(request.bytes()),
         "reading events",
         ReadEvents.Answer::read);
   }
 
   @Override
   public CompletionStage<ReadState.Answer> state(ReadState request) {
-    return ask(
-        new Request(READ_STATE).withBody(request.bytes()), "reading state", ReadState.Answer::read);
+    return send(
+        new OutboundRequest(READ_STATE).withBody(request.bytes()),
+        "reading state",
+        ReadState.Answer::read);
   }
 
   @Override
   public CompletionStage<Commit.Verdict> commit(Commit request) {
-    return ask(
-        new Request(COMMIT_TASKS).withBody(request.bytes()).within(COMMIT_LIMIT_MS),
+    return send(
+        new OutboundRequest(COMMIT_TASKS).withBody(request.bytes()).withTimeout(COMMIT_TIMEOUT_MS),
         "committing",
         Commit.Verdict::read);
   }
 
-  private <T> CompletionStage<T> ask(Request request, String what, Function<ByteReader, T> answer) {
-    return wire.askRepeatable(name, request, what)
-        .thenApply(frame -> answer.apply(new ByteReader(frame.body())));
+  private <T> CompletionStage<T> send(
+      OutboundRequest outboundRequest, String operation, Function<ByteReader, T> answer) {
+    return wire.askRepeatable(name, outboundRequest, operation)
+        .thenApply(inboundFrame -> answer.apply(new ByteReader(inboundFrame.body())));
   }
 }

@@ -10,77 +10,88 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Optional;
 
-/**
- * The part of a batch in which source tasks process the messages of topics. Not thread-safe.
- */
-record SourceRun(Lane.World world, Cycle cycle, Routing routing, Poisons poisons) {
+/** The part of a batch in which source tasks process the messages of topics. Not thread-safe. */
+record SourceRun(
+    TaskRunner.RunnerContext runnerContext,
+    CommitBatch commitBatch,
+    RepartitionRouter repartitionRouter,
+    PoisonPillHandler poisonPillHandler) {
 
-  void run(Input input) {
-    Task task = input.source.task();
-    int arrival = cycle.watermarkOf(TaskRow.ARRIVAL);
-    for (int left = input.allowed; left > 0 && !task.isParked(); left--) {
-      ReadEvents.Event event = requireNonNull(input.peek(0));
+  void run(InputQueue inputQueue) {
+    ActiveTask activeTask = inputQueue.source.activeTask();
+    int arrival = commitBatch.watermarkOf(TaskRow.ARRIVAL);
+    for (int left = inputQueue.allowed; left > 0 && !activeTask.isParked(); left--) {
+      ReadEvents.Event event = requireNonNull(inputQueue.peek(0));
       // Cap the arrival time, because a message may have been stored while the clock was ahead.
-      long arrivedMs = Math.min(event.storedMs(), cycle.nowMs);
+      long arrivedMs = Math.min(event.storedMs(), commitBatch.nowMs);
       if (take(
-          task, event, new Handed.Origin(task.name(), world.home(), input.position()), arrivedMs)) {
-        input.taken++;
-        task.now.events++;
+          activeTask,
+          event,
+          new RepartitionedEvent.Origin(
+              activeTask.name(), runnerContext.home(), inputQueue.position()),
+          arrivedMs)) {
+        inputQueue.taken++;
+        activeTask.current.events++;
         if (arrival >= 0) {
-          task.now.watermarks[arrival] = arrivedMs - 1;
+          activeTask.current.watermarks[arrival] = arrivedMs - 1;
         }
       }
-      cycle.changed(task);
+      commitBatch.changed(activeTask);
     }
   }
 
-  private boolean take(Task task, ReadEvents.Event event, Handed.Origin origin, long arrivedMs) {
-    String topic = task.name().topic();
-    Cycle.Failure failure =
-        cycle.attempt(
-            () -> new Work(cycle, task, origin, arrivedMs, arrivedMs, topic).ordered(event.key()),
-            work -> pass(event.route().isEmpty() ? topic : event.route(), event, work));
+  private boolean take(
+      ActiveTask activeTask,
+      ReadEvents.Event event,
+      RepartitionedEvent.Origin origin,
+      long arrivedMs) {
+    String topic = activeTask.name().topic();
+    CommitBatch.Failure failure =
+        commitBatch.attempt(
+            () ->
+                new ProcessingContext(commitBatch, activeTask, origin, arrivedMs, arrivedMs, topic)
+                    .withOrderingKey(event.key()),
+            processingContext ->
+                pass(event.route().isEmpty() ? topic : event.route(), event, processingContext));
     if (failure == null) {
       return true;
     }
     boolean givenUp =
-        poisons.giveUp(
-            cycle,
-            task,
+        poisonPillHandler.giveUp(
+            commitBatch,
+            activeTask,
             origin.toString(),
             failure,
             cause ->
                 Optional.of(
-                    new Commit.Letter(task.name(), origin.number(), "", new byte[0], cause)),
+                    new Commit.Letter(activeTask.name(), origin.number(), "", new byte[0], cause)),
             event.body().length);
     if (!givenUp) {
-      poisons.park(task, origin.toString(), failure);
+      poisonPillHandler.park(activeTask, origin.toString(), failure);
     }
     return givenUp;
   }
 
-  private void pass(String route, ReadEvents.Event event, Work work) {
-    byte[] body = StoredMessage.unpack(ByteBuffer.wrap(event.body()), event.systemFlag());
-    Program.Source source = world.program().sources().get(route);
+  private void pass(String route, ReadEvents.Event event, ProcessingContext processingContext) {
+    byte[] body = StoredMessage.decompress(ByteBuffer.wrap(event.body()), event.systemFlag());
+    CompiledTopology.Source source = runnerContext.compiledTopology().sources().get(route);
     if (source == null) {
-      sentAgain(route, body, work);
-    } else if (source.timedAtOnce()) {
-      work.at(
+      routeResent(route, body, processingContext);
+    } else if (source.usesSendTime()) {
+      processingContext.at(
           event.bornMs(),
           body,
           (bytes, it) -> {
-            it.tellTime();
+            it.recordSourceTime();
             source.sink().accept(bytes, it);
           });
     } else {
-      work.at(event.bornMs(), body, source.sink());
+      processingContext.at(event.bornMs(), body, source.sink());
     }
   }
 
-  /**
-   * Routes a resent dead letter of a partition back to its step.
-   */
-  private void sentAgain(String route, byte[] body, Work work) {
+  /** Routes a resent dead letter of a partition back to its step. */
+  private void routeResent(String route, byte[] body, ProcessingContext processingContext) {
     String[] parts = route.split(":", -1);
     if (parts.length != 3) {
       throw new IllegalArgumentException(
@@ -88,9 +99,9 @@ record SourceRun(Lane.World world, Cycle cycle, Routing routing, Poisons poisons
               + route
               + "', which this topology does not read");
     }
-    work.handOver(
-        routing.step(parts[0]).name(),
-        new Key(Base64.getUrlDecoder().decode(parts[2])),
+    processingContext.repartition(
+        repartitionRouter.step(parts[0]).name(),
+        new StateKey(Base64.getUrlDecoder().decode(parts[2])),
         Long.parseLong(parts[1]),
         body);
   }

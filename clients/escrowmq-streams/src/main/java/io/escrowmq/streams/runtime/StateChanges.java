@@ -11,66 +11,60 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state changes of a batch. The cache holds the new values immediately; this class keeps the old values, so that a failed event or the whole batch can be rolled back. Not thread-safe.
+ * The state changes of a batch. The cache holds the new values immediately; this class keeps the
+ * old values, so that a failed event or the whole batch can be rolled back. Not thread-safe.
  */
 final class StateChanges {
-  /**
-   * The maximum heap size of all slots of one key.
-   */
-  private static final int MOST_KEY_BYTES = 16 << 20;
+  /** The maximum heap size of all slots of one key. */
+  private static final int MAX_KEY_STATE_BYTES = 16 << 20;
 
   private static final byte[] EMPTY = {};
 
-  private final long cycle;
+  private final long batchNumber;
 
-  private final List<Changed> inOrder = new ArrayList<>();
-  private final List<Undo> ofEvent = new ArrayList<>();
+  private final List<ChangedKey> inOrder = new ArrayList<>();
+  private final List<Undo> undoLog = new ArrayList<>();
   private int rows;
   private long bytes;
   private int eventRows;
   private long eventBytes;
 
-  /**
-   * A changed key, and its state before the batch.
-   */
-  static final class Changed {
-    private final StorePart part;
+  /** A changed key, and its state before the batch. */
+  static final class ChangedKey {
+    private final StorePartition part;
     private final KeyState state;
     private final long dueMs;
-    private final Map<Slot, Optional<byte[]>> values = new HashMap<>(2);
+    private final Map<StateSlot, Optional<byte[]>> values = new HashMap<>(2);
 
     /**
      * A slot known to be among the values. Most events change the same slot as the previous event.
      */
-    private @Nullable Slot last;
+    private @Nullable StateSlot last;
 
-    /**
-     * The key's last table row that the batch has sent to a topic.
-     */
-    Outputs.@Nullable Entry sent;
+    /** The key's last table row that the batch has sent to a topic. */
+    OutputBuffer.@Nullable Entry sent;
 
-    private Changed(StorePart part, KeyState state) {
+    private ChangedKey(StorePartition part, KeyState state) {
       this.part = part;
       this.state = state;
       this.dueMs = state.dueMs;
     }
 
-    /** See {@link KeyState#lookAtChanges}. */
-    int look() {
-      return (last == null ? 0 : last.group()) + (sent == null ? 0 : sent.look());
+    /** See {@link KeyState#prefetchChanges}. */
+    int prefetch() {
+      return (last == null ? 0 : last.group()) + (sent == null ? 0 : sent.prefetch());
     }
   }
 
   @SuppressWarnings("ArrayRecordComponent")
-  private record Undo(Changed key, Slot slot, byte @Nullable [] before, boolean first) {}
+  private record Undo(
+      ChangedKey key, StateSlot stateSlot, byte @Nullable [] before, boolean first) {}
 
-  StateChanges(long cycle) {
-    this.cycle = cycle;
+  StateChanges(long batchNumber) {
+    this.batchNumber = batchNumber;
   }
 
-  /**
-   * Returns an upper bound on the number of rows that the batch writes.
-   */
+  /** Returns an upper bound on the number of rows that the batch writes. */
   int rows() {
     return rows;
   }
@@ -79,9 +73,7 @@ final class StateChanges {
     return bytes;
   }
 
-  /**
-   * Returns an upper bound on the number of rows that the current event would write on its own.
-   */
+  /** Returns an upper bound on the number of rows that the current event would write on its own. */
   int eventRows() {
     return eventRows;
   }
@@ -90,54 +82,54 @@ final class StateChanges {
     return eventBytes;
   }
 
-  void set(StorePart part, KeyState state, Slot slot, byte @Nullable [] value) {
+  void set(StorePartition part, KeyState state, StateSlot stateSlot, byte @Nullable [] value) {
     if (value != null && value.length > StreamLimits.VALUE_BYTES) {
       throw new IllegalStateException(
           "a value in %s has %s bytes, and the limit is %s"
-              .formatted(part.store.name(), value.length, StreamLimits.VALUE_BYTES));
+              .formatted(part.stateStore.name(), value.length, StreamLimits.VALUE_BYTES));
     }
-    Changed key = state.changed;
+    ChangedKey key = state.changedKey;
     if (key == null) {
-      key = new Changed(part, state);
-      state.changed = key;
+      key = new ChangedKey(part, state);
+      state.changedKey = key;
       inOrder.add(key);
-      state.changedIn = cycle;
+      state.changedIn = batchNumber;
     }
     boolean first = false;
-    if (!slot.equals(key.last)) {
-      first = !key.values.containsKey(slot);
-      key.last = slot;
+    if (!stateSlot.equals(key.last)) {
+      first = !key.values.containsKey(stateSlot);
+      key.last = stateSlot;
     }
     if (first) {
-      key.values.put(slot, Optional.ofNullable(state.get(slot)));
-      count(key, state.get(slot), 1);
+      key.values.put(stateSlot, Optional.ofNullable(state.get(stateSlot)));
+      count(key, state.get(stateSlot), 1);
     }
-    ofEvent.add(new Undo(key, slot, change(key, slot, value), first));
+    undoLog.add(new Undo(key, stateSlot, change(key, stateSlot, value), first));
     eventRows++;
     eventBytes += rowBytes(key, value);
-    if (value != null && state.sizeBytes() > MOST_KEY_BYTES) {
+    if (value != null && state.sizeBytes() > MAX_KEY_STATE_BYTES) {
       throw new IllegalStateException(
-          "one key in " + part.store.name() + " would take more than 16 MiB");
+          "one key in " + part.stateStore.name() + " would take more than 16 MiB");
     }
   }
 
-  private byte @Nullable [] change(Changed key, Slot slot, byte @Nullable [] value) {
+  private byte @Nullable [] change(ChangedKey key, StateSlot stateSlot, byte @Nullable [] value) {
     int timers = timerRows(key);
-    byte[] before = key.part.set(key.state, slot, value);
+    byte[] before = key.part.set(key.state, stateSlot, value);
     count(key, null, timerRows(key) - timers);
     bytes += length(value) - length(before);
     return before;
   }
 
-  private void count(Changed key, byte @Nullable [] value, int more) {
+  private void count(ChangedKey key, byte @Nullable [] value, int more) {
     rows += more;
     bytes += (long) more * rowBytes(key, value);
   }
 
-  private static int rowBytes(Changed key, byte @Nullable [] value) {
-    return key.part.store.name().length()
-        + key.state.key.bytes().length
-        + Slot.BYTES
+  private static int rowBytes(ChangedKey key, byte @Nullable [] value) {
+    return key.part.stateStore.name().length()
+        + key.state.stateKey.bytes().length
+        + StateSlot.BYTES
         + 4
         + length(value);
   }
@@ -146,26 +138,26 @@ final class StateChanges {
     return value == null ? 0 : value.length;
   }
 
-  private static int timerRows(Changed key) {
+  private static int timerRows(ChangedKey key) {
     long now = key.state.dueMs;
-    return now == key.dueMs ? 0 : (now == Store.NEVER ? 0 : 1) + (key.dueMs == Store.NEVER ? 0 : 1);
+    return now == key.dueMs
+        ? 0
+        : (now == StateStore.NEVER ? 0 : 1) + (key.dueMs == StateStore.NEVER ? 0 : 1);
   }
 
-  /**
-   * Keeps the current event's changes.
-   */
+  /** Keeps the current event's changes. */
   void keepEvent() {
-    ofEvent.clear();
+    undoLog.clear();
     eventRows = 0;
     eventBytes = 0;
   }
 
   void undoEvent() {
-    for (int i = ofEvent.size() - 1; i >= 0; i--) {
-      Undo undo = ofEvent.get(i);
-      change(undo.key(), undo.slot(), undo.before());
+    for (int i = undoLog.size() - 1; i >= 0; i--) {
+      Undo undo = undoLog.get(i);
+      change(undo.key(), undo.stateSlot(), undo.before());
       if (undo.first()) {
-        undo.key().values.remove(undo.slot());
+        undo.key().values.remove(undo.stateSlot());
         undo.key().last = null;
         count(undo.key(), undo.before(), -1);
       }
@@ -173,22 +165,23 @@ final class StateChanges {
     keepEvent();
   }
 
-  void undoCycle() {
-    for (Changed key : inOrder) {
-      key.state.changed = null;
-      key.values.forEach((slot, before) -> key.part.set(key.state, slot, before.orElse(null)));
+  void undoBatch() {
+    for (ChangedKey key : inOrder) {
+      key.state.changedKey = null;
+      key.values.forEach(
+          (stateSlot, before) -> key.part.set(key.state, stateSlot, before.orElse(null)));
     }
   }
 
-  /**
-   * Ends the batch and returns the row changes for its commit.
-   */
-  Map<Task, List<Commit.Change>> byTask() {
-    Map<Task, List<Commit.Change>> all = new HashMap<>();
-    for (Changed key : inOrder) {
-      key.state.changed = null;
-      List<Commit.Change> changes = all.computeIfAbsent(key.part.task, task -> new ArrayList<>());
-      key.values.forEach((slot, before) -> addValue(key, slot, before.orElse(null), changes));
+  /** Ends the batch and returns the row changes for its commit. */
+  Map<ActiveTask, List<Commit.Change>> byTask() {
+    Map<ActiveTask, List<Commit.Change>> all = new HashMap<>();
+    for (ChangedKey key : inOrder) {
+      key.state.changedKey = null;
+      List<Commit.Change> changes =
+          all.computeIfAbsent(key.part.activeTask, activeTask -> new ArrayList<>());
+      key.values.forEach(
+          (stateSlot, before) -> addValue(key, stateSlot, before.orElse(null), changes));
       if (key.dueMs != key.state.dueMs) {
         addTimer(key, key.dueMs, true, changes);
         addTimer(key, key.state.dueMs, false, changes);
@@ -201,10 +194,10 @@ final class StateChanges {
   }
 
   private static void addValue(
-      Changed key, Slot slot, byte @Nullable [] before, List<Commit.Change> to) {
-    byte[] now = key.state.get(slot);
+      ChangedKey key, StateSlot stateSlot, byte @Nullable [] before, List<Commit.Change> to) {
+    byte[] now = key.state.get(stateSlot);
     if (!Arrays.equals(before, now)) {
-      byte[] row = key.part.store.row(key.part.partition(), key.state.key, slot);
+      byte[] row = key.part.stateStore.row(key.part.partition(), key.state.stateKey, stateSlot);
       to.add(
           new Commit.Change(
               row,
@@ -214,10 +207,12 @@ final class StateChanges {
     }
   }
 
-  private static void addTimer(Changed key, long dueMs, boolean deletes, List<Commit.Change> to) {
-    if (dueMs != Store.NEVER) {
+  private static void addTimer(
+      ChangedKey key, long dueMs, boolean deletes, List<Commit.Change> to) {
+    if (dueMs != StateStore.NEVER) {
       byte[] row =
-          key.part.store.timerRow(key.part.partition(), new Timers.Timer(dueMs, key.state.key));
+          key.part.stateStore.timerRow(
+              key.part.partition(), new TimerCache.Timer(dueMs, key.state.stateKey));
       to.add(new Commit.Change(row, deletes, EMPTY, deletes ? 0 : Commit.Change.ABSENT));
     }
   }

@@ -8,12 +8,14 @@ import java.util.List;
 
 /**
  * Reads an application's state from a broker. Thread-safe; blocks.
+ *
  * @param owned see {@link ReadState}
  */
 record StoredState(StreamRequests broker, String application, String id, List<Take.Held> owned) {
 
   /**
-   * Signals that another instance has taken over a partition, so its rows may not match the cached state.
+   * Signals that another instance has taken over a partition, so its rows may not match the cached
+   * state.
    */
   static final class Fenced extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -23,47 +25,41 @@ record StoredState(StreamRequests broker, String application, String id, List<Ta
     }
   }
 
-  /**
-   * Returns one page for each range.
-   */
+  /** Returns one page for each range. */
   List<ReadState.Page> pages(List<ReadState.Range> ranges) {
     List<ReadState.Page> pages = new ArrayList<>(ranges.size());
     while (pages.size() < ranges.size()) {
-      pages.addAll(some(ranges.subList(pages.size(), ranges.size())));
+      pages.addAll(firstPages(ranges.subList(pages.size(), ranges.size())));
     }
     return pages;
   }
 
-  /**
-   * Returns the pages of the first ranges, as many as fit into one response.
-   */
-  List<ReadState.Page> some(List<ReadState.Range> ranges) {
-    List<ReadState.Range> asked = ranges.subList(0, Math.min(ranges.size(), ReadState.MOST_RANGES));
+  /** Returns the pages of the first ranges, as many as fit into one response. */
+  List<ReadState.Page> firstPages(List<ReadState.Range> ranges) {
+    List<ReadState.Range> asked = ranges.subList(0, Math.min(ranges.size(), ReadState.MAX_RANGES));
     List<ReadState.Page> pages =
-        Answers.await(broker.state(new ReadState(application, id, owned, asked))).pages();
+        ResponseFutures.await(broker.state(new ReadState(application, id, owned, asked))).pages();
     if (pages.isEmpty()) {
       throw new Fenced();
     }
     return pages;
   }
 
-  /**
-   * Returns all rows of a range, given its first page.
-   */
-  List<ReadState.Row> whole(ReadState.Range range, ReadState.Page first) {
+  /** Returns all rows of a range, given its first page. */
+  List<ReadState.Row> allRows(ReadState.Range range, ReadState.Page first) {
     if (!first.more()) {
       return first.rows();
     }
     List<ReadState.Row> rows = new ArrayList<>(first.rows());
     ReadState.Page page = first;
     while (page.more()) {
-      page = behind(range, rows.get(rows.size() - 1));
+      page = pageAfter(range, rows.get(rows.size() - 1));
       rows.addAll(page.rows());
     }
     return rows;
   }
 
-  ReadState.Page behind(ReadState.Range range, ReadState.Row row) {
-    return some(List.of(new ReadState.Range(range.prefix(), row.key(), range.most()))).get(0);
+  ReadState.Page pageAfter(ReadState.Range range, ReadState.Row row) {
+    return firstPages(List.of(new ReadState.Range(range.prefix(), row.key(), range.most()))).get(0);
   }
 }

@@ -1,6 +1,6 @@
 package io.escrowmq.broker.audit;
 
-import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.audit.AuditEntry;
@@ -26,43 +26,51 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Stores the changes made by operators as rows of the table {@code audit}. The key is an int64 time and an int32 sequence number within this incarnation, both counted down from their maximum so that the newest entry comes first, followed by the int32 incarnation id. The value is one JSON object ({@code docs/formats/audit-log.md}). Entries are rows rather than messages because a full store still accepts rows, together with the deletion that frees space. Thread-safe.
+ * Stores the changes made by operators as rows of the table {@code audit}. The key is an int64 time
+ * and an int32 sequence number within this incarnation, both counted down from their maximum so
+ * that the newest entry comes first, followed by the int32 incarnation id. The value is one JSON
+ * object ({@code docs/formats/audit-log.md}). Entries are rows rather than messages because a full
+ * store still accepts rows, together with the deletion that frees space. Thread-safe.
  */
 public final class StoredAuditLog implements AuditLog {
 
   public static final String TABLE = "audit";
 
   /**
-   * The maximum length of a before or after description. For a longer description, only its length is stored.
+   * The maximum length of a before or after description. For a longer description, only its length
+   * is stored.
    */
-  static final int MOST_CHARACTERS = 100_000;
+  static final int MAX_DESCRIPTION_CHARACTERS = 100_000;
 
-  private static final int LONGEST_REASON = 2_000;
+  private static final int MAX_REASON_LENGTH = 2_000;
   private static final int VERSION = 1;
-  private static final int PAGE = 500;
-  private static final int MOST_LOOKED_AT = 20_000;
+  private static final int PAGE_SIZE = 500;
+  private static final int MAX_SCANNED_ROWS = 20_000;
   private static final int KEY_BYTES = Long.BYTES + 2 * Integer.BYTES;
-  private static final String NOTHING = "{}";
+  private static final String EMPTY_JSON = "{}";
 
   private final Storage storage;
   private final TimeSource time;
-  private final int run;
+  private final int incarnation;
   private final AtomicInteger number = new AtomicInteger();
 
   /**
-   * @param run an id that another incarnation of this store is unlikely to have
+   * @param incarnation an id that another incarnation of this store is unlikely to have
    */
-  public StoredAuditLog(Storage storage, TimeSource time, int run) {
+  public StoredAuditLog(Storage storage, TimeSource time, int incarnation) {
     this.storage = storage;
     this.time = time;
-    this.run = run;
+    this.incarnation = incarnation;
   }
 
   /**
-   * Returns the audit record of a change by the current {@link Author}, to be added to the batch that makes the change.
+   * Returns the audit record of a change by the current {@link Author}, to be added to the batch
+   * that makes the change.
+   *
    * @param action the operation, for example {@code topic.delete}
    * @param subject the name of the changed resource
-   * @param before the previous state, without secrets and messages; empty if the resource did not exist
+   * @param before the previous state, without secrets and messages; empty if the resource did not
+   *     exist
    * @param after the new state
    */
   public Mutation record(
@@ -70,9 +78,7 @@ public final class StoredAuditLog implements AuditLog {
     return record(Author.current(), action, subject, before, after);
   }
 
-  /**
-   * Returns the audit record of a change whose request names its author.
-   */
+  /** Returns the audit record of a change whose request names its author. */
   public Mutation record(
       Author author, String action, String subject, Map<String, ?> before, Map<String, ?> after) {
     long nowMs = nowMs();
@@ -85,35 +91,36 @@ public final class StoredAuditLog implements AuditLog {
     fields.put("subject", subject);
     fields.put("before", bounded(before));
     fields.put("after", bounded(after));
-    fields.put("reason", cut(author.reason()));
+    fields.put("reason", truncateReason(author.reason()));
     return new Mutation.Put(
         TABLE,
-        key(nowMs, Integer.MAX_VALUE - number.getAndIncrement(), run),
+        key(nowMs, Integer.MAX_VALUE - number.getAndIncrement(), incarnation),
         Bytes.utf8(AuditTrail.json(fields)));
   }
 
   @Override
-  public void note(String action, String subject, Map<String, ?> what) {
-    Mutation record = record(action, subject, Map.of(), what);
-    var _ = Failures.await(storage.write(WriteBatch.of(record)));
+  public void note(String action, String subject, Map<String, ?> details) {
+    Mutation record = record(action, subject, Map.of(), details);
+    var _ = BrokerExceptions.await(storage.write(WriteBatch.of(record)));
   }
 
   /**
-   * Returns the current time, but no earlier than the time that the store's retention clock has reached. With a clock that is far behind, the record would expire immediately.
+   * Returns the current time, but no earlier than the time that the store's retention clock has
+   * reached. With a clock that is far behind, the record would expire immediately.
    */
   private long nowMs() {
     return Math.max(
         time.nowMs(), storage.maintenance().clock().map(RetentionClock::reachedMs).orElse(0L));
   }
 
-  private static String cut(String text) {
-    return text.substring(0, Math.min(text.length(), LONGEST_REASON));
+  private static String truncateReason(String text) {
+    return text.substring(0, Math.min(text.length(), MAX_REASON_LENGTH));
   }
 
-  private static AuditTrail.Json bounded(Map<String, ?> things) {
-    String json = things.isEmpty() ? NOTHING : AuditTrail.json(things);
+  private static AuditTrail.Json bounded(Map<String, ?> description) {
+    String json = description.isEmpty() ? EMPTY_JSON : AuditTrail.json(description);
     return new AuditTrail.Json(
-        json.length() <= MOST_CHARACTERS
+        json.length() <= MAX_DESCRIPTION_CHARACTERS
             ? json
             : AuditTrail.json(Map.of("characters", json.length())));
   }
@@ -128,35 +135,36 @@ public final class StoredAuditLog implements AuditLog {
     }
     Bytes start =
         query.cursor().map(StoredAuditLog::cursor).orElseGet(() -> justBefore(query.toMs()));
-    return Failures.translate(() -> page(query, start));
+    return BrokerExceptions.translate(() -> page(query, start));
   }
 
   private Page page(Query query, Bytes start) {
     List<AuditEntry> found = new ArrayList<>();
     Bytes after = start;
-    for (int looked = 0; looked < MOST_LOOKED_AT; looked += PAGE) {
-      List<TableRow> rows = storage.tables().scan(TABLE, Bytes.EMPTY, Optional.of(after), PAGE);
+    for (int scanned = 0; scanned < MAX_SCANNED_ROWS; scanned += PAGE_SIZE) {
+      List<TableRow> rows =
+          storage.tables().scan(TABLE, Bytes.EMPTY, Optional.of(after), PAGE_SIZE);
       for (TableRow row : rows) {
         AuditEntry entry = decode(row);
         if (entry.atMs() < query.fromMs()) {
           return new Page(found, Optional.empty());
         }
         after = row.key();
-        if (isWanted(entry, query)) {
+        if (matches(entry, query)) {
           found.add(entry);
           if (found.size() == query.limit()) {
             return new Page(found, Optional.of(text(after)));
           }
         }
       }
-      if (rows.size() < PAGE) {
+      if (rows.size() < PAGE_SIZE) {
         return new Page(found, Optional.empty());
       }
     }
     return new Page(found, Optional.of(text(after)));
   }
 
-  private static boolean isWanted(AuditEntry entry, Query query) {
+  private static boolean matches(AuditEntry entry, Query query) {
     return (query.user().isEmpty() || entry.user().equals(query.user()))
         && (query.action().endsWith(".")
             ? entry.action().startsWith(query.action())
@@ -167,19 +175,18 @@ public final class StoredAuditLog implements AuditLog {
             .contains(query.subject().toLowerCase(Locale.ROOT));
   }
 
-  /**
-   * Deletes the entries older than the given time. Blocks.
-   */
-  public void forget(long beforeMs) {
+  /** Deletes the entries older than the given time. Blocks. */
+  public void deleteBefore(long beforeMs) {
     Bytes oldest = justBefore(beforeMs);
     while (true) {
-      List<TableRow> rows = storage.tables().scan(TABLE, Bytes.EMPTY, Optional.of(oldest), PAGE);
+      List<TableRow> rows =
+          storage.tables().scan(TABLE, Bytes.EMPTY, Optional.of(oldest), PAGE_SIZE);
       if (rows.isEmpty()) {
         return;
       }
       WriteBatch.Builder batch = WriteBatch.builder();
       rows.forEach(row -> batch.add(new Mutation.Delete(TABLE, row.key())));
-      Failures.await(storage.write(batch.build()));
+      BrokerExceptions.await(storage.write(batch.build()));
     }
   }
 
@@ -199,18 +206,19 @@ public final class StoredAuditLog implements AuditLog {
   }
 
   /**
-   * Returns a key that sorts after all entries at or after the given time, and before all earlier entries.
+   * Returns a key that sorts after all entries at or after the given time, and before all earlier
+   * entries.
    */
   private static Bytes justBefore(long timeMs) {
     return key(Math.max(0, timeMs), -1, -1);
   }
 
-  private static Bytes key(long timeMs, int number, int run) {
+  private static Bytes key(long timeMs, int number, int incarnation) {
     return Bytes.wrap(
         ByteBuffer.allocate(KEY_BYTES)
             .putLong(Long.MAX_VALUE - timeMs)
             .putInt(number)
-            .putInt(run)
+            .putInt(incarnation)
             .array());
   }
 

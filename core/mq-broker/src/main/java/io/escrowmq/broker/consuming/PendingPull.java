@@ -14,14 +14,10 @@ import java.util.List;
 final class PendingPull extends WaitingRequest<PullAnswer> {
   final PullRequest request;
 
-  /**
-   * Mutable because the client may change its subscription while the pull waits.
-   */
+  /** Mutable because the client may change its subscription while the pull waits. */
   volatile MessageFilter filter;
 
-  /**
-   * The offset at which reading continues.
-   */
+  /** The offset at which reading continues. */
   volatile long nextOffset;
 
   PendingPull(PullRequest request, MessageFilter filter, long deadlineNanos) {
@@ -31,19 +27,19 @@ final class PendingPull extends WaitingRequest<PullAnswer> {
     this.nextOffset = request.offset();
   }
 
-  void found(PullAnswer found) {
+  void respond(PullAnswer found) {
     if (!end(found)) {
       found.close();
     }
   }
 
-  void nothing(PullAnswer.Status status, long next, QueueBounds bounds) {
-    found(new PullAnswer(status, List.of(), next, bounds, MessageBatch.owned(List.of(), bounds)));
+  void respondEmpty(PullAnswer.Status status, long next, QueueBounds bounds) {
+    respond(new PullAnswer(status, List.of(), next, bounds, MessageBatch.owned(List.of(), bounds)));
   }
 
   void timedOut(QueueBounds bounds) {
     boolean moved = nextOffset != request.offset();
-    nothing(
+    respondEmpty(
         moved ? PullAnswer.Status.NONE_MATCHED : PullAnswer.Status.NOTHING_NEW, nextOffset, bounds);
   }
 }

@@ -1,6 +1,6 @@
 package io.escrowmq.broker.consuming;
 
-import io.escrowmq.broker.pop.ReadSide;
+import io.escrowmq.broker.pop.ReadContext;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.storage.QueueId;
@@ -13,11 +13,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Holds the pulls that wait for messages, by queue. A waiting pull costs a map entry and a timer, but no thread. An append wakes all pulls of its queue, each on a virtual thread that checks whether the message passes the pull's filter. Thread-safe.
+ * Holds the pulls that wait for messages, by queue. A waiting pull costs a map entry and a timer,
+ * but no thread. An append wakes all pulls of its queue, each on a virtual thread that checks
+ * whether the message passes the pull's filter. Thread-safe.
  */
 final class PullWaiters {
 
-  private final ReadSide side;
+  private final ReadContext readContext;
   private final int maxWaiting;
   private final Consumer<PendingPull> resume;
   private final Map<QueueId, List<PendingPull>> waiting = new ConcurrentHashMap<>();
@@ -27,15 +29,13 @@ final class PullWaiters {
   /**
    * @param resume continues a pull whose queue has new messages; may block
    */
-  PullWaiters(ReadSide side, int maxWaiting, Consumer<PendingPull> resume) {
-    this.side = side;
+  PullWaiters(ReadContext readContext, int maxWaiting, Consumer<PendingPull> resume) {
+    this.readContext = readContext;
     this.maxWaiting = maxWaiting;
     this.resume = resume;
   }
 
-  /**
-   * Parks the pull until a message arrives or the pull times out. May block for I/O.
-   */
+  /** Parks the pull until a message arrives or the pull times out. May block for I/O. */
   void park(PendingPull pull) {
     QueueId queue = pull.request.queue();
     if (count.incrementAndGet() > maxWaiting) {
@@ -53,12 +53,12 @@ final class PullWaiters {
           list.add(pull);
           return list;
         });
-    pull.setAlarm(side.background(), () -> takeOut(pull, this::answerNothing));
+    pull.scheduleTimeout(readContext.background(), () -> unpark(pull, this::respondEmpty));
     // An append between the last read and the registration above did not wake this pull.
     if (closed) {
-      takeOut(pull, this::answerNothing);
-    } else if (side.log().bounds(queue).max() > pull.nextOffset) {
-      takeOut(pull, resume);
+      unpark(pull, this::respondEmpty);
+    } else if (readContext.log().bounds(queue).max() > pull.nextOffset) {
+      unpark(pull, resume);
     }
   }
 
@@ -70,7 +70,7 @@ final class PullWaiters {
     for (PendingPull pull : woken) {
       if (pull.claim()) {
         count.decrementAndGet();
-        side.background().workers().execute(() -> resume.accept(pull));
+        readContext.background().workers().execute(() -> resume.accept(pull));
       }
     }
   }
@@ -79,9 +79,7 @@ final class PullWaiters {
     return waiting.keySet();
   }
 
-  /**
-   * Completes all waiting pulls and stops new pulls from waiting.
-   */
+  /** Completes all waiting pulls and stops new pulls from waiting. */
   void close() {
     closed = true;
     waiting
@@ -89,7 +87,7 @@ final class PullWaiters {
         .forEach(queue -> {
           List<PendingPull> pulls = waiting.remove(queue);
           if (pulls != null) {
-            pulls.forEach(pull -> takeOut(pull, this::answerNothing));
+            pulls.forEach(pull -> unpark(pull, this::respondEmpty));
           }
         });
   }
@@ -98,7 +96,7 @@ final class PullWaiters {
     return count.get();
   }
 
-  private void takeOut(PendingPull pull, Consumer<PendingPull> then) {
+  private void unpark(PendingPull pull, Consumer<PendingPull> then) {
     if (!pull.claim()) {
       return;
     }
@@ -109,12 +107,12 @@ final class PullWaiters {
           pulls.remove(pull);
           return pulls.isEmpty() ? null : pulls;
         });
-    side.background().workers().execute(() -> then.accept(pull));
+    readContext.background().workers().execute(() -> then.accept(pull));
   }
 
-  private void answerNothing(PendingPull pull) {
+  private void respondEmpty(PendingPull pull) {
     try {
-      pull.timedOut(side.log().bounds(pull.request.queue()));
+      pull.timedOut(readContext.log().bounds(pull.request.queue()));
     } catch (RuntimeException e) {
       pull.failed(e);
     }

@@ -1,5 +1,6 @@
 /**
- * Pull consumption with long polling. Start at {@link Consuming}. The package {@code pop} implements POP consumption.
+ * Pull consumption with long polling. Start at {@link PullService}. The package {@code pop}
+ * implements POP consumption.
  */
 @NullMarked
 package io.escrowmq.broker.consuming;

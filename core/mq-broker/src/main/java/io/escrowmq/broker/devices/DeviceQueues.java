@@ -1,9 +1,9 @@
 package io.escrowmq.broker.devices;
 
-import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TopicNames;
-import io.escrowmq.broker.topics.Topics;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicConfig;
@@ -31,43 +31,42 @@ import java.util.stream.IntStream;
 final class DeviceQueues implements DeviceLog {
 
   private final MessageLog log;
-  private final Topics topics;
+  private final TopicManager topicManager;
   private final BrokerSettings settings;
 
-  /**
-   * One watcher per protocol.
-   */
+  /** One watcher per protocol. */
   private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
 
   private record Watcher(Predicate<String> topics, Consumer<QueueId> arrivals) {}
 
-  DeviceQueues(MessageLog log, Topics topics, BrokerSettings settings) {
+  DeviceQueues(MessageLog log, TopicManager topicManager, BrokerSettings settings) {
     this.log = log;
-    this.topics = topics;
+    this.topicManager = topicManager;
     this.settings = settings;
   }
 
   /**
-   * Whether the topic is a system topic. The messages of such topics describe other topics or are commands.
+   * Whether the topic is a system topic. The messages of such topics describe other topics or are
+   * commands.
    */
-  static boolean isOfTheSystem(Topics topics, String topic) {
-    return topics.isSystemName(topic)
+  static boolean isSystemTopic(TopicManager topicManager, String topic) {
+    return topicManager.isSystemName(topic)
         || topic.equals(TopicNames.TRACE)
         || MessageOrigin.holdsFailed(topic);
   }
 
   @Override
   public List<String> topics() {
-    return topics.list().stream()
+    return topicManager.list().stream()
         .map(TopicConfig::name)
-        .filter(name -> !isOfTheSystem(topics, name))
+        .filter(name -> !isSystemTopic(topicManager, name))
         .toList();
   }
 
   @Override
   public int queues(String topic) {
-    TopicConfig found = topics.find(topic);
-    return found == null || isOfTheSystem(topics, topic)
+    TopicConfig found = topicManager.find(topic);
+    return found == null || isSystemTopic(topicManager, topic)
         ? 0
         : Math.max(found.readQueues(), found.writeQueues());
   }
@@ -75,26 +74,26 @@ final class DeviceQueues implements DeviceLog {
   @Override
   public void createIfAllowed(String topic) {
     if (settings.topics().autoCreate()
-        && topics.find(topic) == null
-        && !isOfTheSystem(topics, topic)) {
-      TopicConfig _ = Failures.await(topics.createForSend(topic, "", 0));
+        && topicManager.find(topic) == null
+        && !isSystemTopic(topicManager, topic)) {
+      TopicConfig _ = BrokerExceptions.await(topicManager.createForSend(topic, "", 0));
     }
   }
 
   @Override
   public QueueBounds bounds(QueueId queue) {
-    return Failures.translate(() -> log.bounds(queue));
+    return BrokerExceptions.translate(() -> log.bounds(queue));
   }
 
   @Override
   public MessageBatch read(QueueId queue, long fromOffset, ReadLimits limits) {
-    if (isOfTheSystem(topics, queue.topic()) || !isReadable(queue.topic())) {
+    if (isSystemTopic(topicManager, queue.topic()) || !isReadable(queue.topic())) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "topic " + queue.topic() + " may not be read",
           "Grant the topic read permission.");
     }
-    return Failures.translate(() -> {
+    return BrokerExceptions.translate(() -> {
       try (MessageBatch batch = log.read(queue, fromOffset, limits)) {
         return MessageBatch.owned(
             batch.messages().stream().map(Message::copy).toList(), batch.bounds());
@@ -115,7 +114,7 @@ final class DeviceQueues implements DeviceLog {
   }
 
   boolean isReadable(String topic) {
-    TopicConfig found = topics.find(topic);
+    TopicConfig found = topicManager.find(topic);
     return found == null || found.readable();
   }
 
@@ -127,7 +126,7 @@ final class DeviceQueues implements DeviceLog {
     }
   }
 
-  Set<QueueId> waitedFor() {
+  Set<QueueId> watchedQueues() {
     Set<QueueId> all = new HashSet<>();
     for (Watcher watcher : watchers) {
       topics().stream()

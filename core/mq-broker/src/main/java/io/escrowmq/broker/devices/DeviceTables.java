@@ -1,7 +1,7 @@
 package io.escrowmq.broker.devices;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
-import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.protocol.devices.DeviceRows;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
@@ -15,26 +15,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Gives device protocols access to their own tables only. Thread-safe.
- */
-record DeviceTables(Storage storage, RetentionClock ages) implements DeviceRows {
+/** Gives device protocols access to their own tables only. Thread-safe. */
+record DeviceTables(Storage storage, RetentionClock retentionClock) implements DeviceRows {
 
   @Override
   public Optional<TableRow> get(String table, Bytes key) {
-    return Failures.translate(() -> storage.tables().get(own(table), key));
+    return BrokerExceptions.translate(() -> storage.tables().get(requireDeviceTable(table), key));
   }
 
   @Override
   public List<TableRow> scan(String table, Bytes prefix, Optional<Bytes> after, int limit) {
-    return Failures.translate(() -> storage.tables().scan(own(table), prefix, after, limit));
+    return BrokerExceptions.translate(
+        () -> storage.tables().scan(requireDeviceTable(table), prefix, after, limit));
   }
 
   @Override
   public CompletionStage<Boolean> write(List<Mutation> changes) {
-    return Failures.translateStage(() -> {
+    return BrokerExceptions.translateStage(() -> {
       check(changes);
-      return Failures.unwrapped(
+      return BrokerExceptions.unwrapped(
           storage
               .write(new WriteBatch(changes, Optional.empty()))
               .thenApply(WriteReceipt::applied));
@@ -43,31 +42,34 @@ record DeviceTables(Storage storage, RetentionClock ages) implements DeviceRows 
 
   @Override
   public long writtenBefore(Duration age) {
-    return Failures.translate(() -> ages.storedBefore(age));
+    return BrokerExceptions.translate(() -> retentionClock.storedBefore(age));
   }
 
   @Override
   public long reachedMs() {
-    return ages.reachedMs();
+    return retentionClock.reachedMs();
   }
 
   /**
-   * Rejects any mutation other than a row operation on a device table or the insertion of an audit record.
+   * Rejects any mutation other than a row operation on a device table or the insertion of an audit
+   * record.
    */
   static void check(List<Mutation> changes) {
     for (Mutation change : changes) {
       String _ =
           switch (change) {
             case Mutation.Put put when put.table().equals(StoredAuditLog.TABLE) -> put.table();
-            case Mutation.Put put -> own(put.table());
-            case Mutation.Delete delete -> own(delete.table());
-            case Mutation.Require require -> own(require.table());
-            default -> throw new IllegalArgumentException("the mutation is not a row operation: " + change);
+            case Mutation.Put put -> requireDeviceTable(put.table());
+            case Mutation.Delete delete -> requireDeviceTable(delete.table());
+            case Mutation.Require require -> requireDeviceTable(require.table());
+            default ->
+                throw new IllegalArgumentException(
+                    "the mutation is not a row operation: " + change);
           };
     }
   }
 
-  private static String own(String table) {
+  private static String requireDeviceTable(String table) {
     if (!table.startsWith(PREFIX)) {
       throw new IllegalArgumentException("the table " + table + " does not begin with " + PREFIX);
     }

@@ -1,6 +1,6 @@
 package io.escrowmq.broker.devices;
 
-import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.devices.DeviceRows;
@@ -20,7 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores retained messages as table rows ({@code docs/formats/devices.md}). The paths have a separate table, so that a scan reads no message bodies. Thread-safe.
+ * Stores retained messages as table rows ({@code docs/formats/devices.md}). The paths have a
+ * separate table, so that a scan reads no message bodies. Thread-safe.
  */
 final class RetainedRows implements RetainedMessages {
 
@@ -28,15 +29,16 @@ final class RetainedRows implements RetainedMessages {
   private static final String PATHS = DeviceRows.PREFIX + "retained-paths";
   private static final String MESSAGES = DeviceRows.PREFIX + "retained";
   private static final Bytes FORMAT = Bytes.of((byte) 1);
-  private static final int PAGE = 1_000;
+  private static final int PAGE_SIZE = 1_000;
 
   private final Tables tables;
   private final Executor workers;
 
   /**
-   * Used only to enforce the limit, which may be exceeded by in-flight writes and while this set is loading.
+   * Used only to enforce the limit, which may be exceeded by in-flight writes and while this set is
+   * loading.
    */
-  private final Set<String> counted = ConcurrentHashMap.newKeySet();
+  private final Set<String> knownPaths = ConcurrentHashMap.newKeySet();
 
   private final AtomicBoolean loading = new AtomicBoolean();
 
@@ -45,24 +47,26 @@ final class RetainedRows implements RetainedMessages {
     this.workers = workers;
   }
 
-  /**
-   * Returns the mutations that make the message the path's retained message. Does not block.
-   */
+  /** Returns the mutations that make the message the path's retained message. Does not block. */
   List<Mutation> put(String path, Message message) {
     if (!loading.getAndSet(true)) {
       workers.execute(this::load);
     }
-    if (message.bodyLength() > MOST_BYTES) {
+    if (message.bodyLength() > MAX_BODY_BYTES) {
       throw new BrokerException(
           ErrorCode.MESSAGE_ILLEGAL,
-          "the retained message has " + message.bodyLength() + " bytes; the limit is " + MOST_BYTES,
+          "the retained message has "
+              + message.bodyLength()
+              + " bytes; the limit is "
+              + MAX_BODY_BYTES,
           "Send the message without retaining it, or retain a reference to the data.");
     }
-    if (counted.size() >= MOST && !counted.contains(path)) {
+    if (knownPaths.size() >= MAX_PATHS && !knownPaths.contains(path)) {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,
-          MOST + " paths have a retained message, which is the limit",
-          "Delete some retained messages by sending a retained message with an empty body" + " to their paths.");
+          MAX_PATHS + " paths have a retained message, which is the limit",
+          "Delete some retained messages by sending a retained message with an empty body"
+              + " to their paths.");
     }
     byte[] value = new byte[message.size()];
     message.bytes().get(value);
@@ -78,36 +82,37 @@ final class RetainedRows implements RetainedMessages {
 
   void written(String path, boolean kept) {
     if (kept) {
-      counted.add(path);
+      knownPaths.add(path);
     } else {
-      counted.remove(path);
+      knownPaths.remove(path);
     }
   }
 
   private void load() {
     try {
-      List<String> page = paths("", "", PAGE);
+      List<String> page = paths("", "", PAGE_SIZE);
       while (!page.isEmpty()) {
-        counted.addAll(page);
-        page = paths("", page.getLast(), PAGE);
+        knownPaths.addAll(page);
+        page = paths("", page.getLast(), PAGE_SIZE);
       }
     } catch (RuntimeException e) {
       loading.set(false);
-      Failures.sayAgain(LOG, "counting retained messages", e);
+      BrokerExceptions.logRetry(LOG, "counting retained messages", e);
     }
   }
 
   @Override
   public List<String> paths(String prefix, String after, int limit) {
     Optional<Bytes> last = Optional.of(after).filter(it -> !it.isEmpty()).map(Bytes::utf8);
-    return Failures.translate(() -> tables.scan(PATHS, Bytes.utf8(prefix), last, limit)).stream()
+    return BrokerExceptions.translate(() -> tables.scan(PATHS, Bytes.utf8(prefix), last, limit))
+        .stream()
         .map(row -> row.key().asUtf8())
         .toList();
   }
 
   @Override
   public Optional<Message> find(String path) {
-    return Failures.translate(() -> tables.get(MESSAGES, Bytes.utf8(path)))
+    return BrokerExceptions.translate(() -> tables.get(MESSAGES, Bytes.utf8(path)))
         .map(row -> Message.wrap(ByteBuffer.wrap(row.value().toArray())));
   }
 }

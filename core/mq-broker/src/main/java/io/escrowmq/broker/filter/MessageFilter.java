@@ -2,18 +2,12 @@ package io.escrowmq.broker.filter;
 
 import io.escrowmq.spi.storage.Message;
 
-/**
- * Selects the messages of a topic that match a group's subscription. Immutable and thread-safe.
- */
+/** Selects the messages of a topic that match a group's subscription. Immutable and thread-safe. */
 public sealed interface MessageFilter permits TagFilter, PropertyFilter, PathFilter {
 
-  /**
-   * Whether every message matches, so that no message needs to be inspected.
-   */
-  boolean wantsAll();
+  /** Whether every message matches, so that no message needs to be inspected. */
+  boolean matchesAll();
 
-  /**
-   * Whether the message matches the subscription. Never throws and never blocks.
-   */
+  /** Whether the message matches the subscription. Never throws and never blocks. */
   boolean matches(Message message);
 }

@@ -5,14 +5,10 @@ import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.storage.Message;
 
-/**
- * Selects messages by their device path.
- */
+/** Selects messages by their device path. */
 record PathFilter(String filter) implements MessageFilter {
 
-  /**
-   * Compiles a path filter, or rejects it if it is invalid.
-   */
+  /** Compiles a path filter, or rejects it if it is invalid. */
   static PathFilter of(String filter) {
     try {
       DevicePaths.checkFilter(filter);
@@ -23,7 +19,7 @@ record PathFilter(String filter) implements MessageFilter {
   }
 
   @Override
-  public boolean wantsAll() {
+  public boolean matchesAll() {
     return false;
   }
 

@@ -1,35 +1,31 @@
 package io.escrowmq.broker.filter;
 
-import io.escrowmq.broker.filter.Parser.Parsed;
+import io.escrowmq.broker.filter.FilterParser.ParsedFilter;
 import io.escrowmq.spi.storage.Message;
 
-/**
- * A compiled SQL92 expression. Selects the messages for which the expression is true.
- */
-record PropertyFilter(Parsed parsed) implements MessageFilter {
+/** A compiled SQL92 expression. Selects the messages for which the expression is true. */
+record PropertyFilter(ParsedFilter parsedFilter) implements MessageFilter {
 
   /**
    * @throws FilterSyntaxException if the expression is invalid; the exception gives the position
    */
   static PropertyFilter of(String expression) {
-    return new PropertyFilter(Parser.parse(expression));
+    return new PropertyFilter(FilterParser.parse(expression));
   }
 
   @Override
-  public boolean wantsAll() {
+  public boolean matchesAll() {
     return false;
   }
 
   @Override
   public boolean matches(Message message) {
-    return verdict(message.propertiesText()) == Verdict.TRUE;
+    return verdict(message.propertiesText()) == TruthValue.TRUE;
   }
 
-  /**
-   * Evaluates the expression against message properties in their text form.
-   */
-  Verdict verdict(String propertiesText) {
-    PropertyValues values = new PropertyValues(parsed.properties(), propertiesText);
-    return new Evaluation(values).verdict(parsed.condition());
+  /** Evaluates the expression against message properties in their text form. */
+  TruthValue verdict(String propertiesText) {
+    PropertyValues values = new PropertyValues(parsedFilter.properties(), propertiesText);
+    return new ExpressionEvaluator(values).verdict(parsedFilter.condition());
   }
 }

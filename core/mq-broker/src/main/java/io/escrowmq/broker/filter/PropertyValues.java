@@ -1,13 +1,15 @@
 package io.escrowmq.broker.filter;
 
-import io.escrowmq.broker.filter.Expression.Property;
-import io.escrowmq.broker.filter.Expression.Text;
+import io.escrowmq.broker.filter.FilterExpression.Property;
+import io.escrowmq.broker.filter.FilterExpression.Text;
 import io.escrowmq.spi.storage.MessageProperties;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of the properties that an expression references, extracted from one message's property text in a single pass. If a name is repeated, the last value wins; a property with an empty value counts as missing (source: Apache RocketMQ 5.x, {@code MessageDecoder.string2messageProperties}).
+ * The values of the properties that an expression references, extracted from one message's property
+ * text in a single pass. If a name is repeated, the last value wins; a property with an empty value
+ * counts as missing (source: Apache RocketMQ 5.x, {@code MessageDecoder.string2messageProperties}).
  */
 final class PropertyValues {
 
@@ -32,12 +34,10 @@ final class PropertyValues {
     }
   }
 
-  /**
-   * Returns the property's value, or unknown if the message does not have the property.
-   */
-  Value of(Property property) {
+  /** Returns the property's value, or unknown if the message does not have the property. */
+  FilterValue of(Property property) {
     Text value = found[property.slot()];
-    return value == null ? Verdict.UNKNOWN : value;
+    return value == null ? TruthValue.UNKNOWN : value;
   }
 
   private void pick(List<String> names, String text, int at, int nameEnd, int end) {

@@ -9,15 +9,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Selects messages by tag. Tags are compared by {@code String.hashCode}, as in RocketMQ's broker; clients compare the tag text again and drop hash collisions.
+ * Selects messages by tag. Tags are compared by {@code String.hashCode}, as in RocketMQ's broker;
+ * clients compare the tag text again and drop hash collisions.
  */
 record TagFilter(Set<Integer> hashes) implements MessageFilter {
 
   static final TagFilter ALL = new TagFilter(Set.of());
 
-  /**
-   * Compiles tags separated by {@code ||}, or rejects an expression that contains no tag.
-   */
+  /** Compiles tags separated by {@code ||}, or rejects an expression that contains no tag. */
   static TagFilter of(String tags) {
     String expression = tags.strip();
     if (expression.isEmpty() || expression.equals(Subscription.ALL)) {
@@ -39,7 +38,7 @@ record TagFilter(Set<Integer> hashes) implements MessageFilter {
   }
 
   @Override
-  public boolean wantsAll() {
+  public boolean matchesAll() {
     return hashes.isEmpty();
   }
 

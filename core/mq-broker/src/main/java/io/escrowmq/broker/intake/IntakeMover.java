@@ -1,9 +1,9 @@
 package io.escrowmq.broker.intake;
 
-import io.escrowmq.broker.intake.IntakeMessages.Planned;
-import io.escrowmq.broker.runtime.Counters;
-import io.escrowmq.broker.runtime.Failures;
-import io.escrowmq.broker.runtime.Gate;
+import io.escrowmq.broker.intake.IntakeMessages.PlannedRow;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
+import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.sending.DelayedDelivery;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -31,45 +31,48 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the rows of one intake table into queues. Reads committed rows, oldest first, and writes them as one batch whose commit also removes the rows. Only one batch is in flight at a time, so that messages with the same ordering key stay in order. A row that can never be sent is set aside as rejected; a row that fails temporarily is postponed.
+ * Moves the rows of one intake table into queues. Reads committed rows, oldest first, and writes
+ * them as one batch whose commit also removes the rows. Only one batch is in flight at a time, so
+ * that messages with the same ordering key stay in order. A row that can never be sent is set aside
+ * as rejected; a row that fails temporarily is postponed.
  */
 public final class IntakeMover implements Runnable {
 
   private static final Logger LOG = LoggerFactory.getLogger(IntakeMover.class);
-  private static final int MOST_ROWS = 1000;
-  private static final int MANY_ROWS = 500;
-  private static final long MOST_BYTES = 4L << 20;
-  private static final int MOST_POSTPONED = 1000;
-  private static final Duration POSTPONED = Duration.ofSeconds(5);
-  private static final Duration LOOK = Duration.ofMillis(5);
+  private static final int MAX_BATCH_ROWS = 1000;
+  private static final int BACKLOG_ROWS = 500;
+  private static final long MAX_BATCH_BYTES = 4L << 20;
+  private static final int MAX_POSTPONED_ROWS = 1000;
+  private static final Duration POSTPONE_DELAY = Duration.ofSeconds(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+
+  /** A poll that finds this many rows indicates a rate above 1,000 rows per second. */
+  private static final int HIGH_RATE_ROWS = 6;
 
   /**
-   * A poll that finds this many rows indicates a rate above 1,000 rows per second.
+   * A poll costs as much as moving thirty rows, so at high rates a longer interval spreads that
+   * cost over more rows.
    */
-  private static final int SEVERAL_ROWS = 6;
+  private static final Duration HIGH_RATE_POLL_INTERVAL = Duration.ofMillis(20);
 
-  /**
-   * A poll costs as much as moving thirty rows, so at high rates a longer interval spreads that cost over more rows.
-   */
-  private static final Duration SHARED_LOOK = Duration.ofMillis(20);
-
-  private static final Duration SLOW_LOOK = Duration.ofMillis(200);
+  private static final Duration IDLE_POLL_INTERVAL = Duration.ofMillis(200);
   private static final Duration IDLE_AFTER = Duration.ofSeconds(1);
-  private static final Duration COUNT_EVERY = Duration.ofSeconds(5);
-  private static final Duration LEAST_TROUBLE = Duration.ofMillis(100);
-  private static final Duration MOST_TROUBLE = Duration.ofSeconds(5);
+  private static final Duration STATISTICS_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration MIN_RETRY_BACKOFF = Duration.ofMillis(100);
+  private static final Duration MAX_RETRY_BACKOFF = Duration.ofSeconds(5);
 
   private final String name;
   private final StoreIntake table;
   private final IntakeTopics topics;
-  private final World world;
-  private final Tally tally = new Tally();
+  private final Dependencies dependencies;
+  private final Metrics metrics = new Metrics();
   private final Map<Long, Postponed> postponed = new HashMap<>();
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final CountDownLatch ended = new CountDownLatch(1);
 
   /**
-   * The id of the source table. Empty until the table has been checked, and again after a storage failure.
+   * The id of the source table. Empty until the table has been checked, and again after a storage
+   * failure.
    */
   private OptionalLong source = OptionalLong.empty();
 
@@ -77,47 +80,47 @@ public final class IntakeMover implements Runnable {
   private long busyNs;
   private long countedNs;
 
-  public IntakeMover(String name, StoreIntake table, IntakeTopics topics, World world) {
+  public IntakeMover(
+      String name, StoreIntake table, IntakeTopics topics, Dependencies dependencies) {
     this.name = name;
     this.table = table;
     this.topics = topics;
-    this.world = world;
-    this.busyNs = world.time().nanos();
-    this.countedNs = busyNs - COUNT_EVERY.toNanos();
+    this.dependencies = dependencies;
+    this.busyNs = dependencies.time().nanos();
+    this.countedNs = busyNs - STATISTICS_INTERVAL.toNanos();
   }
 
-  /**
-   * The components that a mover uses.
-   */
-  public record World(
-      Gate gate,
+  /** The components that a mover uses. */
+  public record Dependencies(
+      BrokerAdmissionControl gate,
       IntakeMessages messages,
       DelayedDelivery delivery,
-      Counters counters,
+      BrokerCounters counters,
       TimeSource time) {}
 
   /**
-   * A row that is skipped until the given time, together with all rows that have the same ordering key.
+   * A row that is skipped until the given time, together with all rows that have the same ordering
+   * key.
    */
   private record Postponed(long untilNs, String orderingKey) {}
 
-  /**
-   * A mover's counters and gauges. Thread-safe.
-   */
-  public static final class Tally {
+  /** A mover's counters and gauges. Thread-safe. */
+  public static final class Metrics {
     public final LongAdder moved = new LongAdder();
     public final LongAdder rejected = new LongAdder();
     public final LongAdder failures = new LongAdder();
     public volatile IntakeFigures figures = IntakeFigures.NONE;
-    public volatile String trouble = "";
+    public volatile String currentError = "";
   }
 
-  public Tally tally() {
-    return tally;
+  public Metrics metrics() {
+    return metrics;
   }
 
   /**
-   * Checks that the table is usable before the mover runs. An unreachable database does not prevent startup.
+   * Checks that the table is usable before the mover runs. An unreachable database does not prevent
+   * startup.
+   *
    * @throws StorageException.Unavailable if an administrator must intervene
    */
   public void check() {
@@ -127,7 +130,7 @@ public final class IntakeMover implements Runnable {
       if (e.kind() == StorageException.Kind.FATAL) {
         throw e;
       }
-      trouble(e);
+      onFailure(e);
     }
   }
 
@@ -136,9 +139,7 @@ public final class IntakeMover implements Runnable {
     Thread _ = Thread.ofVirtual().name("intake-" + name).start(this);
   }
 
-  /**
-   * Asks the mover to stop after its current iteration.
-   */
+  /** Asks the mover to stop after its current iteration. */
   void stop() {
     stopping.countDown();
     if (!started) {
@@ -147,13 +148,13 @@ public final class IntakeMover implements Runnable {
     }
   }
 
-  /**
-   * Waits for the mover to finish after {@link #stop}.
-   */
-  void awaitEnd(Duration atMost) {
+  /** Waits for the mover to finish after {@link #stop}. */
+  void awaitTermination(Duration timeout) {
     try {
-      if (!ended.await(atMost.toMillis(), TimeUnit.MILLISECONDS)) {
-        LOG.warn("intake {} is still waiting for a response from a store and will stop when it arrives", name);
+      if (!ended.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+        LOG.warn(
+            "intake {} is still waiting for a response from a store and will stop when it arrives",
+            name);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -162,17 +163,17 @@ public final class IntakeMover implements Runnable {
 
   @Override
   public void run() {
-    Duration pause = LEAST_TROUBLE;
+    Duration pause = MIN_RETRY_BACKOFF;
     try {
       while (stopping.getCount() > 0) {
-        if (round()) {
-          pause = LEAST_TROUBLE;
+        if (runOnce()) {
+          pause = MIN_RETRY_BACKOFF;
         } else {
-          rest(pause);
+          backOff(pause);
           pause =
-              pause.multipliedBy(2).compareTo(MOST_TROUBLE) < 0
+              pause.multipliedBy(2).compareTo(MAX_RETRY_BACKOFF) < 0
                   ? pause.multipliedBy(2)
-                  : MOST_TROUBLE;
+                  : MAX_RETRY_BACKOFF;
         }
       }
     } finally {
@@ -196,51 +197,54 @@ public final class IntakeMover implements Runnable {
   /**
    * Runs one iteration. Returns false after a failure, so that the caller backs off and retries.
    */
-  private boolean round() {
+  private boolean runOnce() {
     try {
       if (source.isEmpty()) {
         findSource();
       }
-      world.gate().checkOpen();
+      dependencies.gate().checkOpen();
       move();
-      count();
-      well();
+      refreshStatistics();
+      onSuccess();
       return true;
     } catch (BrokerException | StorageException e) {
-      trouble(e);
+      onFailure(e);
       return false;
     } catch (RuntimeException e) {
       LOG.error("unexpected error in intake {}; the intake continues", name, e);
-      trouble(e);
+      onFailure(e);
       return false;
     }
   }
 
   private void move() {
-    long nowNs = world.time().nanos();
+    long nowNs = dependencies.time().nanos();
     postponed.values().removeIf(row -> nowNs - row.untilNs() >= 0);
     List<IntakeRow> rows =
-        table.read(MOST_ROWS + postponed.size(), MOST_BYTES).stream().filter(this::mayGo).toList();
+        table.read(MAX_BATCH_ROWS + postponed.size(), MAX_BATCH_BYTES).stream()
+            .filter(this::isEligible)
+            .toList();
     if (rows.isEmpty()) {
       boolean idle = nowNs - busyNs >= IDLE_AFTER.toNanos();
-      table.await(idle ? SLOW_LOOK : LOOK, idle);
+      table.await(idle ? IDLE_POLL_INTERVAL : POLL_INTERVAL, idle);
       return;
     }
     busyNs = nowNs;
-    List<Planned> planned = plan(rows);
-    if (!planned.isEmpty()) {
-      write(planned);
+    List<PlannedRow> plannedRow = plan(rows);
+    if (!plannedRow.isEmpty()) {
+      write(plannedRow);
     }
     // A commit for every one or two rows would cost more than the rows themselves, so let rows
     // accumulate unless there is a backlog.
-    Duration gather = rows.size() < SEVERAL_ROWS ? LOOK : SHARED_LOOK;
-    long leftNs = rows.size() < MANY_ROWS ? gather.toNanos() - (world.time().nanos() - nowNs) : 0;
+    Duration linger = rows.size() < HIGH_RATE_ROWS ? POLL_INTERVAL : HIGH_RATE_POLL_INTERVAL;
+    long leftNs =
+        rows.size() < BACKLOG_ROWS ? linger.toNanos() - (dependencies.time().nanos() - nowNs) : 0;
     // Called even with a zero timeout, because the call also ends the idle mode in which
     // applications send notifications.
     table.await(Duration.ofNanos(Math.max(0, leftNs)), false);
   }
 
-  private boolean mayGo(IntakeRow row) {
+  private boolean isEligible(IntakeRow row) {
     return postponed.isEmpty()
         || !postponed.containsKey(row.id())
             && (row.orderingKey().isEmpty()
@@ -248,70 +252,74 @@ public final class IntakeMover implements Runnable {
                     .noneMatch(other -> other.orderingKey().equals(row.orderingKey())));
   }
 
-  private List<Planned> plan(List<IntakeRow> rows) {
-    List<Planned> planned = new ArrayList<>(rows.size());
+  private List<PlannedRow> plan(List<IntakeRow> rows) {
+    List<PlannedRow> plannedRow = new ArrayList<>(rows.size());
     for (IntakeRow row : rows) {
       try {
-        if (mayGo(row)) {
-          world.messages().topicsOf(row).forEach(topics::check);
-          planned.add(world.messages().plan(row, source.orElseThrow()));
+        if (isEligible(row)) {
+          dependencies.messages().topicsOf(row).forEach(topics::check);
+          plannedRow.add(dependencies.messages().plan(row, source.orElseThrow()));
         }
       } catch (BrokerException e) {
         if (e.code() == ErrorCode.INTERNAL) {
           postpone(row, e);
         } else if (e.code().kind() == ErrorCode.Kind.USER) {
           reject(row, e.describe());
-        } else if (planned.isEmpty()) {
+        } else if (plannedRow.isEmpty()) {
           throw e;
         } else {
           // Write the rows planned so far; the remaining rows are read again by the next poll.
-          return planned;
+          return plannedRow;
         }
       }
     }
-    return planned;
+    return plannedRow;
   }
 
-  private void write(List<Planned> planned) {
+  private void write(List<PlannedRow> plannedRow) {
     try {
-      send(planned);
+      send(plannedRow);
     } catch (BrokerException e) {
       boolean refused = e.code() == ErrorCode.INTERNAL || e.code().kind() == ErrorCode.Kind.USER;
       if (!refused) {
         throw e;
       }
-      if (planned.size() > 1) {
+      if (plannedRow.size() > 1) {
         // One of the rows caused the failure. Write the rows individually, so that it does not
         // block the others.
-        planned.stream().filter(one -> mayGo(one.row())).forEach(one -> write(List.of(one)));
+        plannedRow.stream()
+            .filter(one -> isEligible(one.row()))
+            .forEach(one -> write(List.of(one)));
       } else if (e.getCause() instanceof StorageException.TooLarge) {
-        reject(planned.getFirst().row(), e.describe());
+        reject(plannedRow.getFirst().row(), e.describe());
       } else {
-        postpone(planned.getFirst().row(), e);
+        postpone(plannedRow.getFirst().row(), e);
       }
     }
   }
 
-  private void send(List<Planned> planned) {
+  private void send(List<PlannedRow> plannedRow) {
     WriteBatch.Builder batch = WriteBatch.builder().durability(Durability.DURABLE);
     long bytes = 0;
-    for (Planned one : planned) {
+    for (PlannedRow one : plannedRow) {
       batch.add(one.write().mutation());
       bytes += one.write().message().size();
     }
     long weight = bytes;
-    MovedRows rows = MovedRows.of(planned.stream().map(Planned::row).toList());
-    world.gate().enter(weight);
+    MovedRows rows = MovedRows.of(plannedRow.stream().map(PlannedRow::row).toList());
+    dependencies.gate().acquire(weight);
     try {
-      var receipt = awaited(world.gate().during(() -> table.move(batch.build(), rows)));
+      var receipt = awaited(dependencies.gate().track(() -> table.move(batch.build(), rows)));
       if (!receipt.applied()) {
         throw new BrokerException(
-            ErrorCode.NOT_SERVING, "the store did not apply the batch", "The write will be retried.");
+            ErrorCode.NOT_SERVING,
+            "the store did not apply the batch",
+            "The write will be retried.");
       }
     } finally {
-      world.gate().leave(weight);
+      dependencies.gate().release(weight);
     }
-    planned.forEach(this::sent);
+    plannedRow.forEach(this::sent);
   }
 
   private static <T> T awaited(CompletionStage<T> stage) {
@@ -321,32 +329,36 @@ public final class IntakeMover implements Runnable {
     } catch (CompletionException e) {
       if (e.getCause() instanceof IllegalArgumentException refused) {
         throw new BrokerException(
-            ErrorCode.MESSAGE_ILLEGAL, "" + refused.getMessage(), "The write will be retried.", refused);
+            ErrorCode.MESSAGE_ILLEGAL,
+            "" + refused.getMessage(),
+            "The write will be retried.",
+            refused);
       }
-      throw Failures.of(e);
+      throw BrokerExceptions.of(e);
     }
   }
 
-  private void sent(Planned one) {
-    tally.moved.increment();
-    one.write().onStored(world.counters(), world.delivery());
+  private void sent(PlannedRow one) {
+    metrics.moved.increment();
+    one.write().onStored(dependencies.counters(), dependencies.delivery());
   }
 
   private void reject(IntakeRow row, String reason) {
     table.reject(row, reason);
-    tally.rejected.increment();
+    metrics.rejected.increment();
     LOG.warn(
-        "intake {}: row {} for topic {} can never be sent and was set aside" + " (escrow_intake_rejected): {}",
+        "intake {}: row {} for topic {} can never be sent and was set aside"
+            + " (escrow_intake_rejected): {}",
         name,
         row.id(),
         row.topic(),
         reason);
   }
 
-  private void postpone(IntakeRow row, Exception why) {
-    tally.failures.increment();
-    if (postponed.size() < MOST_POSTPONED) {
-      long untilNs = world.time().nanos() + POSTPONED.toNanos();
+  private void postpone(IntakeRow row, Exception cause) {
+    metrics.failures.increment();
+    if (postponed.size() < MAX_POSTPONED_ROWS) {
+      long untilNs = dependencies.time().nanos() + POSTPONE_DELAY.toNanos();
       postponed.put(row.id(), new Postponed(untilNs, row.orderingKey()));
     }
     LOG.warn(
@@ -354,39 +366,40 @@ public final class IntakeMover implements Runnable {
         name,
         row.id(),
         row.topic(),
-        POSTPONED.toSeconds(),
-        why.getMessage());
+        POSTPONE_DELAY.toSeconds(),
+        cause.getMessage());
   }
 
-  private void count() {
-    long nowNs = world.time().nanos();
-    if (nowNs - countedNs >= COUNT_EVERY.toNanos()) {
+  private void refreshStatistics() {
+    long nowNs = dependencies.time().nanos();
+    if (nowNs - countedNs >= STATISTICS_INTERVAL.toNanos()) {
       countedNs = nowNs;
-      tally.figures = table.figures();
+      metrics.figures = table.figures();
     }
   }
 
-  private void trouble(RuntimeException e) {
-    tally.failures.increment();
-    String what = String.valueOf(e.getMessage());
-    if (tally.trouble.isEmpty()) {
+  private void onFailure(RuntimeException e) {
+    metrics.failures.increment();
+    String error = String.valueOf(e.getMessage());
+    if (metrics.currentError.isEmpty()) {
       String remedy = e instanceof StorageException known ? known.remedy() : "";
-      LOG.warn("intake {}: moving is paused and rows remain in the table: {}. {}", name, what, remedy);
+      LOG.warn(
+          "intake {}: moving is paused and rows remain in the table: {}. {}", name, error, remedy);
     }
-    tally.trouble = what;
+    metrics.currentError = error;
     if (e instanceof StorageException) {
       source = OptionalLong.empty();
     }
   }
 
-  private void well() {
-    if (!tally.trouble.isEmpty()) {
+  private void onSuccess() {
+    if (!metrics.currentError.isEmpty()) {
       LOG.info("intake {}: moving has resumed", name);
-      tally.trouble = "";
+      metrics.currentError = "";
     }
   }
 
-  private void rest(Duration pause) {
+  private void backOff(Duration pause) {
     try {
       boolean _ = stopping.await(pause.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {

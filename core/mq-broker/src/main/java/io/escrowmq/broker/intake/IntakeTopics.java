@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The topics to which the rows of one intake may be sent. Database privileges control which users may insert rows, but cannot restrict topics.
+ * The topics to which the rows of one intake may be sent. Database privileges control which users
+ * may insert rows, but cannot restrict topics.
+ *
  * @param setting the name of the setting that defines the list, for error messages
  * @param patterns topic names; a trailing {@code *} matches any suffix
  */
@@ -15,9 +17,7 @@ public record IntakeTopics(String setting, List<String> patterns) {
 
   private static final String ANY = "*";
 
-  /**
-   * Allows every topic that clients may send to.
-   */
+  /** Allows every topic that clients may send to. */
   public static final IntakeTopics ALL = new IntakeTopics("", List.of(ANY));
 
   public IntakeTopics {
@@ -26,14 +26,16 @@ public record IntakeTopics(String setting, List<String> patterns) {
 
   /**
    * Parses the value of a setting: a comma-separated list of patterns.
+   *
    * @throws IllegalArgumentException if a pattern cannot match any topic name
    */
   public static IntakeTopics of(String setting, String text) {
     List<String> patterns = Stream.of(text.split(",", -1)).map(String::strip).toList();
     for (String pattern : patterns) {
-      if (pattern.isEmpty() || !TopicNames.legalCharacters(beginning(pattern))) {
+      if (pattern.isEmpty() || !TopicNames.legalCharacters(prefix(pattern))) {
         throw new IllegalArgumentException(
-            ("%s has '%s', which is not a valid topic pattern: use comma-separated topic" + " names; a trailing * matches any suffix")
+            ("%s has '%s', which is not a valid topic pattern: use comma-separated topic"
+                    + " names; a trailing * matches any suffix")
                 .formatted(setting, pattern));
       }
     }
@@ -42,10 +44,11 @@ public record IntakeTopics(String setting, List<String> patterns) {
 
   /**
    * Rejects a topic that matches none of the patterns.
+   *
    * @throws BrokerException with {@link ErrorCode#NO_PERMISSION}
    */
   public void check(String topic) {
-    if (patterns.stream().noneMatch(pattern -> fits(pattern, topic))) {
+    if (patterns.stream().noneMatch(pattern -> matches(pattern, topic))) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "this intake may not send to the topic " + topic,
@@ -53,11 +56,11 @@ public record IntakeTopics(String setting, List<String> patterns) {
     }
   }
 
-  private static boolean fits(String pattern, String topic) {
-    return pattern.endsWith(ANY) ? topic.startsWith(beginning(pattern)) : topic.equals(pattern);
+  private static boolean matches(String pattern, String topic) {
+    return pattern.endsWith(ANY) ? topic.startsWith(prefix(pattern)) : topic.equals(pattern);
   }
 
-  private static String beginning(String pattern) {
+  private static String prefix(String pattern) {
     return pattern.endsWith(ANY) ? pattern.substring(0, pattern.length() - 1) : pattern;
   }
 }

@@ -1,6 +1,6 @@
 package io.escrowmq.broker.intake;
 
-import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.ForeignIntake;
 import io.escrowmq.spi.storage.IntakeFigures;
@@ -13,7 +13,7 @@ import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
-import io.escrowmq.tx.Randomness;
+import io.escrowmq.tx.RandomBytesSource;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +23,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Moves rows from an external database into the store exactly once. The batch that stores the messages also stores the ids of their rows, and the rows are deleted only afterwards. After a crash or an unknown outcome between these steps, the stored ids identify the rows that are already messages; those rows are deleted before any others are read. <p>Each batch requires the row with the ids to have the version that was last read, so a batch with an unknown outcome cannot take effect after its rows have been read again. <p>Store table {@code intake}: the key {@code moved/<source in hexadecimal>} holds the last batch, as the enqueue time of its newest row followed by the row ids, all int64. The key {@code store} holds a random name that is generated once.
+ * Moves rows from an external database into the store exactly once. The batch that stores the
+ * messages also stores the ids of their rows, and the rows are deleted only afterwards. After a
+ * crash or an unknown outcome between these steps, the stored ids identify the rows that are
+ * already messages; those rows are deleted before any others are read.
+ *
+ * <p>Each batch requires the row with the ids to have the version that was last read, so a batch
+ * with an unknown outcome cannot take effect after its rows have been read again.
+ *
+ * <p>Store table {@code intake}: the key {@code moved/<source in hexadecimal>} holds the last
+ * batch, as the enqueue time of its newest row followed by the row ids, all int64. The key {@code
+ * store} holds a random name that is generated once.
  */
 public final class RelayedIntake implements StoreIntake {
 
@@ -36,7 +46,7 @@ public final class RelayedIntake implements StoreIntake {
   private final TimeSource time;
   private Bytes key = Bytes.EMPTY;
   private long version;
-  private boolean certain;
+  private boolean movedRowsRemoved;
 
   public RelayedIntake(Storage storage, ForeignIntake foreign, TimeSource time) {
     this.storage = storage;
@@ -45,20 +55,21 @@ public final class RelayedIntake implements StoreIntake {
   }
 
   /**
-   * Returns the name that identifies the store in external databases. The name is generated and stored on first use.
+   * Returns the name that identifies the store in external databases. The name is generated and
+   * stored on first use.
    */
-  public static String nameOf(Storage storage, Randomness random) {
+  public static String nameOf(Storage storage, RandomBytesSource random) {
     Optional<TableRow> known = storage.tables().get(TABLE, STORE);
     if (known.isPresent()) {
       return known.get().value().asUtf8();
     }
-    String drawn = "store " + HexFormat.of().formatHex(random.bytes(NAME_BYTES));
+    String generated = "store " + HexFormat.of().formatHex(random.bytes(NAME_BYTES));
     WriteReceipt _ =
-        Failures.await(
+        BrokerExceptions.await(
             storage.write(
                 WriteBatch.of(
                     new Mutation.Require(TABLE, STORE, Mutation.Require.ABSENT),
-                    new Mutation.Put(TABLE, STORE, Bytes.utf8(drawn)))));
+                    new Mutation.Put(TABLE, STORE, Bytes.utf8(generated)))));
     return storage.tables().get(TABLE, STORE).orElseThrow().value().asUtf8();
   }
 
@@ -66,7 +77,7 @@ public final class RelayedIntake implements StoreIntake {
   public long check() {
     long source = foreign.check();
     key = Bytes.utf8("moved/" + HexFormat.of().toHexDigits(source));
-    certain = false;
+    movedRowsRemoved = false;
     return source;
   }
 
@@ -78,24 +89,22 @@ public final class RelayedIntake implements StoreIntake {
 
   @Override
   public CompletionStage<WriteReceipt> move(WriteBatch batch, MovedRows rows) {
-    certain = false;
+    movedRowsRemoved = false;
     List<Mutation> all = new ArrayList<>(batch.mutations());
     all.add(new Mutation.Put(TABLE, key, value(rows)));
     all.add(new Mutation.Require(TABLE, key, version));
     return storage.write(new WriteBatch(all, batch.durability()));
   }
 
-  /**
-   * Deletes the source rows of the last stored batch, unless they have already been deleted.
-   */
+  /** Deletes the source rows of the last stored batch, unless they have already been deleted. */
   private void removeMoved() {
-    if (certain) {
+    if (movedRowsRemoved) {
       return;
     }
     Optional<TableRow> row = storage.tables().get(TABLE, key);
     version = row.map(TableRow::version).orElse(Mutation.Require.ABSENT);
     row.ifPresent(found -> foreign.remove(rows(found.value())));
-    certain = true;
+    movedRowsRemoved = true;
   }
 
   private static Bytes value(MovedRows rows) {
@@ -121,13 +130,14 @@ public final class RelayedIntake implements StoreIntake {
   }
 
   /**
-   * Deletes the last batch's rows during the wait, so that the deletion does not delay the next poll.
+   * Deletes the last batch's rows during the wait, so that the deletion does not delay the next
+   * poll.
    */
   @Override
-  public void await(Duration atMost, boolean idle) {
+  public void await(Duration timeout, boolean idle) {
     long beganNs = time.nanos();
     removeMoved();
-    Duration left = atMost.minusNanos(time.nanos() - beganNs);
+    Duration left = timeout.minusNanos(time.nanos() - beganNs);
     foreign.await(left.isNegative() ? Duration.ZERO : left, idle);
   }
 

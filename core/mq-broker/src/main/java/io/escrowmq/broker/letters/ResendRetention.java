@@ -1,6 +1,6 @@
 package io.escrowmq.broker.letters;
 
-import io.escrowmq.broker.runtime.LargeChange;
+import io.escrowmq.broker.runtime.ChunkedWrite;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.storage.Bytes;
@@ -13,17 +13,16 @@ import io.escrowmq.spi.storage.Tables;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Deletes the resend records of dead letters that no longer exist. Blocks.
- */
+/** Deletes the resend records of dead letters that no longer exist. Blocks. */
 public record ResendRetention(Storage storage) {
 
-  private static final int PAGE = 1_000;
+  private static final int PAGE_SIZE = 1_000;
 
   /**
-   * Returns how many dead letters in the range were resent, or 0 if the queue is not a dead-letter queue. Blocks.
+   * Returns how many dead letters in the range were resent, or 0 if the queue is not a dead-letter
+   * queue. Blocks.
    */
-  public static long sentAgain(Tables tables, QueueId letters, QueueBounds range) {
+  public static long countResent(Tables tables, QueueId letters, QueueBounds range) {
     if (!TopicNames.isDeadLetter(letters.topic())) {
       return 0;
     }
@@ -34,7 +33,8 @@ public record ResendRetention(Storage storage) {
   }
 
   /**
-   * Runs one pass: a lookup for each dead-letter queue, and a write for each queue with obsolete records.
+   * Runs one pass: a lookup for each dead-letter queue, and a write for each queue with obsolete
+   * records.
    */
   public void run() {
     Optional<Bytes> after = Optional.empty();
@@ -44,22 +44,22 @@ public record ResendRetention(Storage storage) {
         return;
       }
       QueueId letters = ResendRows.queueOf(next.getFirst().key());
-      forget(letters, storage.log().bounds(letters).min());
+      deleteBefore(letters, storage.log().bounds(letters).min());
       after = Optional.of(ResendRows.key(letters, Long.MAX_VALUE));
     }
   }
 
-  private void forget(QueueId letters, long before) {
+  private void deleteBefore(QueueId letters, long before) {
     Bytes prefix = ResendRows.prefix(letters);
     while (true) {
       List<Mutation> gone =
-          storage.tables().scan(ResendRows.TABLE, prefix, Optional.empty(), PAGE).stream()
+          storage.tables().scan(ResendRows.TABLE, prefix, Optional.empty(), PAGE_SIZE).stream()
               .map(TableRow::key)
               .takeWhile(key -> ResendRows.offsetOf(key) < before)
               .<Mutation>map(key -> new Mutation.Delete(ResendRows.TABLE, key))
               .toList();
-      LargeChange.write(storage, gone);
-      if (gone.size() < PAGE) {
+      ChunkedWrite.write(storage, gone);
+      if (gone.size() < PAGE_SIZE) {
         return;
       }
     }

@@ -22,13 +22,17 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Encodes the records of resent dead letters in the table {@code dead-letter-resends}. The key is {@code group@queue@} followed by the offset as 16 hexadecimal digits. The value is the byte 1, the time as int64 milliseconds since the epoch, a target byte (0 for the group, 1 for the topic), then the operator, a zero byte and the reason in UTF-8. Group names cannot contain the separator. Stateless.
+ * Encodes the records of resent dead letters in the table {@code dead-letter-resends}. The key is
+ * {@code group@queue@} followed by the offset as 16 hexadecimal digits. The value is the byte 1,
+ * the time as int64 milliseconds since the epoch, a target byte (0 for the group, 1 for the topic),
+ * then the operator, a zero byte and the reason in UTF-8. Group names cannot contain the separator.
+ * Stateless.
  */
 final class ResendRows {
 
   static final String TABLE = "dead-letter-resends";
-  static final int MOST_OPERATOR_CHARACTERS = 200;
-  static final int MOST_REASON_CHARACTERS = 500;
+  static final int MAX_OPERATOR_CHARACTERS = 200;
+  static final int MAX_REASON_CHARACTERS = 500;
 
   private static final byte FORMAT = 1;
   private static final byte TO_GROUP = 0;
@@ -37,31 +41,32 @@ final class ResendRows {
   private static final int HEADER_BYTES = 1 + Long.BYTES + 1;
 
   /**
-   * Offsets that are on average closer together than this are read with one scan, because reading the rows in between costs less than separate lookups.
+   * Offsets that are on average closer together than this are read with one scan, because reading
+   * the rows in between costs less than separate lookups.
    */
-  private static final int CLOSE = 8;
+  private static final int MAX_AVERAGE_SCAN_GAP = 8;
 
-  private static final int PAGE = 1_000;
+  private static final int PAGE_SIZE = 1_000;
 
   private ResendRows() {}
 
   static Bytes key(QueueId letters, long offset) {
-    return Bytes.utf8(beginning(letters) + HexFormat.of().toHexDigits(offset));
+    return Bytes.utf8(prefixText(letters) + HexFormat.of().toHexDigits(offset));
   }
 
   static Bytes prefix(QueueId letters) {
-    return Bytes.utf8(beginning(letters));
+    return Bytes.utf8(prefixText(letters));
   }
 
-  private static String beginning(QueueId letters) {
+  private static String prefixText(QueueId letters) {
     return TopicNames.groupOf(letters.topic()) + "@" + letters.queue() + "@";
   }
 
   static Mutation.Put put(Bytes key, Resend resend) {
     byte[] text =
-        (shortened(resend.operator(), MOST_OPERATOR_CHARACTERS)
+        (shortened(resend.operator(), MAX_OPERATOR_CHARACTERS)
                 + '\0'
-                + shortened(resend.reason(), MOST_REASON_CHARACTERS))
+                + shortened(resend.reason(), MAX_REASON_CHARACTERS))
             .getBytes(UTF_8);
     byte target = resend.target() == Target.GROUP ? TO_GROUP : TO_TOPIC;
     ByteBuffer value = ByteBuffer.allocate(HEADER_BYTES + text.length);
@@ -69,8 +74,8 @@ final class ResendRows {
     return new Mutation.Put(TABLE, key, Bytes.wrap(value.array()));
   }
 
-  private static String shortened(String text, int most) {
-    return text.substring(0, Math.min(most, text.length())).replace('\0', ' ');
+  private static String shortened(String text, int maxLength) {
+    return text.substring(0, Math.min(maxLength, text.length())).replace('\0', ' ');
   }
 
   static Resend decode(TableRow row) {
@@ -78,7 +83,11 @@ final class ResendRows {
     byte format = value.get();
     if (format != FORMAT) {
       throw new IllegalStateException(
-          "a row of the table " + TABLE + " has format " + format + ", but this server supports only format 1");
+          "a row of the table "
+              + TABLE
+              + " has format "
+              + format
+              + ", but this server supports only format 1");
     }
     long atMs = value.getLong();
     Target target = value.get() == TO_GROUP ? Target.GROUP : Target.TOPIC;
@@ -87,16 +96,14 @@ final class ResendRows {
     return new Resend(atMs, target, text.substring(0, end), text.substring(end + 1));
   }
 
-  /**
-   * Returns the resend rows of the given dead letters, by offset. Reads the store.
-   */
+  /** Returns the resend rows of the given dead letters, by offset. Reads the store. */
   static Map<Long, TableRow> find(Tables tables, QueueId letters, List<Long> offsets) {
     if (offsets.isEmpty()) {
       return Map.of();
     }
     LongSummaryStatistics span = offsets.stream().mapToLong(it -> it).summaryStatistics();
     Map<Long, TableRow> found = new HashMap<>();
-    if (span.getMax() - span.getMin() < (long) CLOSE * offsets.size()) {
+    if (span.getMax() - span.getMin() < (long) MAX_AVERAGE_SCAN_GAP * offsets.size()) {
       forEach(tables, letters, span.getMin(), span.getMax() + 1, found::put);
       found.keySet().retainAll(Set.copyOf(offsets));
     } else {
@@ -108,12 +115,13 @@ final class ResendRows {
   }
 
   /**
-   * Passes the rows with offsets from {@code from} (inclusive) to {@code end} (exclusive) to the listener, in order. Reads the store.
+   * Passes the rows with offsets from {@code from} (inclusive) to {@code end} (exclusive) to the
+   * listener, in order. Reads the store.
    */
   static void forEach(
       Tables tables, QueueId letters, long from, long end, BiConsumer<Long, TableRow> listener) {
     Optional<Bytes> after = from == 0 ? Optional.empty() : Optional.of(key(letters, from - 1));
-    TableScan.pages(tables, TABLE, prefix(letters), after, PAGE)
+    TableScan.pages(tables, TABLE, prefix(letters), after, PAGE_SIZE)
         .flatMap(List::stream)
         .takeWhile(row -> offsetOf(row.key()) < end)
         .forEach(row -> listener.accept(offsetOf(row.key()), row));

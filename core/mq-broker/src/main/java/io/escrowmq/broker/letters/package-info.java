@@ -1,5 +1,7 @@
 /**
- * Operations on individual messages for operators: tracing a message through consumer groups, listing delayed messages, and resending dead letters. Start at {@link io.escrowmq.broker.letters.LetterDesk}.
+ * Operations on individual messages for operators: tracing a message through consumer groups,
+ * listing delayed messages, and resending dead letters. Start at {@link
+ * io.escrowmq.broker.letters.BrokerMessageAdmin}.
  */
 @NullMarked
 package io.escrowmq.broker.letters;

@@ -1,6 +1,6 @@
 package io.escrowmq.broker.members;
 
-import io.escrowmq.broker.runtime.Background;
+import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.Heartbeat;
@@ -21,7 +21,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the members of consumer groups and their subscriptions. The state is in memory only and is rebuilt from heartbeats after a restart. Thread-safe; never blocks.
+ * Tracks the members of consumer groups and their subscriptions. The state is in memory only and is
+ * rebuilt from heartbeats after a restart. Thread-safe; never blocks.
  */
 public final class ConsumerGroups {
 
@@ -30,9 +31,7 @@ public final class ConsumerGroups {
    */
   private static final long SETTLED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /**
-   * A member's registration in one group, and the time at which the member joined.
-   */
+  /** A member's registration in one group, and the time at which the member joined. */
   private record Member(
       Heartbeat.Consumer consumer, Map<String, Subscription> byTopic, long sinceNanos) {
     static Member of(Heartbeat.Consumer consumer, long sinceNanos) {
@@ -44,7 +43,7 @@ public final class ConsumerGroups {
       return new Member(consumer, byTopic, sinceNanos);
     }
 
-    boolean wantsTheSameAs(Member other) {
+    boolean hasSameSubscriptions(Member other) {
       return byTopic.size() == other.byTopic.size()
           && byTopic.values().stream()
               .allMatch(mine -> {
@@ -56,23 +55,21 @@ public final class ConsumerGroups {
     }
   }
 
-  private final Map<String, Map<Membership, Member>> groups = new HashMap<>();
+  private final Map<String, Map<ClientEndpoint, Member>> groups = new HashMap<>();
   private final SharedClientIds sharedIds = new SharedClientIds();
   private final Predicate<String> notifies;
   private final QueueHandovers handover;
   private final TimeSource time;
-  private final MemberNews news;
+  private final RebalanceNotifier rebalanceNotifier;
 
-  public ConsumerGroups(Predicate<String> notifies, Background background) {
+  public ConsumerGroups(Predicate<String> notifies, BrokerRuntime brokerRuntime) {
     this.notifies = notifies;
-    this.handover = new QueueHandovers(background);
-    this.time = background.time();
-    this.news = new MemberNews(background, new Audience());
+    this.handover = new QueueHandovers(brokerRuntime);
+    this.time = brokerRuntime.time();
+    this.rebalanceNotifier = new RebalanceNotifier(brokerRuntime, new Audience());
   }
 
-  /**
-   * Returns the component that coordinates the handover of queues between members.
-   */
+  /** Returns the component that coordinates the handover of queues between members. */
   public QueueHandovers handover() {
     return handover;
   }
@@ -80,7 +77,7 @@ public final class ConsumerGroups {
   /**
    * Returns the heartbeat's subscriptions to topics that this member did not subscribe to before.
    */
-  public List<Subscription> added(Membership member, Heartbeat.Consumer consumer) {
+  public List<Subscription> added(ClientEndpoint member, Heartbeat.Consumer consumer) {
     Member before;
     synchronized (groups) {
       before = groups.getOrDefault(consumer.group(), Map.of()).get(member);
@@ -90,19 +87,20 @@ public final class ConsumerGroups {
 
   /**
    * Registers or renews a member, and schedules a notification of the group if anything changed.
+   *
    * @return true if an existing member changed its subscriptions
    */
-  public boolean join(Membership member, Heartbeat.Consumer consumer) {
+  public boolean join(ClientEndpoint member, Heartbeat.Consumer consumer) {
     long nowNanos = time.nanos();
     Member before;
     boolean changed;
     synchronized (groups) {
-      Map<Membership, Member> members =
+      Map<ClientEndpoint, Member> members =
           groups.computeIfAbsent(consumer.group(), _ -> new LinkedHashMap<>());
       before = members.get(member);
       Member now = Member.of(consumer, before == null ? nowNanos : before.sinceNanos());
       members.put(member, now);
-      changed = before == null || !before.wantsTheSameAs(now);
+      changed = before == null || !before.hasSameSubscriptions(now);
       if (before == null) {
         sharedIds.joined(consumer.group(), member);
       } else {
@@ -118,11 +116,11 @@ public final class ConsumerGroups {
     return before != null && changed;
   }
 
-  public void leave(Membership member, String group) {
+  public void leave(ClientEndpoint member, String group) {
     boolean left = false;
     boolean gone = false;
     synchronized (groups) {
-      Map<Membership, Member> members = groups.get(group);
+      Map<ClientEndpoint, Member> members = groups.get(group);
       if (members != null && members.remove(member) != null) {
         left = true;
         gone = sharedIds.left(group, member);
@@ -140,7 +138,7 @@ public final class ConsumerGroups {
   }
 
   public void leaveAll(ClientConnection connection) {
-    List<Map.Entry<String, Membership>> left = new ArrayList<>();
+    List<Map.Entry<String, ClientEndpoint>> left = new ArrayList<>();
     synchronized (groups) {
       groups.forEach((group, members) ->
           members.keySet().stream()
@@ -150,9 +148,7 @@ public final class ConsumerGroups {
     left.forEach(one -> leave(one.getValue(), one.getKey()));
   }
 
-  /**
-   * Returns the group's distinct client ids, sorted.
-   */
+  /** Returns the group's distinct client ids, sorted. */
   public List<String> members(String group) {
     TreeSet<String> ids = new TreeSet<>();
     synchronized (groups) {
@@ -161,18 +157,14 @@ public final class ConsumerGroups {
     return List.copyOf(ids);
   }
 
-  /**
-   * Returns the group's client ids that are used by more than one live client, sorted.
-   */
+  /** Returns the group's client ids that are used by more than one live client, sorted. */
   public List<String> sharedIds(String group) {
     synchronized (groups) {
       return sharedIds.of(group);
     }
   }
 
-  /**
-   * Returns the number of shared client ids in all groups.
-   */
+  /** Returns the number of shared client ids in all groups. */
   public long sharedIdCount() {
     synchronized (groups) {
       return sharedIds.count();
@@ -186,15 +178,16 @@ public final class ConsumerGroups {
   }
 
   /**
-   * Returns the group's subscription to the topic: that of the member on this connection or, if there is none, the newest among the other members.
+   * Returns the group's subscription to the topic: that of the member on this connection or, if
+   * there is none, the newest among the other members.
    */
   public Optional<Subscription> subscription(
       ClientConnection connection, String group, String topic) {
     synchronized (groups) {
-      Map<Membership, Member> members = groups.getOrDefault(group, Map.of());
+      Map<ClientEndpoint, Member> members = groups.getOrDefault(group, Map.of());
       Optional<Subscription> own = Optional.empty();
       Optional<Subscription> others = Optional.empty();
-      for (Map.Entry<Membership, Member> member : members.entrySet()) {
+      for (Map.Entry<ClientEndpoint, Member> member : members.entrySet()) {
         Subscription found = member.getValue().byTopic.get(topic);
         if (member.getKey().connection().equals(connection)) {
           own = newer(own, found);
@@ -206,9 +199,7 @@ public final class ConsumerGroups {
     }
   }
 
-  /**
-   * Whether the group's member on this connection consumes in broadcasting mode.
-   */
+  /** Whether the group's member on this connection consumes in broadcasting mode. */
   public boolean broadcasts(ClientConnection connection, String group) {
     synchronized (groups) {
       return groups.getOrDefault(group, Map.of()).entrySet().stream()
@@ -250,27 +241,27 @@ public final class ConsumerGroups {
         : Optional.of(found);
   }
 
-  private void changed(String group, Membership member) {
+  private void changed(String group, ClientEndpoint member) {
     boolean alone;
     synchronized (groups) {
       alone = groups.getOrDefault(group, Map.of()).keySet().stream().allMatch(member::equals);
     }
     if (notifies.test(group)) {
-      news.changed(group, member, alone);
+      rebalanceNotifier.changed(group, member, alone);
     }
   }
 
-  private final class Audience implements MemberNews.Audience {
+  private final class Audience implements RebalanceNotifier.Audience {
 
     @Override
-    public Set<Membership> tellSettled(String group, Membership changed) {
+    public Set<ClientEndpoint> notifyEstablished(String group, ClientEndpoint changed) {
       long latest = time.nanos() - SETTLED_NANOS;
-      Set<Membership> settled = new HashSet<>();
+      Set<ClientEndpoint> settled = new HashSet<>();
       synchronized (groups) {
         groups
             .getOrDefault(group, Map.of())
-            .forEach((member, word) -> {
-              if (word.sinceNanos() <= latest && !member.equals(changed)) {
+            .forEach((member, registration) -> {
+              if (registration.sinceNanos() <= latest && !member.equals(changed)) {
                 settled.add(member);
               }
             });
@@ -280,15 +271,15 @@ public final class ConsumerGroups {
     }
 
     @Override
-    public void tell(String group, Set<Membership> butNot) {
-      List<Membership> members;
+    public void notifyMembers(String group, Set<ClientEndpoint> excluded) {
+      List<ClientEndpoint> members;
       synchronized (groups) {
         members = List.copyOf(groups.getOrDefault(group, Map.of()).keySet());
       }
-      members.stream().filter(it -> !butNot.contains(it)).forEach(member -> tell(group, member));
+      members.stream().filter(it -> !excluded.contains(it)).forEach(member -> tell(group, member));
     }
 
-    private void tell(String group, Membership member) {
+    private void tell(String group, ClientEndpoint member) {
       // A client that misses this notification detects the change in its periodic rebalance, every
       // 20 s.
       boolean _ = member.connection().push(new ServerPush.MembersChanged(group));

@@ -1,6 +1,6 @@
 package io.escrowmq.broker.members;
 
-import io.escrowmq.broker.runtime.Ids;
+import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.ProducerRights;
@@ -25,36 +25,37 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Tracks the members of producer groups and sends check-backs to them. The state is in memory only and is rebuilt from heartbeats after a restart. Thread-safe; never blocks.
+ * Tracks the members of producer groups and sends check-backs to them. The state is in memory only
+ * and is rebuilt from heartbeats after a restart. Thread-safe; never blocks.
  */
 public final class ProducerGroups implements CheckChannel {
 
-  private final Map<String, Set<Membership>> groups = new HashMap<>();
+  private final Map<String, Set<ClientEndpoint>> groups = new HashMap<>();
   private final TimeSource time;
-  private final Ids ids;
-  private final QuestionShares shares;
+  private final IdGenerator idGenerator;
+  private final CheckBackRateLimiter rateLimiter;
   private final Authority authority;
   private volatile Consumer<String> arrivals = _ -> {};
 
   /**
-   * @param questionsPerConnection the maximum number of check-backs per second to one client on one connection
+   * @param checkBacksPerConnection the maximum number of check-backs per second to one client on
+   *     one connection
    * @param authority determines which producers may see the message in a check-back
    */
-  public ProducerGroups(TimeSource time, Ids ids, int questionsPerConnection, Authority authority) {
+  public ProducerGroups(
+      TimeSource time, IdGenerator idGenerator, int checkBacksPerConnection, Authority authority) {
     this.authority = authority;
-    this.shares = new QuestionShares(questionsPerConnection);
+    this.rateLimiter = new CheckBackRateLimiter(checkBacksPerConnection);
     this.time = time;
-    this.ids = ids;
+    this.idGenerator = idGenerator;
   }
 
-  /**
-   * Sets the listener that receives the group name whenever a producer joins.
-   */
+  /** Sets the listener that receives the group name whenever a producer joins. */
   public void onArrival(Consumer<String> listener) {
     arrivals = listener;
   }
 
-  public void join(Membership member, String group) {
+  public void join(ClientEndpoint member, String group) {
     boolean added;
     synchronized (groups) {
       added = groups.computeIfAbsent(group, _ -> new LinkedHashSet<>()).add(member);
@@ -64,10 +65,10 @@ public final class ProducerGroups implements CheckChannel {
     }
   }
 
-  public void leave(Membership member, String group) {
-    shares.forget(member);
+  public void leave(ClientEndpoint member, String group) {
+    rateLimiter.forget(member);
     synchronized (groups) {
-      Set<Membership> members = groups.get(group);
+      Set<ClientEndpoint> members = groups.get(group);
       if (members != null && members.remove(member) && members.isEmpty()) {
         groups.remove(group);
       }
@@ -75,7 +76,7 @@ public final class ProducerGroups implements CheckChannel {
   }
 
   public void leaveAll(ClientConnection connection) {
-    shares.forget(connection);
+    rateLimiter.forget(connection);
     synchronized (groups) {
       groups
           .values()
@@ -84,9 +85,7 @@ public final class ProducerGroups implements CheckChannel {
     }
   }
 
-  /**
-   * Returns all producers, by group, with the groups in name order.
-   */
+  /** Returns all producers, by group, with the groups in name order. */
   public Map<String, List<GroupDirectory.Producer>> all() {
     Map<String, List<GroupDirectory.Producer>> all = new TreeMap<>();
     synchronized (groups) {
@@ -115,61 +114,64 @@ public final class ProducerGroups implements CheckChannel {
   }
 
   @Override
-  public CompletionStage<Asked> ask(Question question) {
+  public CompletionStage<CheckSendResult> ask(CheckRequest checkBack) {
     ServerPush.CheckTransaction push =
         new ServerPush.CheckTransaction(
-            question.producerGroup(),
-            question.handle().wire(),
-            question.message().uniqueKey().orElse(""),
-            asHalf(question));
+            checkBack.producerGroup(),
+            checkBack.handle().wire(),
+            checkBack.message().uniqueKey().orElse(""),
+            asHalf(checkBack));
     boolean busy = false;
-    for (Membership member : inOrder(question)) {
-      if (!member.connection().isOpen() || !mayBeAsked(member, question)) {
+    for (ClientEndpoint member : candidates(checkBack)) {
+      if (!member.connection().isOpen() || !mayReceiveCheckBack(member, checkBack)) {
         continue;
       }
-      if (!shares.take(member, time.nowMs())) {
+      if (!rateLimiter.tryAcquire(member, time.nowMs())) {
         busy = true;
       } else if (member.connection().push(push)) {
-        return CompletableFuture.completedFuture(new Asked.Written(member.clientId()));
+        return CompletableFuture.completedFuture(new CheckSendResult.Written(member.clientId()));
       }
     }
-    return CompletableFuture.completedFuture(busy ? new Asked.Busy() : new Asked.NotWritten());
+    return CompletableFuture.completedFuture(
+        busy ? new CheckSendResult.Busy() : new CheckSendResult.NotWritten());
   }
 
-  private boolean mayBeAsked(Membership member, Question question) {
+  private boolean mayReceiveCheckBack(ClientEndpoint member, CheckRequest checkBack) {
     return ProducerRights.mayBeAsked(
-        authority, member.connection(), question.message().topic(), question.producerGroup());
+        authority, member.connection(), checkBack.message().topic(), checkBack.producerGroup());
   }
 
   /**
-   * Orders the candidates: the original sender first, then the others round-robin, and last the client that failed to respond.
+   * Orders the candidates: the original sender first, then the others round-robin, and last the
+   * client that failed to respond.
    */
-  private List<Membership> inOrder(Question question) {
-    List<Membership> members;
+  private List<ClientEndpoint> candidates(CheckRequest checkBack) {
+    List<ClientEndpoint> members;
     synchronized (groups) {
-      members = new ArrayList<>(groups.getOrDefault(question.producerGroup(), Set.of()));
+      members = new ArrayList<>(groups.getOrDefault(checkBack.producerGroup(), Set.of()));
     }
     if (members.isEmpty()) {
       return members;
     }
-    Collections.rotate(members, ids.turn(members.size()));
-    members.sort(Comparator.comparingInt(member -> rank(member, question)));
+    Collections.rotate(members, idGenerator.nextRoundRobin(members.size()));
+    members.sort(Comparator.comparingInt(member -> rank(member, checkBack)));
     return members;
   }
 
-  private static int rank(Membership member, Question question) {
-    if (question.avoidClientId().isPresent()
-        && question.avoidClientId().get().equals(member.clientId())) {
+  private static int rank(ClientEndpoint member, CheckRequest checkBack) {
+    if (checkBack.avoidClientId().isPresent()
+        && checkBack.avoidClientId().get().equals(member.clientId())) {
       return 2;
     }
-    return member.clientId().equals(question.preferredClientId()) ? 0 : 1;
+    return member.clientId().equals(checkBack.preferredClientId()) ? 0 : 1;
   }
 
   /**
-   * Returns the message in half-message form, which producers expect in a check-back (source: Apache RocketMQ 5.x, body of request 39).
+   * Returns the message in half-message form, which producers expect in a check-back (source:
+   * Apache RocketMQ 5.x, body of request 39).
    */
-  private Message asHalf(Question question) {
-    Message held = question.message();
+  private Message asHalf(CheckRequest checkBack) {
+    Message held = checkBack.message();
     int flags = held.systemFlag() & ~MessageFormat.FLAG_TRANSACTION_MASK;
     return held.toBuilder()
         .systemFlag(flags | MessageFormat.FLAG_TRANSACTION_PREPARED)
@@ -178,8 +180,8 @@ public final class ProducerGroups implements CheckChannel {
                 MessageProperties.set(
                     held.propertiesText(), MessageProperties.TRANSACTION, Boolean.toString(true)),
                 MessageProperties.TRANSACTION_CHECK_TIMES,
-                Integer.toString(question.attempt())))
+                Integer.toString(checkBack.attempt())))
         .build()
-        .stamped(question.handle().b(), question.handle().a(), time.nowMs());
+        .stamped(checkBack.handle().b(), checkBack.handle().a(), time.nowMs());
   }
 }

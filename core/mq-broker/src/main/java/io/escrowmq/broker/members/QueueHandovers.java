@@ -1,6 +1,6 @@
 package io.escrowmq.broker.members;
 
-import io.escrowmq.broker.runtime.Background;
+import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.spi.protocol.QueueHandover;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Registration;
@@ -16,22 +16,28 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a queue's new owner wait for the previous owner's final offset commit. The state is in memory and covers only the queues that live members pull. Thread-safe; never blocks. <p>Clients commit every few seconds anyway, so a commit alone does not indicate a handover. To rebalance, however, a client first requests the member list, then drops the queues that it lost and commits their offsets. The commit that follows the member list request is therefore the final one. (Observed in push clients 4.9.8 and 5.5.0.)
+ * Makes a queue's new owner wait for the previous owner's final offset commit. The state is in
+ * memory and covers only the queues that live members pull. Thread-safe; never blocks.
+ *
+ * <p>Clients commit every few seconds anyway, so a commit alone does not indicate a handover. To
+ * rebalance, however, a client first requests the member list, then drops the queues that it lost
+ * and commits their offsets. The commit that follows the member list request is therefore the final
+ * one. (Observed in push clients 4.9.8 and 5.5.0.)
  */
 public final class QueueHandovers implements QueueHandover {
 
   /**
-   * The maximum wait for the previous owner, measured from the membership change. A 5.x client that has just rebalanced waits up to one second before it rebalances again, and all clients time out a request after five seconds.
+   * The maximum wait for the previous owner, measured from the membership change. A 5.x client that
+   * has just rebalanced waits up to one second before it rebalances again, and all clients time out
+   * a request after five seconds.
    */
-  public static final Duration PATIENCE = Duration.ofSeconds(2);
+  public static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(2);
 
   private record Owner(String clientId, boolean done) {}
 
-  private record Question(String clientId, QueueId queue, CompletableFuture<Void> answer) {}
+  private record OffsetQuery(String clientId, QueueId queue, CompletableFuture<Void> answer) {}
 
-  /**
-   * The handover state of one consumer group that has members.
-   */
+  /** The handover state of one consumer group that has members. */
   private static final class Group {
     /**
      * By client id, whether the member has requested the member list since the list last changed.
@@ -39,7 +45,7 @@ public final class QueueHandovers implements QueueHandover {
     private final Map<String, Boolean> members = new HashMap<>();
 
     private final Map<QueueId, Owner> owners = new HashMap<>();
-    private final List<Question> questions = new ArrayList<>();
+    private final List<OffsetQuery> waitingQueries = new ArrayList<>();
     private long changedAtNanos;
 
     private void changed(long nowNanos) {
@@ -56,52 +62,49 @@ public final class QueueHandovers implements QueueHandover {
     }
 
     /**
-     * Removes and returns the queries that no longer need to wait, and makes their clients the owners of the queues.
+     * Removes and returns the queries that no longer need to wait, and makes their clients the
+     * owners of the queues.
      */
-    private List<Question> ready() {
-      List<Question> ready = new ArrayList<>();
-      for (Iterator<Question> all = questions.iterator(); all.hasNext(); ) {
-        Question question = all.next();
-        if (!mustWait(question.clientId(), question.queue())) {
+    private List<OffsetQuery> ready() {
+      List<OffsetQuery> ready = new ArrayList<>();
+      for (Iterator<OffsetQuery> all = waitingQueries.iterator(); all.hasNext(); ) {
+        OffsetQuery offsetQuery = all.next();
+        if (!mustWait(offsetQuery.clientId(), offsetQuery.queue())) {
           all.remove();
-          owners.put(question.queue(), new Owner(question.clientId(), false));
-          ready.add(question);
+          owners.put(offsetQuery.queue(), new Owner(offsetQuery.clientId(), false));
+          ready.add(offsetQuery);
         }
       }
       return ready;
     }
   }
 
-  private final Background background;
+  private final BrokerRuntime brokerRuntime;
   private final Map<String, Group> groups = new HashMap<>();
   private boolean closed;
 
-  public QueueHandovers(Background background) {
-    this.background = background;
+  public QueueHandovers(BrokerRuntime brokerRuntime) {
+    this.brokerRuntime = brokerRuntime;
   }
 
-  /**
-   * Called when a client in clustering mode joins the group.
-   */
+  /** Called when a client in clustering mode joins the group. */
   public void joined(String group, String clientId) {
     synchronized (groups) {
       Group known = groups.computeIfAbsent(group, _ -> new Group());
       if (known.members.putIfAbsent(clientId, false) == null) {
-        known.changed(background.time().nanos());
+        known.changed(brokerRuntime.time().nanos());
       }
     }
   }
 
-  /**
-   * Called when a client leaves the group. Releases the client's queues.
-   */
+  /** Called when a client leaves the group. Releases the client's queues. */
   public void left(String group, String clientId) {
-    List<Question> ready = List.of();
+    List<OffsetQuery> ready = List.of();
     synchronized (groups) {
       Group known = groups.get(group);
       if (known != null && known.members.remove(clientId) != null) {
         known.owners.values().removeIf(owner -> owner.clientId().equals(clientId));
-        known.changed(background.time().nanos());
+        known.changed(brokerRuntime.time().nanos());
         ready = known.ready();
         if (known.members.isEmpty()) {
           groups.remove(group);
@@ -113,9 +116,12 @@ public final class QueueHandovers implements QueueHandover {
 
   /**
    * Records a pull, which makes the client the queue's owner.
-   * @return false if the client has just released the queue or another member owned it. The client's final commit may then have overtaken the pull, so the offset that the pull carries must be ignored
+   *
+   * @return false if the client has just released the queue or another member owned it. The
+   *     client's final commit may then have overtaken the pull, so the offset that the pull carries
+   *     must be ignored
    */
-  public boolean pulls(String group, String clientId, QueueId queue) {
+  public boolean recordPull(String group, String clientId, QueueId queue) {
     synchronized (groups) {
       Group known = groups.get(group);
       if (known == null || !known.members.containsKey(clientId)) {
@@ -142,7 +148,7 @@ public final class QueueHandovers implements QueueHandover {
 
   @Override
   public void committed(String consumerGroup, String clientId, QueueId queue) {
-    List<Question> ready;
+    List<OffsetQuery> ready;
     synchronized (groups) {
       Group known = groups.get(consumerGroup);
       if (known == null || !known.members.getOrDefault(clientId, false)) {
@@ -160,36 +166,34 @@ public final class QueueHandovers implements QueueHandover {
 
   @Override
   public CompletionStage<Void> turn(String consumerGroup, String clientId, QueueId queue) {
-    Question question = new Question(clientId, queue, new CompletableFuture<>());
+    OffsetQuery offsetQuery = new OffsetQuery(clientId, queue, new CompletableFuture<>());
     long leftNanos;
     synchronized (groups) {
       Group known = groups.get(consumerGroup);
       if (closed || known == null || !known.members.containsKey(clientId)) {
         return CompletableFuture.completedStage(null);
       }
-      leftNanos = known.changedAtNanos + PATIENCE.toNanos() - background.time().nanos();
+      leftNanos = known.changedAtNanos + HANDOVER_TIMEOUT.toNanos() - brokerRuntime.time().nanos();
       if (leftNanos <= 0 || !known.mustWait(clientId, queue)) {
         known.owners.put(queue, new Owner(clientId, false));
         return CompletableFuture.completedStage(null);
       }
-      known.questions.add(question);
+      known.waitingQueries.add(offsetQuery);
     }
     long leftMs = Math.ceilDiv(leftNanos, TimeUnit.MILLISECONDS.toNanos(1));
     Registration alarm =
-        background.scheduler().after(leftMs, () -> timeOver(consumerGroup, question));
-    return question.answer().whenComplete((_, _) -> alarm.close());
+        brokerRuntime.scheduler().after(leftMs, () -> onTimeout(consumerGroup, offsetQuery));
+    return offsetQuery.answer().whenComplete((_, _) -> alarm.close());
   }
 
-  /**
-   * Completes all waiting queries, and stops later queries from waiting.
-   */
+  /** Completes all waiting queries, and stops later queries from waiting. */
   public void close() {
-    List<Question> left = new ArrayList<>();
+    List<OffsetQuery> left = new ArrayList<>();
     synchronized (groups) {
       closed = true;
       for (Group group : groups.values()) {
-        left.addAll(group.questions);
-        group.questions.clear();
+        left.addAll(group.waitingQueries);
+        group.waitingQueries.clear();
       }
     }
     answer(left);
@@ -197,22 +201,22 @@ public final class QueueHandovers implements QueueHandover {
 
   public long waiting() {
     synchronized (groups) {
-      return groups.values().stream().mapToLong(group -> group.questions.size()).sum();
+      return groups.values().stream().mapToLong(group -> group.waitingQueries.size()).sum();
     }
   }
 
-  private void timeOver(String group, Question question) {
+  private void onTimeout(String group, OffsetQuery offsetQuery) {
     synchronized (groups) {
       @Nullable Group known = groups.get(group);
-      if (known == null || !known.questions.remove(question)) {
+      if (known == null || !known.waitingQueries.remove(offsetQuery)) {
         return;
       }
-      known.owners.put(question.queue(), new Owner(question.clientId(), false));
+      known.owners.put(offsetQuery.queue(), new Owner(offsetQuery.clientId(), false));
     }
-    answer(List.of(question));
+    answer(List.of(offsetQuery));
   }
 
-  private static void answer(List<Question> questions) {
-    questions.forEach(question -> question.answer().complete(null));
+  private static void answer(List<OffsetQuery> questions) {
+    questions.forEach(offsetQuery -> offsetQuery.answer().complete(null));
   }
 }

@@ -11,13 +11,15 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 
 /**
- * Stores the start offsets of a new group that consumes only new messages. Without them, a client with no offset queries the end of the queue and starts there, so a restart before its first commit skips the messages stored since that query. This class stores the end offset once, at the first heartbeat. Queues from which no message has been deleted need no start offset, because groups start there at 0.
+ * Stores the start offsets of a new group that consumes only new messages. Without them, a client
+ * with no offset queries the end of the queue and starts there, so a restart before its first
+ * commit skips the messages stored since that query. This class stores the end offset once, at the
+ * first heartbeat. Queues from which no message has been deleted need no start offset, because
+ * groups start there at 0.
  */
 public record StartOffsets(Storage storage, ReadChecks checks, OffsetTable offsets) {
 
-  /**
-   * Called when a member subscribes to a topic. Blocks.
-   */
+  /** Called when a member subscribes to a topic. Blocks. */
   public void subscribed(Heartbeat.Consumer consumer, Subscription subscription) {
     TopicConfig topic = checks.topics().find(subscription.topic());
     if (topic == null
@@ -26,13 +28,13 @@ public record StartOffsets(Storage storage, ReadChecks checks, OffsetTable offse
         || TopicNames.isRetry(topic.name())) {
       return;
     }
-    checks.mayMove(consumer.group(), topic.name());
+    checks.requireMovableOffsets(consumer.group(), topic.name());
     boolean fixed = false;
     for (int queue = 0; queue < topic.readQueues(); queue++) {
       QueueId id = new QueueId(topic.name(), queue);
       QueueBounds bounds = storage.log().bounds(id);
       if (bounds.min() > 0 && offsets.find(consumer.group(), id).isEmpty()) {
-        offsets.commitSoon(consumer.group(), id, bounds.max());
+        offsets.commitAsync(consumer.group(), id, bounds.max());
         fixed = true;
       }
     }

@@ -8,27 +8,26 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * Computes a message's delivery time from its delay properties (source: Apache RocketMQ 5.x). A delay level takes precedence over the timer properties, which apply in the order TIMER_DELAY_SEC, TIMER_DELAY_MS, TIMER_DELIVER_MS.
+ * Computes a message's delivery time from its delay properties (source: Apache RocketMQ 5.x). A
+ * delay level takes precedence over the timer properties, which apply in the order TIMER_DELAY_SEC,
+ * TIMER_DELAY_MS, TIMER_DELIVER_MS.
  */
 public record DeliveryTimes(DelayLevels levels, Duration maxDelay) {
 
-  /**
-   * The delivery time that means immediate delivery.
-   */
+  /** The delivery time that means immediate delivery. */
   public static final long NOW = 0;
 
   private static final long MS_PER_SECOND = 1000;
 
-  /**
-   * Creates an instance with the configured delay levels and maximum delay.
-   */
+  /** Creates an instance with the configured delay levels and maximum delay. */
   public static DeliveryTimes by(BrokerSettings settings) {
     return new DeliveryTimes(
         new DelayLevels(settings.topics().delayLevels()), settings.limits().maxDelay());
   }
 
   /**
-   * Returns the delivery time in milliseconds since the epoch if it is in the future, otherwise {@link #NOW}.
+   * Returns the delivery time in milliseconds since the epoch if it is in the future, otherwise
+   * {@link #NOW}.
    */
   public long of(PropertyScan scan, long nowMs) {
     long level = scan.delayLevel == null ? 0 : number("DELAY", scan.delayLevel);
@@ -50,22 +49,21 @@ public record DeliveryTimes(DelayLevels levels, Duration maxDelay) {
   }
 
   /**
-   * Returns the relative delay that a message requests, or empty if it requests an absolute time or no delay.
+   * Returns the relative delay that a message requests, or empty if it requests an absolute time or
+   * no delay.
    */
   public OptionalLong delayMs(PropertyScan scan) {
     // Any base time works, as long as no requested time precedes it.
-    long atMs = scan.deliverAtMs != null && !wantsInterval(scan) ? NOW : of(scan, 1);
+    long atMs = scan.deliverAtMs != null && !hasRelativeDelay(scan) ? NOW : of(scan, 1);
     return atMs == NOW ? OptionalLong.empty() : OptionalLong.of(atMs - 1);
   }
 
-  private static boolean wantsInterval(PropertyScan scan) {
+  private static boolean hasRelativeDelay(PropertyScan scan) {
     boolean level = scan.delayLevel != null && number("DELAY", scan.delayLevel) > 0;
     return level || scan.delaySeconds != null || scan.delayMs != null;
   }
 
-  /**
-   * Returns the delivery time for a delay level, or {@link #NOW}.
-   */
+  /** Returns the delivery time for a delay level, or {@link #NOW}. */
   public long ofLevel(int level, long nowMs) {
     long delayMs = levels.delayMs(level);
     return delayMs == 0 ? NOW : nowMs + delayMs;

@@ -5,18 +5,21 @@ import io.escrowmq.spi.storage.MessageProperties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The properties that the send path needs, extracted from the text form in one pass and without a map. If a name is repeated, the last value wins. A field is null if the message lacks the property.
+ * The properties that the send path needs, extracted from the text form in one pass and without a
+ * map. If a name is repeated, the last value wins. A field is null if the message lacks the
+ * property.
  */
 public final class PropertyScan {
 
   /**
-   * The checkpoint of a popped message. It identifies a delivery that has ended once the message is sent again.
+   * The checkpoint of a popped message. It identifies a delivery that has ended once the message is
+   * sent again.
    */
   static final String POP_CHECKPOINT = "POP_CK";
 
   private static final int HALF = 1;
   private static final int SHARDED = 2;
-  private static final int SENT_ON = 4;
+  private static final int FORWARDED = 4;
   private static final char NAME_END = '\u0001';
   private static final char VALUE_END = '\u0002';
 
@@ -32,10 +35,8 @@ public final class PropertyScan {
   @Nullable String traceOn;
   @Nullable String popCheckpoint;
 
-  /**
-   * A bit set of {@link #HALF}, {@link #SHARDED} and {@link #SENT_ON}.
-   */
-  private int marks;
+  /** A bit set of {@link #HALF}, {@link #SHARDED} and {@link #FORWARDED}. */
+  private int flags;
 
   public PropertyScan(String text) {
     int at = 0;
@@ -57,7 +58,10 @@ public final class PropertyScan {
   }
 
   /**
-   * Scans the properties of a message sent by the given producer group. A message that names another producer group and also the topic in which it was held has already been committed and delivered, and is being forwarded with all its properties. Such a message is not treated as a half message.
+   * Scans the properties of a message sent by the given producer group. A message that names
+   * another producer group and also the topic in which it was held has already been committed and
+   * delivered, and is being forwarded with all its properties. Such a message is not treated as a
+   * half message.
    */
   public static PropertyScan sentBy(String producerGroup, String text) {
     PropertyScan scan = new PropertyScan(text);
@@ -66,30 +70,31 @@ public final class PropertyScan {
             && !producerGroup.isEmpty()
             && !producerGroup.equals(scan.producerGroup);
     if (foreign
-        && scan.wantsTransaction()
+        && scan.isTransactional()
         && MessageProperties.find(text, MessageProperties.REAL_TOPIC).isPresent()) {
-      scan.marks = scan.marks & ~HALF | SENT_ON;
+      scan.flags = scan.flags & ~HALF | FORWARDED;
     }
     return scan;
   }
 
   /**
-   * Whether the message is forwarded and still carries the half-message property, which no longer applies.
+   * Whether the message is forwarded and still carries the half-message property, which no longer
+   * applies.
    */
-  boolean sentOn() {
-    return (marks & SENT_ON) != 0;
+  boolean isForwarded() {
+    return (flags & FORWARDED) != 0;
   }
 
-  public boolean wantsDelay() {
+  public boolean hasDelay() {
     return delayLevel != null || delaySeconds != null || delayMs != null || deliverAtMs != null;
   }
 
-  public boolean wantsTransaction() {
-    return (marks & HALF) != 0;
+  public boolean isTransactional() {
+    return (flags & HALF) != 0;
   }
 
-  public boolean wantsOrder() {
-    return (marks & SHARDED) != 0;
+  public boolean hasOrderingKey() {
+    return (flags & SHARDED) != 0;
   }
 
   private void pick(String text, int at, int nameEnd, int end) {
@@ -115,14 +120,14 @@ public final class PropertyScan {
       case MessageProperties.DELAY_MS -> delayMs = value;
       case MessageProperties.DELIVER_AT_MS -> deliverAtMs = value;
       case MessageProperties.TRANSACTION ->
-          marks = Boolean.parseBoolean(value) ? marks | HALF : marks & ~HALF;
+          flags = Boolean.parseBoolean(value) ? flags | HALF : flags & ~HALF;
       case MessageProperties.PRODUCER_GROUP -> producerGroup = value;
       case MessageProperties.CHECK_IMMUNITY_SECONDS -> immunitySeconds = value;
       case MessageProperties.CLUSTER -> cluster = value;
       case MessageProperties.REGION -> region = value;
       case MessageProperties.TRACE_ON -> traceOn = value;
       case POP_CHECKPOINT -> popCheckpoint = value;
-      case PropertyNames.ORDERING_KEY -> marks |= SHARDED;
+      case PropertyNames.ORDERING_KEY -> flags |= SHARDED;
       default -> {
         // An application property.
       }

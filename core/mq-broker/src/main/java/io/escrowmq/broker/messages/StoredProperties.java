@@ -4,7 +4,9 @@ import io.escrowmq.spi.storage.MessageProperties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the properties text that is stored: the producer's own bytes, followed by the properties that the server adds (UNIQ_KEY if absent, CLUSTER, MSG_REGION, TRACE_ON). POP_CK and an obsolete TRAN_MSG are removed.
+ * Builds the properties text that is stored: the producer's own bytes, followed by the properties
+ * that the server adds (UNIQ_KEY if absent, CLUSTER, MSG_REGION, TRACE_ON). POP_CK and an obsolete
+ * TRAN_MSG are removed.
  */
 public final class StoredProperties {
 
@@ -27,7 +29,7 @@ public final class StoredProperties {
     if (scan.popCheckpoint != null) {
       own = MessageProperties.remove(own, PropertyScan.POP_CHECKPOINT);
     }
-    if (scan.sentOn()) {
+    if (scan.isForwarded()) {
       own = MessageProperties.remove(own, MessageProperties.TRANSACTION);
     }
     own = without(own, MessageProperties.CLUSTER, scan.cluster);

@@ -1,9 +1,9 @@
 package io.escrowmq.broker.offsets;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
-import io.escrowmq.broker.runtime.Background;
-import io.escrowmq.broker.runtime.Counters;
-import io.escrowmq.broker.runtime.LargeChange;
+import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.ChunkedWrite;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
@@ -23,7 +23,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores consumer offsets as rows of the table {@code offsets}, with the key {@code group@topic@queue} in UTF-8 and a big-endian int64 value. Readers see the newest offset immediately. An explicit commit waits until it is written, together with all other offsets accepted so far. Offsets carried by pull requests are collected in memory and flushed shortly afterwards. Thread-safe.
+ * Stores consumer offsets as rows of the table {@code offsets}, with the key {@code
+ * group@topic@queue} in UTF-8 and a big-endian int64 value. Readers see the newest offset
+ * immediately. An explicit commit waits until it is written, together with all other offsets
+ * accepted so far. Offsets carried by pull requests are collected in memory and flushed shortly
+ * afterwards. Thread-safe.
  */
 public final class OffsetTable implements AutoCloseable {
 
@@ -37,9 +41,7 @@ public final class OffsetTable implements AutoCloseable {
       return Bytes.utf8(group + "@" + queue.topic() + "@" + queue.queue());
     }
 
-    /**
-     * Parses a row key. Group and topic names cannot contain the separator.
-     */
+    /** Parses a row key. Group and topic names cannot contain the separator. */
     static Key of(TableRow row) {
       String text = row.key().asUtf8();
       int first = text.indexOf('@');
@@ -51,8 +53,8 @@ public final class OffsetTable implements AutoCloseable {
   }
 
   private final Storage storage;
-  private final Background background;
-  private final Counters counters;
+  private final BrokerRuntime brokerRuntime;
+  private final BrokerCounters brokerCounters;
   private final long flushAfterMs;
   private final StoredAuditLog audit;
 
@@ -62,71 +64,65 @@ public final class OffsetTable implements AutoCloseable {
   private boolean flushPlanned;
   private volatile boolean failing;
 
-  /**
-   * The listener for offset changes.
-   */
-  private volatile Moves moves = new Moves() {};
+  /** The listener for offset changes. */
+  private volatile OffsetListener offsetListener = new OffsetListener() {};
 
-  /**
-   * Held while rows are written, so that an older value never overwrites a newer one.
-   */
-  private final Object writing = new Object();
+  /** Held while rows are written, so that an older value never overwrites a newer one. */
+  private final Object writeLock = new Object();
 
   public OffsetTable(
       Storage storage,
-      Background background,
-      Counters counters,
+      BrokerRuntime brokerRuntime,
+      BrokerCounters brokerCounters,
       long flushAfterMs,
       StoredAuditLog audit) {
     this.storage = storage;
     this.audit = audit;
-    this.background = background;
-    this.counters = counters;
+    this.brokerRuntime = brokerRuntime;
+    this.brokerCounters = brokerCounters;
     this.flushAfterMs = flushAfterMs;
   }
 
-  /**
-   * Receives every offset that is committed through this table.
-   */
-  public interface Moves {
+  /** Receives every offset that is committed through this table. */
+  public interface OffsetListener {
 
     /** Does not block. */
-    default void moved(String group, QueueId queue, long offset) {}
+    default void onOffsetChanged(String group, QueueId queue, long offset) {}
 
     /** May block. */
-    default void forgotten(String group) {}
+    default void onOffsetsDeleted(String group) {}
   }
 
-  public void tell(Moves listener) {
-    moves = listener;
+  public void setListener(OffsetListener listener) {
+    offsetListener = listener;
   }
 
-  /**
-   * Accepts an offset, which is written within the flush interval. Never blocks for I/O.
-   */
-  public void commitSoon(String group, QueueId queue, long offset) {
+  /** Accepts an offset, which is written within the flush interval. Never blocks for I/O. */
+  public void commitAsync(String group, QueueId queue, long offset) {
     synchronized (lock) {
       accepted.put(new Key(group, queue), offset);
-      plan(flushAfterMs);
+      scheduleFlush(flushAfterMs);
     }
-    moves.moved(group, queue, offset);
+    offsetListener.onOffsetChanged(group, queue, offset);
   }
 
   /**
-   * Accepts an offset and returns when it is written. If the store rejects the write, the offset stays effective in memory and is written later.
+   * Accepts an offset and returns when it is written. If the store rejects the write, the offset
+   * stays effective in memory and is written later.
    */
   public void commit(String group, QueueId queue, long offset) {
     commit(group, Map.of(queue, offset));
   }
 
   /**
-   * Resets a group's offsets for an operator, and returns when they are written together with the audit record. If the store rejects the write, no offset changes.
+   * Resets a group's offsets for an operator, and returns when they are written together with the
+   * audit record. If the store rejects the write, no offset changes.
    */
   public void move(String group, Map<QueueId, Long> offsets) {
     if (offsets.isEmpty()) {
       return;
     }
-    synchronized (writing) {
+    synchronized (writeLock) {
       List<Mutation> changes = new ArrayList<>();
       Map<String, Long> before = new TreeMap<>();
       Map<String, Long> after = new TreeMap<>();
@@ -136,40 +132,36 @@ public final class OffsetTable implements AutoCloseable {
         after.put(nameOf(queue), offset);
       });
       changes.addFirst(audit.record("offsets.move", group, before, after));
-      LargeChange.write(storage, changes);
+      ChunkedWrite.write(storage, changes);
       synchronized (lock) {
         // Discard the offsets that members committed before the reset.
         offsets.keySet().forEach(queue -> accepted.remove(new Key(group, queue)));
       }
     }
-    offsets.forEach((queue, offset) -> moves.moved(group, queue, offset));
+    offsets.forEach((queue, offset) -> offsetListener.onOffsetChanged(group, queue, offset));
   }
 
   private static String nameOf(QueueId queue) {
     return queue.topic() + "-" + queue.queue();
   }
 
-  /**
-   * Accepts the offsets of several queues and returns when they have been written together.
-   */
+  /** Accepts the offsets of several queues and returns when they have been written together. */
   public void commit(String group, Map<QueueId, Long> offsets) {
     synchronized (lock) {
       offsets.forEach((queue, offset) -> accepted.put(new Key(group, queue), offset));
     }
-    offsets.forEach((queue, offset) -> moves.moved(group, queue, offset));
+    offsets.forEach((queue, offset) -> offsetListener.onOffsetChanged(group, queue, offset));
     try {
       flush();
     } catch (RuntimeException e) {
       synchronized (lock) {
-        plan(RETRY_MS);
+        scheduleFlush(RETRY_MS);
       }
       throw e;
     }
   }
 
-  /**
-   * Returns the newest offset. May read the store.
-   */
+  /** Returns the newest offset. May read the store. */
   public OptionalLong find(String group, QueueId queue) {
     Key key = new Key(group, queue);
     synchronized (lock) {
@@ -188,10 +180,8 @@ public final class OffsetTable implements AutoCloseable {
         .orElse(OptionalLong.empty());
   }
 
-  /**
-   * Returns the newest offset, after flushing it to the store if necessary. May block.
-   */
-  public OptionalLong settled(String group, QueueId queue) {
+  /** Returns the newest offset, after flushing it to the store if necessary. May block. */
+  public OptionalLong findFlushed(String group, QueueId queue) {
     Key key = new Key(group, queue);
     boolean pending;
     synchronized (lock) {
@@ -203,16 +193,12 @@ public final class OffsetTable implements AutoCloseable {
     return find(group, queue);
   }
 
-  /**
-   * Returns all offsets of the group. Reads the store.
-   */
+  /** Returns all offsets of the group. Reads the store. */
   public Map<QueueId, Long> all(String group) {
     return read(Bytes.utf8(group + "@")).getOrDefault(group, Map.of());
   }
 
-  /**
-   * Returns the offsets of all groups, in name order of the groups. Scans the store once.
-   */
+  /** Returns the offsets of all groups, in name order of the groups. Scans the store once. */
   public Map<String, Map<QueueId, Long>> all() {
     return read(Bytes.EMPTY);
   }
@@ -231,19 +217,18 @@ public final class OffsetTable implements AutoCloseable {
     return offsets;
   }
 
-  /**
-   * Deletes all offsets of the group for an operator. Blocks.
-   */
-  public void forget(String group) {
-    forget(group, _ -> true);
-    moves.forgotten(group);
+  /** Deletes all offsets of the group for an operator. Blocks. */
+  public void delete(String group) {
+    delete(group, _ -> true);
+    offsetListener.onOffsetsDeleted(group);
   }
 
   /**
-   * Deletes the group's offsets in the matching topics, which the group no longer reads. Only for groups that do not use POP. Blocks.
+   * Deletes the group's offsets in the matching topics, which the group no longer reads. Only for
+   * groups that do not use POP. Blocks.
    */
-  public void forget(String group, Predicate<String> topics) {
-    synchronized (writing) {
+  public void delete(String group, Predicate<String> topics) {
+    synchronized (writeLock) {
       synchronized (lock) {
         accepted
             .keySet()
@@ -261,15 +246,13 @@ public final class OffsetTable implements AutoCloseable {
       if (!deletions.isEmpty()) {
         deletions.addFirst(audit.record("offsets.delete", group, before, Map.of()));
       }
-      LargeChange.write(storage, deletions);
+      ChunkedWrite.write(storage, deletions);
     }
   }
 
-  /**
-   * Writes all offsets accepted so far. Blocks.
-   */
+  /** Writes all offsets accepted so far. Blocks. */
   public void flush() {
-    synchronized (writing) {
+    synchronized (writeLock) {
       Map<Key, Long> taken;
       synchronized (lock) {
         taken = accepted;
@@ -303,10 +286,10 @@ public final class OffsetTable implements AutoCloseable {
     }
   }
 
-  private void plan(long delayMs) {
+  private void scheduleFlush(long delayMs) {
     if (!flushPlanned) {
       flushPlanned = true;
-      background.blockingAfter(delayMs, this::flushPlanned);
+      brokerRuntime.blockingAfter(delayMs, this::flushPlanned);
     }
   }
 
@@ -321,15 +304,16 @@ public final class OffsetTable implements AutoCloseable {
         LOG.info("writing consumer offsets has recovered");
       }
     } catch (RuntimeException e) {
-      counters.backgroundErrors.increment();
+      brokerCounters.backgroundErrors.increment();
       if (!failing) {
         failing = true;
         LOG.warn(
-            "consumer offsets cannot be written: {}. They stay in memory, and the write is" + " retried until it succeeds",
+            "consumer offsets cannot be written: {}. They stay in memory, and the write is"
+                + " retried until it succeeds",
             e.getMessage());
       }
       synchronized (lock) {
-        plan(RETRY_MS);
+        scheduleFlush(RETRY_MS);
       }
     }
   }
@@ -337,7 +321,7 @@ public final class OffsetTable implements AutoCloseable {
   private void write(Map<Key, Long> offsets) {
     List<Mutation> rows = new ArrayList<>(offsets.size());
     offsets.forEach((key, offset) -> rows.add(putOf(key, offset)));
-    LargeChange.write(storage, rows);
+    ChunkedWrite.write(storage, rows);
   }
 
   public static Mutation.Put putOf(String group, QueueId queue, long offset) {

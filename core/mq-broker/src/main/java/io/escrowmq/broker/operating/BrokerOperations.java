@@ -16,8 +16,9 @@ import java.util.function.Supplier;
 
 /**
  * The administrative services of a broker.
- * @param figures supplies the statistics
- * @param speeds supplies the rates
+ *
+ * @param statisticsSupplier supplies the statistics
+ * @param ratesSupplier supplies the rates
  * @param transactionDesk transaction queries and manual decisions
  * @param messageDesk queries about individual messages
  * @param sagaDesk saga queries and operator actions
@@ -29,8 +30,8 @@ import java.util.function.Supplier;
 public record BrokerOperations(
     GroupDirectory groups,
     NamedValues values,
-    Supplier<Map<String, Long>> figures,
-    Supplier<Map<String, Rate>> speeds,
+    Supplier<Map<String, Long>> statisticsSupplier,
+    Supplier<Map<String, Rate>> ratesSupplier,
     TransactionDesk transactionDesk,
     MessageDesk messageDesk,
     SagaDesk sagaDesk,
@@ -44,11 +45,11 @@ public record BrokerOperations(
 
   @Override
   public Map<String, Long> statistics() {
-    return figures.get();
+    return statisticsSupplier.get();
   }
 
   @Override
   public Map<String, Rate> rates() {
-    return speeds.get();
+    return ratesSupplier.get();
   }
 }

@@ -1,8 +1,8 @@
 package io.escrowmq.broker.operating;
 
-import io.escrowmq.broker.audit.Descriptions;
+import io.escrowmq.broker.audit.AuditDescriptions;
 import io.escrowmq.broker.audit.StoredAuditLog;
-import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.SecuritySettings;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -28,18 +28,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores users and access control lists in two tables and caches all of them in memory. A change reaches the cache only after it is durable. The administrator defined in the settings exists only in memory. Thread-safe.
+ * Stores users and access control lists in two tables and caches all of them in memory. A change
+ * reaches the cache only after it is durable. The administrator defined in the settings exists only
+ * in memory. Thread-safe.
  */
 public final class StoredAuthority implements Authority {
 
   private static final Logger LOG = LoggerFactory.getLogger(StoredAuthority.class);
 
-  /**
-   * Bounds memory use and the time needed to iterate over all users.
-   */
-  private static final int MOST_USERS = 10_000;
+  /** Bounds memory use and the time needed to iterate over all users. */
+  private static final int MAX_USERS = 10_000;
 
-  private static final int LONGEST_SECRET = 1024;
+  private static final int MAX_SECRET_LENGTH = 1024;
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.@%|-]{1,64}");
 
   private final Storage storage;
@@ -49,13 +49,12 @@ public final class StoredAuthority implements Authority {
   private final Map<String, User> users = new ConcurrentSkipListMap<>();
   private final Map<String, Acl> acls = new ConcurrentSkipListMap<>();
 
-  /**
-   * The enabled users with their permissions, derived from the two maps above.
-   */
+  /** The enabled users with their permissions, derived from the two maps above. */
   private final Map<String, Principal> principals = new ConcurrentHashMap<>();
 
   /**
    * Loads all users. Blocks.
+   *
    * @param fourEyes whether manual decisions require two super users
    */
   public StoredAuthority(
@@ -69,10 +68,10 @@ public final class StoredAuthority implements Authority {
     TableScan.all(storage.tables(), AclCodec.TABLE)
         .forEach(row -> acls.put(row.key().asUtf8(), AclCodec.decode(row)));
     settings.administrator().ifPresent(user -> users.put(user.name(), user));
-    users.keySet().forEach(this::derive);
+    users.keySet().forEach(this::refreshPrincipal);
   }
 
-  private void derive(String name) {
+  private void refreshPrincipal(String name) {
     User user = users.get(name);
     if (user == null || user.status() == User.Status.DISABLED) {
       principals.remove(name);
@@ -128,10 +127,10 @@ public final class StoredAuthority implements Authority {
               "there is a user " + user.name() + " already",
               "Change it (./mq user set), or choose another name.");
         }
-        if (users.size() >= MOST_USERS) {
+        if (users.size() >= MAX_USERS) {
           throw new BrokerException(
               ErrorCode.INVALID_PARAMETER,
-              "there are " + MOST_USERS + " users, and no more may be added",
+              "there are " + MAX_USERS + " users, and no more may be added",
               "Delete users that are no longer needed.");
         }
         check(user);
@@ -159,7 +158,7 @@ public final class StoredAuthority implements Authority {
       synchronized (StoredAuthority.this) {
         requireStored(name);
         if (users.containsKey(name)) {
-          Failures.await(
+          BrokerExceptions.await(
               storage.write(
                   WriteBatch.builder()
                       .add(new Mutation.Delete(UserCodec.TABLE, UserCodec.key(name)))
@@ -168,7 +167,7 @@ public final class StoredAuthority implements Authority {
                       .build()));
           users.remove(name);
           acls.remove(name);
-          derive(name);
+          refreshPrincipal(name);
           LOG.info("user {} deleted", name);
         }
       }
@@ -180,8 +179,8 @@ public final class StoredAuthority implements Authority {
     }
 
     private Mutation deletion(String name) {
-      Map<String, Object> before = Descriptions.of(users.get(name));
-      before.putAll(Descriptions.of(acls.get(name)));
+      Map<String, Object> before = AuditDescriptions.of(users.get(name));
+      before.putAll(AuditDescriptions.of(acls.get(name)));
       return audit.record("user.delete", name, before, Map.of());
     }
 
@@ -193,16 +192,16 @@ public final class StoredAuthority implements Authority {
                   new Mutation.Put(
                       UserCodec.TABLE, UserCodec.key(user.name()), UserCodec.value(user)));
       if (!user.equals(before)) {
-        Map<String, Object> after = Descriptions.of(user);
+        Map<String, Object> after = AuditDescriptions.of(user);
         if (before != null && !user.secret().equals(before.secret())) {
           after.put("secret", "changed");
         }
         String action = before == null ? "user.create" : "user.update";
-        batch.add(audit.record(action, user.name(), Descriptions.of(before), after));
+        batch.add(audit.record(action, user.name(), AuditDescriptions.of(before), after));
       }
-      Failures.await(storage.write(batch.build()));
+      BrokerExceptions.await(storage.write(batch.build()));
       users.put(user.name(), user);
-      derive(user.name());
+      refreshPrincipal(user.name());
     }
   }
 
@@ -232,7 +231,7 @@ public final class StoredAuthority implements Authority {
               "Use patterns (Topic:orders-*) instead of single names.");
         }
         Bytes key = AclCodec.key(acl.user());
-        Failures.await(
+        BrokerExceptions.await(
             storage.write(
                 WriteBatch.of(
                     acl.isEmpty()
@@ -241,14 +240,14 @@ public final class StoredAuthority implements Authority {
                     audit.record(
                         "rights.update",
                         acl.user(),
-                        Descriptions.of(acls.get(acl.user())),
-                        Descriptions.of(acl)))));
+                        AuditDescriptions.of(acls.get(acl.user())),
+                        AuditDescriptions.of(acl)))));
         if (acl.isEmpty()) {
           acls.remove(acl.user());
         } else {
           acls.put(acl.user(), acl);
         }
-        derive(acl.user());
+        refreshPrincipal(acl.user());
         LOG.info(
             "access control list of user {} changed: {} entries",
             acl.user(),
@@ -274,14 +273,16 @@ public final class StoredAuthority implements Authority {
           "Use 1 to 64 letters, digits and _ . @ % | -");
     }
     int length = user.secret().reveal().length();
-    if (length == 0 || length > LONGEST_SECRET) {
+    if (length == 0 || length > MAX_SECRET_LENGTH) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
           length == 0
               ? "the password of user " + user.name() + " is missing"
               : "the password of user " + user.name() + " is too long",
-          ("Use a password of 1 to %s characters. (mqadmin copyUser gets passwords only from" + " a server with escrowmq.security.secrets-readable=true, and only for a super" + " user.)")
-              .formatted(LONGEST_SECRET));
+          ("Use a password of 1 to %s characters. (mqadmin copyUser gets passwords only from"
+                  + " a server with escrowmq.security.secrets-readable=true, and only for a super"
+                  + " user.)")
+              .formatted(MAX_SECRET_LENGTH));
     }
   }
 

@@ -1,7 +1,7 @@
 package io.escrowmq.broker.operating;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
-import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -17,24 +17,26 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Stores named values as rows of the table {@code values}. The key is the namespace, a zero character and the value's key; the value is the text. Both are in UTF-8.
+ * Stores named values as rows of the table {@code values}. The key is the namespace, a zero
+ * character and the value's key; the value is the text. Both are in UTF-8.
  */
 public record StoredValues(Storage storage, StoredAuditLog audit) implements NamedValues {
 
   private static final String TABLE = "values";
-  private static final char BETWEEN = '\0';
+  private static final char SEPARATOR = '\0';
 
   @Override
   public Optional<String> find(String namespace, String key) {
-    return Failures.translate(
+    return BrokerExceptions.translate(
         () -> storage.tables().get(TABLE, rowKey(namespace, key)).map(row -> row.value().asUtf8()));
   }
 
   @Override
   public Map<String, String> all(String namespace) {
-    return Failures.translate(() -> {
+    return BrokerExceptions.translate(() -> {
       Map<String, String> values = new LinkedHashMap<>();
-      for (TableRow row : TableScan.all(storage.tables(), TABLE, Bytes.utf8(namespace + BETWEEN))) {
+      for (TableRow row :
+          TableScan.all(storage.tables(), TABLE, Bytes.utf8(namespace + SEPARATOR))) {
         values.put(row.key().asUtf8().substring(namespace.length() + 1), row.value().asUtf8());
       }
       return values;
@@ -50,7 +52,7 @@ public record StoredValues(Storage storage, StoredAuditLog audit) implements Nam
           "the value of " + key + " has " + text.size() + " bytes",
           "The limit is " + Tables.MAX_VALUE_BYTES + " bytes.");
     }
-    Failures.await(
+    BrokerExceptions.await(
         storage.write(
             WriteBatch.of(
                 new Mutation.Put(TABLE, rowKey(namespace, key), text),
@@ -68,7 +70,7 @@ public record StoredValues(Storage storage, StoredAuditLog audit) implements Nam
 
   @Override
   public void remove(String namespace, String key) {
-    Failures.await(
+    BrokerExceptions.await(
         storage.write(
             WriteBatch.of(
                 new Mutation.Delete(TABLE, rowKey(namespace, key)),
@@ -76,7 +78,7 @@ public record StoredValues(Storage storage, StoredAuditLog audit) implements Nam
   }
 
   private static Bytes rowKey(String namespace, String key) {
-    Bytes bytes = Bytes.utf8(namespace + BETWEEN + key);
+    Bytes bytes = Bytes.utf8(namespace + SEPARATOR + key);
     if (bytes.size() > Tables.MAX_KEY_BYTES) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,

@@ -12,38 +12,29 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A POP request in progress, which is either reading queues or parked. Its results so far are owned by the thread that has claimed it.
+ * A POP request in progress, which is either reading queues or parked. Its results so far are owned
+ * by the thread that has claimed it.
  */
 final class PendingPop extends WaitingRequest<PopAnswer> {
   final PopRequest request;
   final MessageFilter filter;
   final Kind kind;
 
-  /**
-   * The topic's event count when the request was parked.
-   */
+  /** The topic's event count when the request was parked. */
   volatile long parkedAt;
 
   private volatile Progress progress = new Progress(new PopLease(0, 0, 0));
 
   enum Kind {
-    /**
-     * Leases and returns messages.
-     */
+    /** Leases and returns messages. */
     POP,
-    /**
-     * Returns messages without leasing them.
-     */
+    /** Returns messages without leasing them. */
     PEEK,
-    /**
-     * Reports only whether messages are available.
-     */
+    /** Reports only whether messages are available. */
     NOTICE
   }
 
-  /**
-   * The results collected in the current pass over the queues.
-   */
+  /** The results collected in the current pass over the queues. */
   static final class Progress {
     final PopLease lease;
     final List<Message> messages = new ArrayList<>();
@@ -55,11 +46,11 @@ final class PendingPop extends WaitingRequest<PopAnswer> {
       this.lease = lease;
     }
 
-    void add(Taken taken) {
-      messages.addAll(taken.messages());
-      sources.addAll(taken.sources());
-      rest += taken.rest();
-      unfinished |= taken.unfinished();
+    void add(QueuePopResult queuePopResult) {
+      messages.addAll(queuePopResult.messages());
+      sources.addAll(queuePopResult.sources());
+      rest += queuePopResult.remaining();
+      unfinished |= queuePopResult.unfinished();
     }
   }
 

@@ -1,7 +1,7 @@
 package io.escrowmq.broker.pop;
 
 import io.escrowmq.broker.offsets.OffsetTable;
-import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.PopLease;
 import io.escrowmq.spi.protocol.PopServices.Changed;
@@ -24,175 +24,180 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages one group's POP consumption of one queue. All state changes run in the rounds of a {@link Mailbox}: the state is changed in memory and written as one batch, and only then are the requests completed. If a write fails, the state is discarded and reloaded from the store. Thread-safe.
+ * Manages one group's POP consumption of one queue. All state changes run in the rounds of a {@link
+ * GroupCommitExecutor}: the state is changed in memory and written as one batch, and only then are
+ * the requests completed. If a write fails, the state is discarded and reloaded from the store.
+ * Thread-safe.
  */
 final class PopQueue {
 
   private static final Logger LOG = LoggerFactory.getLogger(PopQueue.class);
 
   /**
-   * Keeps a batch below {@link WriteBatch#MAX_MUTATIONS}, including the mutations that one more request can add.
+   * Keeps a batch below {@link WriteBatch#MAX_MUTATIONS}, including the mutations that one more
+   * request can add.
    */
   private static final int MAX_CHANGES = 1_000;
 
-  /**
-   * One more request can add up to the same amount again.
-   */
+  /** One more request can add up to the same amount again. */
   private static final long MAX_DEAD_LETTER_BYTES = 2 * 1024 * 1024;
 
-  private static final int LOOKED_AT_PER_TICK = 256;
+  private static final int MAX_EXPIRED_PER_TICK = 256;
   private static final long NEVER = Long.MAX_VALUE;
 
   private final String group;
   private final QueueId queue;
-  private final PopQueues.Parts parts;
-  private final ReadSide side;
+  private final PopQueues.Dependencies dependencies;
+  private final ReadContext readContext;
   private final PopRows rows;
   private final QueueReader reader;
-  private final Mailbox mailbox;
+  private final GroupCommitExecutor executor;
   private final Round round = new Round();
-  private volatile Drained drained = Drained.NOT;
+  private volatile DrainedHint drainedHint = DrainedHint.NOT;
 
-  PopQueue(String group, QueueId queue, PopQueues.Parts parts) {
+  PopQueue(String group, QueueId queue, PopQueues.Dependencies dependencies) {
     this.group = group;
     this.queue = queue;
-    this.parts = parts;
-    this.side = parts.side();
+    this.dependencies = dependencies;
+    this.readContext = dependencies.readContext();
     this.rows = new PopRows(group, queue);
-    this.reader = new QueueReader(group, queue, side, parts.settings().limits().maxPullBytes());
-    this.mailbox = new Mailbox(side.background().workers(), round);
+    this.reader =
+        new QueueReader(group, queue, readContext, dependencies.settings().limits().maxPullBytes());
+    this.executor = new GroupCommitExecutor(readContext.background().workers(), round);
   }
 
   /**
-   * Returns true if an unordered pop would find nothing. False does not guarantee that a message is available.
+   * Returns true if an unordered pop would find nothing. False does not guarantee that a message is
+   * available.
    */
   boolean isDrained() {
-    Drained known = drained;
-    return !known.equals(Drained.NOT)
-        && known.holds(side.log().bounds(queue).max(), side.steadyMs());
+    DrainedHint known = drainedHint;
+    return !known.equals(DrainedHint.NOT)
+        && known.isValid(readContext.log().bounds(queue).max(), readContext.steadyMs());
   }
 
   /**
-   * Runs the operation in a round. The result completes when the operation's changes have been written.
+   * Runs the operation in a round. The result completes when the operation's changes have been
+   * written.
    */
-  <T> CompletionStage<T> ask(Function<Round, T> question) {
-    return mailbox.submit(() -> question.apply(round));
+  <T> CompletionStage<T> submit(Function<Round, T> operation) {
+    return executor.submit(() -> operation.apply(round));
   }
 
-  /**
-   * Called when the group's offset was changed from outside this class.
-   */
-  void moved(long offset) {
-    drained = Drained.NOT;
-    CompletionStage<Boolean> _ = ask(it -> it.moved(offset));
+  /** Called when the group's offset was changed from outside this class. */
+  void onOffsetChanged(long offset) {
+    drainedHint = DrainedHint.NOT;
+    CompletionStage<Boolean> _ = submit(it -> it.onOffsetChanged(offset));
   }
 
-  /**
-   * The queue's state and the operations on it. Used by one thread at a time.
-   */
-  final class Round implements Mailbox.Round {
+  /** The queue's state and the operations on it. Used by one thread at a time. */
+  final class Round implements GroupCommitExecutor.Round {
 
     private final List<Mutation> deadLetters = new ArrayList<>();
     private long deadLetterBytes;
-    private Tally tally = new Tally();
-    private @Nullable InFlight flight;
+    private RoundCounts counts = new RoundCounts();
+    private @Nullable PopQueueState loadedState;
     private long writtenCursor;
     private long writtenOffset;
     private boolean writeNow;
     private boolean lazyPlanned;
     private boolean ordered;
-    private boolean announce;
-    private long alarmAtMs = NEVER;
+    private boolean wakeWaiters;
+    private long expiryCheckAtMs = NEVER;
     private int counted;
 
-    Taken pop(Order order) {
-      InFlight state = loaded(order.fromEnd());
-      long now = side.steadyMs();
-      ordered |= order.ordered();
-      tally.promised |= order.ordered();
-      if (order.ordered() && state.blocks(order.attemptId(), now)) {
-        return Taken.NOTHING;
+    QueuePopResult pop(QueuePopRequest queuePopRequest) {
+      PopQueueState state = loaded(queuePopRequest.fromEnd());
+      long now = readContext.steadyMs();
+      ordered |= queuePopRequest.ordered();
+      counts.requiresDurability |= queuePopRequest.ordered();
+      if (queuePopRequest.ordered() && state.blocks(queuePopRequest.attemptId(), now)) {
+        return QueuePopResult.EMPTY;
       }
-      Plan plan = reader.plan(state, order, now);
-      apply(state, plan);
+      PopPlan popPlan = reader.plan(state, queuePopRequest, now);
+      apply(state, popPlan);
       // Dead letters used up the request's capacity, so plan again. This terminates because each
       // iteration leaves fewer messages that can become dead letters.
-      while (plan.messages.isEmpty() && !plan.deadLetters.isEmpty() && hasRoom()) {
-        plan.close();
-        plan = reader.plan(state, order, now);
-        apply(state, plan);
+      while (popPlan.messages.isEmpty() && !popPlan.deadLetters.isEmpty() && hasRoom()) {
+        popPlan.close();
+        popPlan = reader.plan(state, queuePopRequest, now);
+        apply(state, popPlan);
       }
-      if (!plan.attempts.isEmpty()) {
-        String attempt = order.ordered() ? order.attemptId() : "";
-        long endsAtMs = now + order.visibleAtMs() - order.lease().popTimeMs();
+      if (!popPlan.attempts.isEmpty()) {
+        String attempt = queuePopRequest.ordered() ? queuePopRequest.attemptId() : "";
+        long endsAtMs = now + queuePopRequest.visibleAtMs() - queuePopRequest.lease().popTimeMs();
         state.lease(
-            new Lease(order.lease(), order.visibleAtMs(), endsAtMs, attempt, plan.attempts));
-        tally.popped += plan.messages.size();
-        tally.poppedBytes += plan.messages.stream().mapToLong(Message::size).sum();
-        tally.redelivered += plan.again;
+            new MessageLease(
+                queuePopRequest.lease(),
+                queuePopRequest.visibleAtMs(),
+                endsAtMs,
+                attempt,
+                popPlan.attempts));
+        counts.popped += popPlan.messages.size();
+        counts.poppedBytes += popPlan.messages.stream().mapToLong(Message::size).sum();
+        counts.redelivered += popPlan.redeliveries;
       }
-      return taken(state, plan, now);
+      return taken(state, popPlan, now);
+    }
+
+    /** Returns the messages that a pop would deliver, without leasing them. */
+    QueuePopResult peek(QueuePopRequest queuePopRequest) {
+      PopQueueState state = loaded(queuePopRequest.fromEnd());
+      long now = readContext.steadyMs();
+      if (queuePopRequest.ordered() && state.blocks(queuePopRequest.attemptId(), now)) {
+        return QueuePopResult.EMPTY;
+      }
+      return taken(state, reader.plan(state, queuePopRequest, now), now);
     }
 
     /**
-     * Returns the messages that a pop would deliver, without leasing them.
+     * Checks whether a pop would find messages, in which case the result's remaining count is
+     * greater than 0.
      */
-    Taken peek(Order order) {
-      InFlight state = loaded(order.fromEnd());
-      long now = side.steadyMs();
-      if (order.ordered() && state.blocks(order.attemptId(), now)) {
-        return Taken.NOTHING;
-      }
-      return taken(state, reader.plan(state, order, now), now);
-    }
-
-    /**
-     * Checks whether a pop would find messages, in which case the result's remaining count is greater than 0.
-     */
-    Taken look(Order order) {
-      InFlight state = loaded(order.fromEnd());
-      long now = side.steadyMs();
-      if (order.ordered() && state.blocks(order.attemptId(), now)) {
-        return Taken.NOTHING;
+    QueuePopResult checkAvailable(QueuePopRequest queuePopRequest) {
+      PopQueueState state = loaded(queuePopRequest.fromEnd());
+      long now = readContext.steadyMs();
+      if (queuePopRequest.ordered() && state.blocks(queuePopRequest.attemptId(), now)) {
+        return QueuePopResult.EMPTY;
       }
       long rest = state.dueCount(now);
       if (rest == 0) {
-        rest = order.filter().wantsAll() ? unseen(state) : wanted(state, order, now);
+        rest =
+            queuePopRequest.filter().matchesAll()
+                ? unseen(state)
+                : countMatching(state, queuePopRequest, now);
       }
-      return new Taken(List.of(), List.of(), rest, false);
+      return new QueuePopResult(List.of(), List.of(), rest, false);
     }
 
-    private long unseen(InFlight state) {
-      long end = side.log().bounds(queue).max();
+    private long unseen(PopQueueState state) {
+      long end = readContext.log().bounds(queue).max();
       return Math.max(0, end - state.cursor());
     }
 
-    /**
-     * Does not advance the cursor. If the scan takes too long, the subsequent pop advances it.
-     */
-    private long wanted(InFlight state, Order order, long now) {
-      Plan plan = reader.plan(state, order, now);
+    /** Does not advance the cursor. If the scan takes too long, the subsequent pop advances it. */
+    private long countMatching(PopQueueState state, QueuePopRequest queuePopRequest, long now) {
+      PopPlan popPlan = reader.plan(state, queuePopRequest, now);
       try {
-        return plan.messages.size() + (plan.unfinished ? 1L : 0L);
+        return popPlan.messages.size() + (popPlan.unfinished ? 1L : 0L);
       } finally {
-        plan.close();
+        popPlan.close();
       }
     }
 
-    private Taken taken(InFlight state, Plan plan, long now) {
-      long rest = plan.end - plan.cursor + state.dueCount(now);
+    private QueuePopResult taken(PopQueueState state, PopPlan popPlan, long now) {
+      long rest = popPlan.end - popPlan.cursor + state.dueCount(now);
       boolean unfinished =
-          plan.messages.isEmpty() && (plan.unfinished || !plan.deadLetters.isEmpty());
-      return new Taken(List.copyOf(plan.messages), List.copyOf(plan.sources), rest, unfinished);
+          popPlan.messages.isEmpty() && (popPlan.unfinished || !popPlan.deadLetters.isEmpty());
+      return new QueuePopResult(
+          List.copyOf(popPlan.messages), List.copyOf(popPlan.sources), rest, unfinished);
     }
 
-    /**
-     * Acknowledges the deliveries, all of which must belong to this queue.
-     */
+    /** Acknowledges the deliveries, all of which must belong to this queue. */
     List<Delivery.Outcome> ack(List<Delivery> deliveries) {
-      tally.promised = true;
-      InFlight state = loadedOrNull();
-      boolean full = state != null && state.size() >= QueueReader.MOST_OUT;
+      counts.requiresDurability = true;
+      PopQueueState state = loadedOrNull();
+      boolean full = state != null && state.size() >= QueueReader.MAX_IN_FLIGHT;
       List<Delivery.Outcome> outcomes = new ArrayList<>(deliveries.size());
       for (Delivery delivery : deliveries) {
         outcomes.add(
@@ -201,19 +206,20 @@ final class PopQueue {
                 : state.ack(delivery.offset(), idOf(delivery)));
       }
       int stale = (int) outcomes.stream().filter(it -> it != Delivery.Outcome.DONE).count();
-      tally.stale += stale;
-      tally.acknowledged += outcomes.size() - stale;
+      counts.stale += stale;
+      counts.acknowledged += outcomes.size() - stale;
       if (state != null) {
-        announce |= full;
-        announce |= ordered && !state.blocks("", side.steadyMs());
+        wakeWaiters |= full;
+        wakeWaiters |= ordered && !state.blocks("", readContext.steadyMs());
       }
       return outcomes;
     }
 
-    Changed move(Delivery delivery, PopLease wish) {
-      tally.promised = true;
-      InFlight state = loadedOrNull();
-      PopLease lease = wish.invisibleMs() > 0 ? wish : byPolicy(state, delivery, wish);
+    Changed move(Delivery delivery, PopLease requested) {
+      counts.requiresDurability = true;
+      PopQueueState state = loadedOrNull();
+      PopLease lease =
+          requested.invisibleMs() > 0 ? requested : byPolicy(state, delivery, requested);
       long visibleAtMs = lease.popTimeMs() + lease.invisibleMs();
       LeaseId id = new LeaseId(lease.popTimeMs(), lease.generation());
       Delivery.Outcome outcome =
@@ -224,8 +230,8 @@ final class PopQueue {
                   idOf(delivery),
                   id,
                   visibleAtMs,
-                  side.steadyMs() + lease.invisibleMs());
-      announce |= outcome == Delivery.Outcome.DONE && lease.invisibleMs() == 0;
+                  readContext.steadyMs() + lease.invisibleMs());
+      wakeWaiters |= outcome == Delivery.Outcome.DONE && lease.invisibleMs() == 0;
       return new Changed(
           outcome,
           outcome == Delivery.Outcome.DONE
@@ -234,115 +240,117 @@ final class PopQueue {
     }
 
     /**
-     * Takes the delay from the group's retry policy, for a consumer that returns a message without specifying a time.
+     * Takes the delay from the group's retry policy, for a consumer that returns a message without
+     * specifying a time.
      */
-    private PopLease byPolicy(@Nullable InFlight state, Delivery delivery, PopLease wish) {
+    private PopLease byPolicy(
+        @Nullable PopQueueState state, Delivery delivery, PopLease requested) {
       int attempts = state == null ? 0 : state.attemptOf(delivery.offset());
-      long delayMs = side.checks().groups().retryPolicy(group).delayMs(attempts).orElse(0);
+      long delayMs = readContext.checks().groups().retryPolicy(group).delayMs(attempts).orElse(0);
       return new PopLease(
-          wish.popTimeMs(), Math.min(delayMs, Popping.LONGEST_INVISIBLE_MS), wish.generation());
+          requested.popTimeMs(),
+          Math.min(delayMs, PopService.MAX_INVISIBLE_MS),
+          requested.generation());
     }
 
     /**
-     * Changes the lease expiry of these messages and of all messages that were leased together with them.
+     * Changes the lease expiry of these messages and of all messages that were leased together with
+     * them.
      */
     List<Delivery.Outcome> hold(List<Delivery> deliveries, long invisibleMs) {
-      tally.promised = true;
-      InFlight state = loadedOrNull();
+      counts.requiresDurability = true;
+      PopQueueState state = loadedOrNull();
       if (state == null) {
         return Collections.nCopies(deliveries.size(), Delivery.Outcome.UNKNOWN);
       }
-      announce |= invisibleMs == 0;
-      long visibleAtMs = side.time().nowMs() + invisibleMs;
-      long endsAtMs = side.steadyMs() + invisibleMs;
+      wakeWaiters |= invisibleMs == 0;
+      long visibleAtMs = readContext.time().nowMs() + invisibleMs;
+      long endsAtMs = readContext.steadyMs() + invisibleMs;
       return deliveries.stream()
           .map(it -> state.hold(it.offset(), idOf(it), visibleAtMs, endsAtMs))
           .toList();
     }
 
-    /**
-     * Moves the message to the dead-letter topic.
-     */
+    /** Moves the message to the dead-letter topic. */
     Delivery.Outcome giveUp(Delivery delivery) {
-      tally.promised = true;
-      InFlight state = loadedOrNull();
+      counts.requiresDurability = true;
+      PopQueueState state = loadedOrNull();
       if (state == null) {
         return Delivery.Outcome.UNKNOWN;
       }
-      Delivery.Outcome outcome = state.standing(delivery.offset(), idOf(delivery));
-      if (outcome == Delivery.Outcome.DONE && state.isOut(delivery.offset())) {
+      Delivery.Outcome outcome = state.checkLease(delivery.offset(), idOf(delivery));
+      if (outcome == Delivery.Outcome.DONE && state.isInFlight(delivery.offset())) {
         apply(state, reader.givenUp(state, delivery.offset()));
-        announce |= ordered && !state.blocks("", side.steadyMs());
+        wakeWaiters |= ordered && !state.blocks("", readContext.steadyMs());
       }
       return outcome;
     }
 
-    boolean moved(long offset) {
-      InFlight state = flight;
+    boolean onOffsetChanged(long offset) {
+      PopQueueState state = loadedState;
       if (state == null) {
         return true;
       }
       // Flush the offset first, so that a later flush cannot overwrite the offset that this queue
       // writes.
-      OptionalLong newest = side.offsets().settled(group, queue);
+      OptionalLong newest = readContext.offsets().findFlushed(group, queue);
       long to = newest.orElse(offset);
       if (to != state.committed()) {
         LOG.info("group {} was moved from {} to {} of {}", group, state.committed(), to, queue);
         state.reset(to);
         writtenOffset = to;
         writeNow = true;
-        announce = true;
+        wakeWaiters = true;
       }
       return true;
     }
 
-    /**
-     * Discards the in-memory state, before the rows are deleted.
-     */
-    boolean forget() {
-      flight = null;
+    /** Discards the in-memory state, before the rows are deleted. */
+    boolean unload() {
+      loadedState = null;
       return true;
     }
 
     private boolean writeLazily() {
       lazyPlanned = false;
-      writeNow = flight != null && !parts.closed().getAsBoolean();
+      writeNow = loadedState != null && !dependencies.closed().getAsBoolean();
       return true;
     }
 
     private boolean tick() {
-      alarmAtMs = NEVER;
-      InFlight state = parts.closed().getAsBoolean() ? null : loadedOrNull();
+      expiryCheckAtMs = NEVER;
+      PopQueueState state = dependencies.closed().getAsBoolean() ? null : loadedOrNull();
       if (state == null) {
         return true;
       }
-      long now = side.steadyMs();
-      apply(state, reader.exhausted(state, state.due(now, LOOKED_AT_PER_TICK)));
-      announce |= state.dueCount(now) > 0;
-      state.told(now);
+      long now = readContext.steadyMs();
+      apply(state, reader.exhausted(state, state.due(now, MAX_EXPIRED_PER_TICK)));
+      wakeWaiters |= state.dueCount(now) > 0;
+      state.markNotified(now);
       return true;
     }
 
-    private void apply(InFlight state, Plan plan) {
-      plan.lost.forEach(state::remove);
-      plan.deadLetters.forEach((offset, append) -> {
+    private void apply(PopQueueState state, PopPlan popPlan) {
+      popPlan.lost.forEach(state::remove);
+      popPlan.deadLetters.forEach((offset, append) -> {
         state.remove(offset);
         deadLetters.add(append);
         deadLetterBytes += append.message().size();
       });
-      state.advance(plan.cursor);
-      tally.lost += plan.lost.size();
-      tally.deadLettered += plan.deadLetters.size();
+      state.advance(popPlan.cursor);
+      counts.lost += popPlan.lost.size();
+      counts.deadLettered += popPlan.deadLetters.size();
     }
 
-    private InFlight loaded(boolean fromEnd) {
-      InFlight found = loadedOrNull();
+    private PopQueueState loaded(boolean fromEnd) {
+      PopQueueState found = loadedOrNull();
       if (found != null) {
         return found;
       }
-      OptionalLong offset = side.offsets().settled(group, queue);
-      InFlight fresh = new InFlight(offset.isPresent() ? offset.getAsLong() : beginning(fromEnd));
-      flight = fresh;
+      OptionalLong offset = readContext.offsets().findFlushed(group, queue);
+      PopQueueState fresh =
+          new PopQueueState(offset.isPresent() ? offset.getAsLong() : startOffset(fromEnd));
+      loadedState = fresh;
       writtenCursor = -1;
       writtenOffset = offset.orElse(-1);
       // Write immediately, so that a group's start offset does not depend on when its first message
@@ -351,20 +359,21 @@ final class PopQueue {
       return fresh;
     }
 
-    private @Nullable InFlight loadedOrNull() {
-      if (flight != null) {
-        return flight;
+    private @Nullable PopQueueState loadedOrNull() {
+      if (loadedState != null) {
+        return loadedState;
       }
-      Storage storage = side.storage();
+      Storage storage = readContext.storage();
       OptionalLong cursor = rows.cursor(storage.tables());
       if (cursor.isEmpty()) {
         return null;
       }
-      InFlight restored =
-          InFlight.restored(cursor.getAsLong(), rows.leases(storage.tables(), side.time()));
+      PopQueueState restored =
+          PopQueueState.restored(
+              cursor.getAsLong(), rows.leases(storage.tables(), readContext.time()));
       writtenCursor = cursor.getAsLong();
       writtenOffset = restored.committed();
-      OptionalLong offset = side.offsets().settled(group, queue);
+      OptionalLong offset = readContext.offsets().findFlushed(group, queue);
       // Both rows are written together, so a difference means that the group's offset was reset in
       // the meantime.
       if (offset.isPresent() && offset.getAsLong() != restored.committed()) {
@@ -377,18 +386,18 @@ final class PopQueue {
         restored.reset(end);
         writeNow = true;
       }
-      flight = restored;
+      loadedState = restored;
       return restored;
     }
 
-    private long beginning(boolean fromEnd) {
-      QueueBounds bounds = side.log().bounds(queue);
+    private long startOffset(boolean fromEnd) {
+      QueueBounds bounds = readContext.log().bounds(queue);
       return fromEnd && bounds.min() > 0 ? bounds.max() : bounds.min();
     }
 
     @Override
     public boolean hasRoom() {
-      InFlight state = flight;
+      PopQueueState state = loadedState;
       return state == null
           || (state.changes() + deadLetters.size() < MAX_CHANGES
               && deadLetterBytes < MAX_DEAD_LETTER_BYTES);
@@ -397,11 +406,11 @@ final class PopQueue {
     @Override
     public void write() {
       writeChanges();
-      drained = Drained.of(flight, side.steadyMs());
+      drainedHint = DrainedHint.of(loadedState, readContext.steadyMs());
     }
 
     private void writeChanges() {
-      InFlight state = flight;
+      PopQueueState state = loadedState;
       if (state == null) {
         return;
       }
@@ -413,7 +422,7 @@ final class PopQueue {
         }
         return;
       }
-      var _ = Failures.await(side.storage().write(batch(state, offset)));
+      var _ = BrokerExceptions.await(readContext.storage().write(batch(state, offset)));
       writtenCursor = state.cursor();
       writtenOffset = offset;
       writeNow = false;
@@ -421,15 +430,15 @@ final class PopQueue {
       deadLetterBytes = 0;
     }
 
-    private WriteBatch batch(InFlight state, long offset) {
+    private WriteBatch batch(PopQueueState state, long offset) {
       WriteBatch.Builder batch = WriteBatch.builder();
-      if (!tally.promised && deadLetters.isEmpty() && !writeNow) {
+      if (!counts.requiresDurability && deadLetters.isEmpty() && !writeNow) {
         batch.durability(Durability.WRITTEN);
       }
       deadLetters.forEach(batch::add);
-      for (Map.Entry<LeaseId, @Nullable Lease> change : state.takeChanges().entrySet()) {
-        Lease lease = change.getValue();
-        batch.add(lease == null ? rows.delete(change.getKey()) : rows.put(lease));
+      for (Map.Entry<LeaseId, @Nullable MessageLease> change : state.takeChanges().entrySet()) {
+        MessageLease messageLease = change.getValue();
+        batch.add(messageLease == null ? rows.delete(change.getKey()) : rows.put(messageLease));
       }
       if (state.cursor() != writtenCursor) {
         batch.add(rows.putCursor(state.cursor()));
@@ -441,50 +450,53 @@ final class PopQueue {
     }
 
     @Override
-    public void undone() {
-      parts.counters().errors.increment();
-      tally = new Tally();
-      flight = null;
-      drained = Drained.NOT;
+    public void onWriteFailed() {
+      dependencies.counters().errors.increment();
+      counts = new RoundCounts();
+      loadedState = null;
+      drainedHint = DrainedHint.NOT;
       deadLetters.clear();
       deadLetterBytes = 0;
       writeNow = false;
     }
 
     @Override
-    public void answered() {
-      tally.addTo(parts.counters());
-      if (tally.popped > 0) {
-        side.handedOut(group, queue.topic(), tally.popped, tally.poppedBytes);
+    public void onCompleted() {
+      counts.addTo(dependencies.counters());
+      if (counts.popped > 0) {
+        readContext.recordDelivery(group, queue.topic(), counts.popped, counts.poppedBytes);
       }
-      tally = new Tally();
-      InFlight state = flight;
+      counts = new RoundCounts();
+      PopQueueState state = loadedState;
       int size = state == null ? 0 : state.size();
-      parts.counters().inFlight.add(size - counted);
+      dependencies.counters().inFlight.add(size - counted);
       counted = size;
-      if (state != null && !parts.closed().getAsBoolean()) {
-        setAlarm(state);
+      if (state != null && !dependencies.closed().getAsBoolean()) {
+        scheduleExpiryCheck(state);
       }
-      if (announce) {
-        announce = false;
-        parts.available().accept(group, queue);
+      if (wakeWaiters) {
+        wakeWaiters = false;
+        dependencies.available().accept(group, queue);
       }
     }
 
-    private void setAlarm(InFlight state) {
-      OptionalLong next = state.nextEnd();
-      if (next.isPresent() && next.getAsLong() < alarmAtMs) {
-        alarmAtMs = next.getAsLong();
-        long leftMs = Math.max(0, alarmAtMs - side.steadyMs());
-        side.background().scheduler().after(leftMs, () -> mailbox.submit(this::tick));
+    private void scheduleExpiryCheck(PopQueueState state) {
+      OptionalLong next = state.nextExpiry();
+      if (next.isPresent() && next.getAsLong() < expiryCheckAtMs) {
+        expiryCheckAtMs = next.getAsLong();
+        long leftMs = Math.max(0, expiryCheckAtMs - readContext.steadyMs());
+        readContext.background().scheduler().after(leftMs, () -> executor.submit(this::tick));
       }
     }
 
     private void planLazyWrite() {
       if (!lazyPlanned) {
         lazyPlanned = true;
-        long afterMs = parts.settings().timings().offsetFlush().toMillis();
-        side.background().scheduler().after(afterMs, () -> mailbox.submit(this::writeLazily));
+        long afterMs = dependencies.settings().timings().offsetFlush().toMillis();
+        readContext
+            .background()
+            .scheduler()
+            .after(afterMs, () -> executor.submit(this::writeLazily));
       }
     }
   }

@@ -19,7 +19,19 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * Encodes the POP rows of one group in one queue. Group and topic names cannot contain the separator. <ul> <li>Table {@code pop-cursors}: the key is {@code group@topic@queue}, and the value is the cursor as int64. <li>Table {@code pop-leases}: the key is {@code group@topic@queue@} followed by 24 hexadecimal digits for pop time and generation. The value is the byte 1, the int64 time at which the messages become visible again, the attempt id in UTF-8 with an int16 length, and the int32 number of messages. Each message follows as the delta from the previous offset (the first from 0) and the number of earlier deliveries, both as varints with 7 bits per byte, least significant first. </ul>
+ * Encodes the POP rows of one group in one queue. Group and topic names cannot contain the
+ * separator.
+ *
+ * <ul>
+ *   <li>Table {@code pop-cursors}: the key is {@code group@topic@queue}, and the value is the
+ *       cursor as int64.
+ *   <li>Table {@code pop-leases}: the key is {@code group@topic@queue@} followed by 24 hexadecimal
+ *       digits for pop time and generation. The value is the byte 1, the int64 time at which the
+ *       messages become visible again, the attempt id in UTF-8 with an int16 length, and the int32
+ *       number of messages. Each message follows as the delta from the previous offset (the first
+ *       from 0) and the number of earlier deliveries, both as varints with 7 bits per byte, least
+ *       significant first.
+ * </ul>
  */
 final class PopRows {
 
@@ -37,9 +49,7 @@ final class PopRows {
     this.leasePrefix = key + "@";
   }
 
-  /**
-   * Returns the cursor, or empty if the group has never popped from the queue. Reads the store.
-   */
+  /** Returns the cursor, or empty if the group has never popped from the queue. Reads the store. */
   OptionalLong cursor(Tables tables) {
     Optional<TableRow> row = tables.get(CURSORS, cursorKey);
     return row.isEmpty()
@@ -47,20 +57,18 @@ final class PopRows {
         : OptionalLong.of(ByteReader.ofRow("a cursor", row.get().value().toArray()).int64());
   }
 
-  /**
-   * Returns all leases, with their expiry converted to the monotonic clock. Reads the store.
-   */
-  List<Lease> leases(Tables tables, TimeSource time) {
-    List<Lease> leases = new ArrayList<>();
+  /** Returns all leases, with their expiry converted to the monotonic clock. Reads the store. */
+  List<MessageLease> leases(Tables tables, TimeSource time) {
+    List<MessageLease> messageLeases = new ArrayList<>();
     for (TableRow row : TableScan.all(tables, LEASES, Bytes.utf8(leasePrefix))) {
       String digits = row.key().asUtf8().substring(leasePrefix.length());
       LeaseId id =
           new LeaseId(
               HexFormat.fromHexDigitsToLong(digits, 0, 16),
               HexFormat.fromHexDigits(digits, 16, digits.length()));
-      leases.add(decode(id, row.value().toArray(), time));
+      messageLeases.add(decode(id, row.value().toArray(), time));
     }
-    return leases;
+    return messageLeases;
   }
 
   Mutation putCursor(long cursor) {
@@ -68,17 +76,15 @@ final class PopRows {
         CURSORS, cursorKey, Bytes.wrap(new ByteWriter(Long.BYTES).int64(cursor).toArray()));
   }
 
-  Mutation put(Lease lease) {
-    return new Mutation.Put(LEASES, key(lease.id()), encode(lease));
+  Mutation put(MessageLease messageLease) {
+    return new Mutation.Put(LEASES, key(messageLease.id()), encode(messageLease));
   }
 
   Mutation delete(LeaseId id) {
     return new Mutation.Delete(LEASES, key(id));
   }
 
-  /**
-   * Returns the mutations that delete all POP rows of a group. Reads the store.
-   */
+  /** Returns the mutations that delete all POP rows of a group. Reads the store. */
   static List<Mutation> deletionsOf(Tables tables, String group) {
     List<Mutation> deletions = new ArrayList<>();
     Bytes prefix = Bytes.utf8(group + "@");
@@ -94,23 +100,27 @@ final class PopRows {
         leasePrefix + HEX.toHexDigits(id.popTimeMs()) + HEX.toHexDigits(id.generation()));
   }
 
-  static Bytes encode(Lease lease) {
-    ByteWriter out = new ByteWriter().int8(FORMAT).int64(lease.visibleAtMs());
-    out.text16(lease.attemptId()).int32(lease.attempts().size());
+  static Bytes encode(MessageLease messageLease) {
+    ByteWriter out = new ByteWriter().int8(FORMAT).int64(messageLease.visibleAtMs());
+    out.text16(messageLease.attemptId()).int32(messageLease.attempts().size());
     long before = 0;
-    for (Map.Entry<Long, Integer> entry : lease.attempts().entrySet()) {
+    for (Map.Entry<Long, Integer> entry : messageLease.attempts().entrySet()) {
       out.varint(entry.getKey() - before).varint(entry.getValue());
       before = entry.getKey();
     }
     return Bytes.wrap(out.toArray());
   }
 
-  static Lease decode(LeaseId id, byte[] value, TimeSource time) {
+  static MessageLease decode(LeaseId id, byte[] value, TimeSource time) {
     ByteReader in = ByteReader.ofRow("a lease", value);
     int format = in.uint8();
     if (format != FORMAT) {
       throw new IllegalStateException(
-          "a lease of the table " + LEASES + " has format " + format + ", but this server supports only format 1");
+          "a lease of the table "
+              + LEASES
+              + " has format "
+              + format
+              + ", but this server supports only format 1");
     }
     long visibleAtMs = in.int64();
     String attemptId = in.text16();
@@ -124,6 +134,6 @@ final class PopRows {
     // back.
     long leftMs = Math.min(visibleAtMs - time.nowMs(), Math.max(0, visibleAtMs - id.popTimeMs()));
     long endsAtMs = time.steadyMs() + leftMs;
-    return new Lease(id, visibleAtMs, endsAtMs, attemptId, attempts);
+    return new MessageLease(id, visibleAtMs, endsAtMs, attemptId, attempts);
   }
 }

@@ -1,6 +1,6 @@
 package io.escrowmq.broker.pop;
 
-import io.escrowmq.broker.runtime.Background;
+import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.ArrayDeque;
@@ -16,125 +16,116 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the POP requests that wait for messages, by topic and group, oldest first. An event (a message was appended, became visible again, or became available to an ordered request) wakes one request of each affected group. A request that leaves messages behind wakes the next request. Thread-safe; never blocks.
+ * Holds the POP requests that wait for messages, by topic and group, oldest first. An event (a
+ * message was appended, became visible again, or became available to an ordered request) wakes one
+ * request of each affected group. A request that leaves messages behind wakes the next request.
+ * Thread-safe; never blocks.
  */
 final class PopWaiters {
-  private final Background background;
+  private final BrokerRuntime brokerRuntime;
   private final int maxWaiting;
   private final BiConsumer<PendingPop, Integer> resume;
 
-  /**
-   * One entry for every topic that has ever been requested, so bounded by the number of topics.
-   */
-  private final Map<String, Waiting> topics = new ConcurrentHashMap<>();
+  /** One entry for every topic that has ever been requested, so bounded by the number of topics. */
+  private final Map<String, TopicWaiters> topics = new ConcurrentHashMap<>();
 
   private final AtomicInteger count = new AtomicInteger();
   private volatile boolean closed;
 
-  /**
-   * The waiting requests of one topic. Guarded by its own monitor.
-   */
-  private static final class Waiting {
+  /** The waiting requests of one topic. Guarded by its own monitor. */
+  private static final class TopicWaiters {
     private long events;
     private final Map<String, Queue<PendingPop>> groups = new HashMap<>();
   }
 
-  /**
-   * The result of an attempt to park a request.
-   */
-  enum Parking {
+  /** The result of an attempt to park a request. */
+  enum ParkResult {
     WAITS,
-    /**
-     * An event occurred after the queues were read, so they must be read again.
-     */
+    /** An event occurred after the queues were read, so they must be read again. */
     NEWS,
-    /**
-     * Too many requests are waiting, or the broker is closing.
-     */
+    /** Too many requests are waiting, or the broker is closing. */
     FULL
   }
 
   /**
-   * @param resume continues a request, in one queue or in any ({@link PopRequest#ANY_QUEUE}); may block
+   * @param resume continues a request, in one queue or in any ({@link PopRequest#ANY_QUEUE}); may
+   *     block
    */
-  PopWaiters(Background background, int maxWaiting, BiConsumer<PendingPop, Integer> resume) {
-    this.background = background;
+  PopWaiters(BrokerRuntime brokerRuntime, int maxWaiting, BiConsumer<PendingPop, Integer> resume) {
+    this.brokerRuntime = brokerRuntime;
     this.maxWaiting = maxWaiting;
     this.resume = resume;
   }
 
-  /**
-   * Returns the topic's event count. Must be called before the topic's queues are read.
-   */
+  /** Returns the topic's event count. Must be called before the topic's queues are read. */
   long events(String topic) {
-    Waiting waiting = topics.computeIfAbsent(topic, _ -> new Waiting());
-    synchronized (waiting) {
-      return waiting.events;
+    TopicWaiters topicWaiters = topics.computeIfAbsent(topic, _ -> new TopicWaiters());
+    synchronized (topicWaiters) {
+      return topicWaiters.events;
     }
   }
 
-  /**
-   * Parks the request, unless an event has occurred since the given event count.
-   */
-  Parking park(PendingPop pop, long seenEvents) {
+  /** Parks the request, unless an event has occurred since the given event count. */
+  ParkResult park(PendingPop pop, long seenEvents) {
     if (closed || count.incrementAndGet() > maxWaiting) {
       if (!closed) {
         count.decrementAndGet();
       }
-      return Parking.FULL;
+      return ParkResult.FULL;
     }
     PopRequest request = pop.request;
-    Waiting waiting = topics.computeIfAbsent(request.topic(), _ -> new Waiting());
-    synchronized (waiting) {
-      if (waiting.events != seenEvents) {
+    TopicWaiters topicWaiters = topics.computeIfAbsent(request.topic(), _ -> new TopicWaiters());
+    synchronized (topicWaiters) {
+      if (topicWaiters.events != seenEvents) {
         count.decrementAndGet();
-        return Parking.NEWS;
+        return ParkResult.NEWS;
       }
       pop.parkedAt = seenEvents;
       pop.park();
-      waiting.groups.computeIfAbsent(request.consumerGroup(), _ -> new ArrayDeque<>()).add(pop);
+      topicWaiters
+          .groups
+          .computeIfAbsent(request.consumerGroup(), _ -> new ArrayDeque<>())
+          .add(pop);
     }
-    pop.setAlarm(background, () -> timeOver(pop));
+    pop.scheduleTimeout(brokerRuntime, () -> onTimeout(pop));
     if (closed) {
-      timeOver(pop);
+      onTimeout(pop);
     }
-    return Parking.WAITS;
+    return ParkResult.WAITS;
   }
 
   void appended(QueueId queue) {
-    Waiting waiting = topics.get(queue.topic());
-    if (waiting == null) {
+    TopicWaiters topicWaiters = topics.get(queue.topic());
+    if (topicWaiters == null) {
       return;
     }
     List<PendingPop> woken = new ArrayList<>(1);
-    synchronized (waiting) {
-      waiting.events++;
-      for (Queue<PendingPop> pops : waiting.groups.values()) {
+    synchronized (topicWaiters) {
+      topicWaiters.events++;
+      for (Queue<PendingPop> pops : topicWaiters.groups.values()) {
         PendingPop pop = takeFor(queue, pops);
         if (pop != null) {
           woken.add(pop);
         }
       }
     }
-    woken.forEach(pop -> goOn(pop, queue.queue()));
+    woken.forEach(pop -> resumeAsync(pop, queue.queue()));
   }
 
-  /**
-   * Wakes one request of the group, because the queue may have messages for it.
-   */
+  /** Wakes one request of the group, because the queue may have messages for it. */
   void wake(String group, QueueId queue) {
-    Waiting waiting = topics.get(queue.topic());
-    if (waiting == null) {
+    TopicWaiters topicWaiters = topics.get(queue.topic());
+    if (topicWaiters == null) {
       return;
     }
     PendingPop woken;
-    synchronized (waiting) {
-      waiting.events++;
-      Queue<PendingPop> pops = waiting.groups.get(group);
+    synchronized (topicWaiters) {
+      topicWaiters.events++;
+      Queue<PendingPop> pops = topicWaiters.groups.get(group);
       woken = pops == null ? null : takeFor(queue, pops);
     }
     if (woken != null) {
-      goOn(woken, queue.queue());
+      resumeAsync(woken, queue.queue());
     }
   }
 
@@ -153,38 +144,38 @@ final class PopWaiters {
     return null;
   }
 
-  private void goOn(PendingPop pop, int queue) {
-    background.workers().execute(() -> resume.accept(pop, queue));
+  private void resumeAsync(PendingPop pop, int queue) {
+    brokerRuntime.workers().execute(() -> resume.accept(pop, queue));
   }
 
-  private void timeOver(PendingPop pop) {
+  private void onTimeout(PendingPop pop) {
     if (pop.claim()) {
       remove(pop);
-      goOn(pop, PopRequest.ANY_QUEUE);
+      resumeAsync(pop, PopRequest.ANY_QUEUE);
     }
   }
 
   private void remove(PendingPop pop) {
-    Waiting waiting = topics.get(pop.request.topic());
-    if (waiting == null) {
+    TopicWaiters topicWaiters = topics.get(pop.request.topic());
+    if (topicWaiters == null) {
       return;
     }
-    synchronized (waiting) {
-      Queue<PendingPop> pops = waiting.groups.get(pop.request.consumerGroup());
+    synchronized (topicWaiters) {
+      Queue<PendingPop> pops = topicWaiters.groups.get(pop.request.consumerGroup());
       if (pops != null && pops.remove(pop)) {
         count.decrementAndGet();
         if (pops.isEmpty()) {
-          waiting.groups.remove(pop.request.consumerGroup());
+          topicWaiters.groups.remove(pop.request.consumerGroup());
         }
       }
     }
   }
 
-  List<String> topicsWaitedFor() {
+  List<String> watchedTopics() {
     List<String> waitedFor = new ArrayList<>();
-    topics.forEach((topic, waiting) -> {
-      synchronized (waiting) {
-        if (waiting.groups.values().stream().anyMatch(pops -> !pops.isEmpty())) {
+    topics.forEach((topic, topicWaiters) -> {
+      synchronized (topicWaiters) {
+        if (topicWaiters.groups.values().stream().anyMatch(pops -> !pops.isEmpty())) {
           waitedFor.add(topic);
         }
       }
@@ -193,15 +184,16 @@ final class PopWaiters {
   }
 
   /**
-   * Returns the number of the group's requests that wait on the topic and queue; see {@code PopServices#waiting}.
+   * Returns the number of the group's requests that wait on the topic and queue; see {@code
+   * PopServices#waiting}.
    */
   int count(String group, String topic, int queue) {
-    Waiting waiting = topics.get(topic);
-    if (waiting == null) {
+    TopicWaiters topicWaiters = topics.get(topic);
+    if (topicWaiters == null) {
       return 0;
     }
-    synchronized (waiting) {
-      Queue<PendingPop> pops = waiting.groups.get(group);
+    synchronized (topicWaiters) {
+      Queue<PendingPop> pops = topicWaiters.groups.get(group);
       return pops == null
           ? 0
           : (int) pops.stream().filter(pop -> pop.request.queue() == queue).count();
@@ -221,11 +213,11 @@ final class PopWaiters {
     List<PendingPop> all = new ArrayList<>();
     topics
         .values()
-        .forEach(waiting -> {
-          synchronized (waiting) {
-            waiting.groups.values().forEach(all::addAll);
+        .forEach(topicWaiters -> {
+          synchronized (topicWaiters) {
+            topicWaiters.groups.values().forEach(all::addAll);
           }
         });
-    all.forEach(this::timeOver);
+    all.forEach(this::onTimeout);
   }
 }

@@ -1,7 +1,7 @@
 package io.escrowmq.broker.pop;
 
 import io.escrowmq.broker.filter.MessageFilter;
-import io.escrowmq.broker.pop.InFlight.Again;
+import io.escrowmq.broker.pop.PopQueueState.RedeliveryCandidate;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.storage.Message;
@@ -18,121 +18,128 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the messages for a request in one queue, without changing the queue's state. May block for I/O.
+ * Finds the messages for a request in one queue, without changing the queue's state. May block for
+ * I/O.
  */
-record QueueReader(String group, QueueId queue, ReadSide side, int maxBytes) {
+record QueueReader(String group, QueueId queue, ReadContext readContext, int maxBytes) {
 
   private static final Logger LOG = LoggerFactory.getLogger(QueueReader.class);
   private static final int FILTERED_READ_MESSAGES = 1024;
   private static final int MAX_READS = 16;
 
   /**
-   * The maximum number of in-flight messages per group and queue. At this limit, the group receives only redeliveries.
+   * The maximum number of in-flight messages per group and queue. At this limit, the group receives
+   * only redeliveries.
    */
-  static final int MOST_OUT = 20_000;
+  static final int MAX_IN_FLIGHT = 20_000;
 
-  /**
-   * The time limit of a scan. Acknowledgements for the same queue wait while the scan runs.
-   */
-  private static final long MAX_LOOKING_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  /** The time limit of a scan. Acknowledgements for the same queue wait while the scan runs. */
+  private static final long MAX_SCAN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /**
-   * The maximum size of the dead letters in one batch; the rest follow in the next batch.
-   */
+  /** The maximum size of the dead letters in one batch; the rest follow in the next batch. */
   private static final long MAX_DEAD_LETTER_BYTES = 4 * 1024 * 1024;
 
-  /**
-   * Plans the redeliveries first, then new messages. The plan must be closed if it is not used.
-   */
-  Plan plan(InFlight flight, Order order, long nowMs) {
-    Plan plan = new Plan(flight.cursor());
-    boolean whole = false;
+  /** Plans the redeliveries first, then new messages. The plan must be closed if it is not used. */
+  PopPlan plan(PopQueueState state, QueuePopRequest queuePopRequest, long nowMs) {
+    PopPlan popPlan = new PopPlan(state.cursor());
+    boolean completed = false;
     try {
-      List<Again> again =
-          order.ordered() ? flight.inOrder(nowMs, order.max()) : flight.due(nowMs, order.max());
-      readAgain(plan, again, side.maxRetries(group), order.ordered());
-      int room = Math.min(order.max() - plan.messages.size(), MOST_OUT - flight.size());
+      List<RedeliveryCandidate> redeliveryCandidate =
+          queuePopRequest.ordered()
+              ? state.inOrder(nowMs, queuePopRequest.max())
+              : state.due(nowMs, queuePopRequest.max());
+      readRedeliveries(
+          popPlan, redeliveryCandidate, readContext.maxRetries(group), queuePopRequest.ordered());
+      int room =
+          Math.min(queuePopRequest.max() - popPlan.messages.size(), MAX_IN_FLIGHT - state.size());
       // A retried ordered request receives the same messages as before, and no additional ones.
-      boolean repeats = order.ordered() && flight.isAnyOut(nowMs);
+      boolean repeats = queuePopRequest.ordered() && state.hasUnexpiredLease(nowMs);
       // A new message must also not overtake a pending redelivery that has not been examined yet.
-      boolean overtakes = order.ordered() && again.size() < flight.size();
-      if (room > 0 && !plan.stopped && !repeats && !overtakes) {
-        readNew(plan, order.filter(), room);
-        plan.unfinished = plan.messages.isEmpty() && plan.cursor < plan.end;
+      boolean overtakes = queuePopRequest.ordered() && redeliveryCandidate.size() < state.size();
+      if (room > 0 && !popPlan.stopped && !repeats && !overtakes) {
+        readNew(popPlan, queuePopRequest.filter(), room);
+        popPlan.unfinished = popPlan.messages.isEmpty() && popPlan.cursor < popPlan.end;
       } else {
-        plan.end = Math.max(plan.cursor, side.log().bounds(queue).max());
+        popPlan.end = Math.max(popPlan.cursor, readContext.log().bounds(queue).max());
       }
-      whole = true;
-      return plan;
+      completed = true;
+      return popPlan;
     } finally {
-      if (!whole) {
-        plan.close();
+      if (!completed) {
+        popPlan.close();
       }
     }
   }
 
   /**
-   * Plans dead letters for the expired messages that have exhausted their retries. The other messages are unchanged.
+   * Plans dead letters for the expired messages that have exhausted their retries. The other
+   * messages are unchanged.
    */
-  Plan exhausted(InFlight flight, List<Again> due) {
-    int maxRetries = side.maxRetries(group);
-    Plan plan = new Plan(flight.cursor());
+  PopPlan exhausted(PopQueueState state, List<RedeliveryCandidate> due) {
+    int maxRetries = readContext.maxRetries(group);
+    PopPlan popPlan = new PopPlan(state.cursor());
     try {
-      readAgain(
-          plan, due.stream().filter(it -> it.attempt() > maxRetries).toList(), maxRetries, false);
+      readRedeliveries(
+          popPlan,
+          due.stream().filter(it -> it.attempt() > maxRetries).toList(),
+          maxRetries,
+          false);
     } finally {
-      plan.close();
+      popPlan.close();
     }
-    return plan;
+    return popPlan;
   }
 
-  /**
-   * Plans the dead letter for an in-flight message that its consumer has given up.
-   */
-  Plan givenUp(InFlight flight, long offset) {
-    int attempt = flight.attemptOf(offset);
-    Plan plan = new Plan(flight.cursor());
+  /** Plans the dead letter for an in-flight message that its consumer has given up. */
+  PopPlan givenUp(PopQueueState state, long offset) {
+    int attempt = state.attemptOf(offset);
+    PopPlan popPlan = new PopPlan(state.cursor());
     try {
-      readAgain(plan, List.of(new Again(offset, attempt + 1)), attempt, false);
+      readRedeliveries(
+          popPlan, List.of(new RedeliveryCandidate(offset, attempt + 1)), attempt, false);
     } finally {
-      plan.close();
+      popPlan.close();
     }
-    if (plan.deadLetters.isEmpty() && plan.lost.isEmpty()) {
+    if (popPlan.deadLetters.isEmpty() && popPlan.lost.isEmpty()) {
       throw new BrokerException(
           ErrorCode.STORE_FULL,
           "message " + offset + " of " + queue + " cannot become a dead letter now",
           "Try again; the server's log gives the reason.");
     }
-    return plan;
+    return popPlan;
   }
 
-  private void readAgain(Plan plan, List<Again> again, int maxRetries, boolean ordered) {
-    List<Again> sorted = new ArrayList<>(again);
-    sorted.sort(Comparator.comparingLong(Again::offset));
+  private void readRedeliveries(
+      PopPlan popPlan,
+      List<RedeliveryCandidate> redeliveryCandidate,
+      int maxRetries,
+      boolean ordered) {
+    List<RedeliveryCandidate> sorted = new ArrayList<>(redeliveryCandidate);
+    sorted.sort(Comparator.comparingLong(RedeliveryCandidate::offset));
     int bytes = 0;
-    for (int from = 0; from < sorted.size() && !plan.stopped; ) {
-      int to = endOfRun(sorted, from);
+    for (int from = 0; from < sorted.size() && !popPlan.stopped; ) {
+      int to = endOfContiguousRange(sorted, from);
       int room = Math.max(1, maxBytes - bytes);
       MessageBatch batch =
-          side.log().read(queue, sorted.get(from).offset(), new ReadLimits(to - from, room));
-      plan.sources.add(batch);
+          readContext.log().read(queue, sorted.get(from).offset(), new ReadLimits(to - from, room));
+      popPlan.sources.add(batch);
       if (batch.messages().isEmpty()) {
-        plan.lost.add(sorted.get(from).offset());
+        popPlan.lost.add(sorted.get(from).offset());
         from++;
         continue;
       }
       for (Message message : batch.messages()) {
-        take(plan, message, sorted.get(from).attempt(), maxRetries, ordered);
+        take(popPlan, message, sorted.get(from).attempt(), maxRetries, ordered);
         bytes += message.size();
         from++;
       }
       if (bytes >= maxBytes) {
-        plan.stopped = true;
+        popPlan.stopped = true;
       }
     }
   }
 
-  private static int endOfRun(List<Again> sorted, int from) {
+  private static int endOfContiguousRange(List<RedeliveryCandidate> sorted, int from) {
     int to = from + 1;
     while (to < sorted.size() && sorted.get(to).offset() == sorted.get(to - 1).offset() + 1) {
       to++;
@@ -140,36 +147,39 @@ record QueueReader(String group, QueueId queue, ReadSide side, int maxBytes) {
     return to;
   }
 
-  private void take(Plan plan, Message message, int attempt, int maxRetries, boolean ordered) {
-    if (plan.stopped && ordered) {
+  private void take(
+      PopPlan popPlan, Message message, int attempt, int maxRetries, boolean ordered) {
+    if (popPlan.stopped && ordered) {
       return;
     }
     if (attempt <= maxRetries) {
-      plan.give(message, attempt);
-    } else if (!bury(plan, message, attempt)) {
-      plan.stopped |= ordered;
+      popPlan.addDelivery(message, attempt);
+    } else if (!addDeadLetter(popPlan, message, attempt)) {
+      popPlan.stopped |= ordered;
     }
   }
 
-  private boolean bury(Plan plan, Message message, int attempt) {
+  private boolean addDeadLetter(PopPlan popPlan, Message message, int attempt) {
     long bytes =
-        plan.deadLetters.values().stream().mapToLong(it -> it.message().size()).sum()
+        popPlan.deadLetters.values().stream().mapToLong(it -> it.message().size()).sum()
             + message.size();
-    if (!plan.deadLetters.isEmpty() && bytes > MAX_DEAD_LETTER_BYTES) {
+    if (!popPlan.deadLetters.isEmpty() && bytes > MAX_DEAD_LETTER_BYTES) {
       return false;
     }
-    if (side.storage().maintenance().health().state() == StorageHealth.State.FULL) {
+    if (readContext.storage().maintenance().health().state() == StorageHealth.State.FULL) {
       // A full store would reject the whole batch because of the dead letter, including the
       // request's other changes.
       return false;
     }
     try {
       Message last = message.withReconsumeTimes(message.reconsumeTimes() + attempt - 1);
-      plan.deadLetters.put(message.queueOffset(), side.redelivery().deadLetterOf(group, last));
+      popPlan.deadLetters.put(
+          message.queueOffset(), readContext.redelivery().deadLetterOf(group, last));
       return true;
     } catch (BrokerException e) {
       LOG.warn(
-          "message {} of {} cannot become a dead letter of group {}: {}. It stays in its" + " queue until this succeeds",
+          "message {} of {} cannot become a dead letter of group {}: {}. It stays in its"
+              + " queue until this succeeds",
           message.queueOffset(),
           queue,
           group,
@@ -178,45 +188,47 @@ record QueueReader(String group, QueueId queue, ReadSide side, int maxBytes) {
     }
   }
 
-  private void readNew(Plan plan, MessageFilter filter, int room) {
-    long stopNanos = side.time().nanos() + MAX_LOOKING_NANOS;
+  private void readNew(PopPlan popPlan, MessageFilter filter, int room) {
+    long stopNanos = readContext.time().nanos() + MAX_SCAN_NANOS;
     int left = room;
-    for (int reads = 0; left > 0 && (reads == 0 || mayGoOn(reads, stopNanos)); reads++) {
-      int wanted = filter.wantsAll() ? left : FILTERED_READ_MESSAGES;
-      MessageBatch batch = side.log().read(queue, plan.cursor, new ReadLimits(wanted, maxBytes));
-      plan.sources.add(batch);
+    for (int reads = 0; left > 0 && (reads == 0 || mayContinue(reads, stopNanos)); reads++) {
+      int wanted = filter.matchesAll() ? left : FILTERED_READ_MESSAGES;
+      MessageBatch batch =
+          readContext.log().read(queue, popPlan.cursor, new ReadLimits(wanted, maxBytes));
+      popPlan.sources.add(batch);
       QueueBounds bounds = batch.bounds();
-      plan.end = Math.max(bounds.max(), plan.cursor);
-      if (plan.cursor < bounds.min()) {
-        plan.cursor = bounds.min();
+      popPlan.end = Math.max(bounds.max(), popPlan.cursor);
+      if (popPlan.cursor < bounds.min()) {
+        popPlan.cursor = bounds.min();
         continue;
       }
       if (batch.messages().isEmpty()) {
         return;
       }
-      int before = plan.messages.size();
-      look(plan, filter, batch.messages(), left);
-      left -= plan.messages.size() - before;
+      int before = popPlan.messages.size();
+      applyFilter(popPlan, filter, batch.messages(), left);
+      left -= popPlan.messages.size() - before;
       // Return the messages found so far instead of keeping the consumer waiting.
-      if (!plan.messages.isEmpty()) {
+      if (!popPlan.messages.isEmpty()) {
         return;
       }
     }
   }
 
-  private boolean mayGoOn(int reads, long stopNanos) {
-    return reads < MAX_READS && side.time().nanos() - stopNanos < 0;
+  private boolean mayContinue(int reads, long stopNanos) {
+    return reads < MAX_READS && readContext.time().nanos() - stopNanos < 0;
   }
 
-  private static void look(Plan plan, MessageFilter filter, List<Message> messages, int room) {
+  private static void applyFilter(
+      PopPlan popPlan, MessageFilter filter, List<Message> messages, int room) {
     int left = room;
     for (Message message : messages) {
       if (left == 0) {
         return;
       }
-      plan.cursor = message.queueOffset() + 1;
+      popPlan.cursor = message.queueOffset() + 1;
       if (filter.matches(message)) {
-        plan.give(message, 0);
+        popPlan.addDelivery(message, 0);
         left--;
       }
     }

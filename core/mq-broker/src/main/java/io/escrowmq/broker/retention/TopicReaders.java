@@ -1,6 +1,6 @@
 package io.escrowmq.broker.retention;
 
-import io.escrowmq.broker.members.Groups;
+import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.GroupConfig;
@@ -16,7 +16,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * A snapshot of the groups that read each topic, and of their offsets. A group reads a topic if it has an offset there or a member that subscribes to it. A group without an offset in a queue counts as having read nothing there. The offsets of broadcasting members are known only to those members.
+ * A snapshot of the groups that read each topic, and of their offsets. A group reads a topic if it
+ * has an offset there or a member that subscribes to it. A group without an offset in a queue
+ * counts as having read nothing there. The offsets of broadcasting members are known only to those
+ * members.
  */
 final class TopicReaders {
 
@@ -26,10 +29,9 @@ final class TopicReaders {
 
   private TopicReaders() {}
 
-  /**
-   * Takes a snapshot for the given topics. Blocks.
-   */
-  static TopicReaders of(Set<String> topics, Groups.Registry registry, OffsetTable offsets) {
+  /** Takes a snapshot for the given topics. Blocks. */
+  static TopicReaders of(
+      Set<String> topics, MembershipService.Registry registry, OffsetTable offsets) {
     TopicReaders readers = new TopicReaders();
     Map<String, Map<QueueId, Long>> all = offsets.all();
     for (GroupConfig group : registry.table().list()) {
@@ -41,11 +43,11 @@ final class TopicReaders {
             }
           });
       for (GroupDirectory.Consumer member : registry.consumers().all(name)) {
-        for (Subscription wanted : member.membership().subscriptions()) {
+        for (Subscription subscription : member.membership().subscriptions()) {
           if (member.membership().model() == Heartbeat.MessageModel.BROADCASTING) {
-            readers.broadcast.add(wanted.topic());
-          } else if (topics.contains(wanted.topic())) {
-            readers.offsets(wanted.topic(), name);
+            readers.broadcast.add(subscription.topic());
+          } else if (topics.contains(subscription.topic())) {
+            readers.offsets(subscription.topic(), name);
           }
         }
       }
@@ -57,21 +59,21 @@ final class TopicReaders {
   }
 
   /**
-   * Returns the offsets of each group that reads the topic. Queues in which a group has no offset are absent.
+   * Returns the offsets of each group that reads the topic. Queues in which a group has no offset
+   * are absent.
    */
   Map<String, Map<QueueId, Long>> of(String topic) {
     return byTopic.getOrDefault(topic, Map.of());
   }
 
-  /**
-   * Whether the topic has a broadcasting consumer, whose offsets the broker does not know.
-   */
+  /** Whether the topic has a broadcasting consumer, whose offsets the broker does not know. */
   boolean isBroadcast(String topic) {
     return broadcast.contains(topic);
   }
 
   /**
-   * Returns the offset up to which all groups have read, or empty if the queue has no readers or the offset is unknown.
+   * Returns the offset up to which all groups have read, or empty if the queue has no readers or
+   * the offset is unknown.
    */
   OptionalLong readUntil(QueueId queue) {
     if (isBroadcast(queue.topic())) {

@@ -1,8 +1,8 @@
 package io.escrowmq.broker.retention;
 
-import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.topics.TopicAttributes;
-import io.escrowmq.broker.topics.Topics;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
@@ -17,14 +17,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Deletes expired messages of topics whose retention is shorter than the store's. A topic's retention cannot be longer, because the store deletes without regard to topics. Blocks.
+ * Deletes expired messages of topics whose retention is shorter than the store's. A topic's
+ * retention cannot be longer, because the store deletes without regard to topics. Blocks.
  */
 public record TopicRetention(
-    Storage storage, Topics topics, RetentionClock clock, QueueReaders readers) {
+    Storage storage, TopicManager topics, RetentionClock clock, QueueReaders readers) {
 
-  /**
-   * Runs one retention pass.
-   */
+  /** Runs one retention pass. */
   public void run() {
     for (TopicConfig topic : topics.list()) {
       Optional<Duration> kept = TopicAttributes.reserveTime(topic);
@@ -50,7 +49,7 @@ public record TopicRetention(
       }
     }
     if (!gone.isEmpty()) {
-      Failures.await(storage.write(batch.build()));
+      BrokerExceptions.await(storage.write(batch.build()));
       readers.forgotten(gone);
     }
   }

@@ -1,5 +1,7 @@
 /**
- * Retention of unread messages: tells retention how far consumers have read, and records the messages that were deleted unread. Start at {@link io.escrowmq.broker.retention.UnreadMessages}.
+ * Retention of unread messages: tells retention how far consumers have read, and records the
+ * messages that were deleted unread. Start at {@link
+ * io.escrowmq.broker.retention.UnreadMessageTracker}.
  */
 @NullMarked
 package io.escrowmq.broker.retention;

@@ -5,13 +5,12 @@ import io.escrowmq.spi.protocol.Flow.Window;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/**
- * Counts one stream of messages and keeps periodic samples of the counts. Thread-safe.
- */
+/** Counts one stream of messages and keeps periodic samples of the counts. Thread-safe. */
 final class FlowMeter {
 
   /**
-   * Samples are taken every 10 s. The hour window keeps every 60th sample, and the day window every 360th.
+   * Samples are taken every 10 s. The hour window keeps every 60th sample, and the day window every
+   * 360th.
    */
   private static final int TICKS_PER_MINUTE_SAMPLE = 1;
 
@@ -21,9 +20,9 @@ final class FlowMeter {
 
   private final LongAdder messages = new LongAdder();
   private final LongAdder bytes = new LongAdder();
-  private final Past minute = new Past(TICKS_PER_MINUTE_SAMPLE, 6);
-  private final Past hour = new Past(TICKS_PER_HOUR_SAMPLE, 6);
-  private final Past day = new Past(TICKS_PER_DAY_SAMPLE, 24);
+  private final SampleRing minute = new SampleRing(TICKS_PER_MINUTE_SAMPLE, 6);
+  private final SampleRing hour = new SampleRing(TICKS_PER_HOUR_SAMPLE, 6);
+  private final SampleRing day = new SampleRing(TICKS_PER_DAY_SAMPLE, 24);
 
   FlowMeter(long nowNanos) {
     sample(0, nowNanos);
@@ -52,10 +51,8 @@ final class FlowMeter {
         minute.until(nowNanos, m, b), hour.until(nowNanos, m, b), day.until(nowNanos, m, b));
   }
 
-  /**
-   * A ring buffer of the newest samples of one window.
-   */
-  private static final class Past {
+  /** A ring buffer of the newest samples of one window. */
+  private static final class SampleRing {
     private final int everyTicks;
     private final long[] atNanos;
     private final long[] messages;
@@ -63,7 +60,7 @@ final class FlowMeter {
     private int count;
     private int next;
 
-    Past(int everyTicks, int size) {
+    SampleRing(int everyTicks, int size) {
       this.everyTicks = everyTicks;
       this.atNanos = new long[size];
       this.messages = new long[size];

@@ -9,14 +9,13 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The traffic meters of all topics and groups. A stream that has been idle for a day is removed. While there are {@link #MOST} streams, new streams are not counted. Thread-safe.
+ * The traffic meters of all topics and groups. A stream that has been idle for a day is removed.
+ * While there are {@link #MAX_METERS} streams, new streams are not counted. Thread-safe.
  */
 public final class FlowMeters implements Flow {
 
-  /**
-   * The maximum number of meters. Each takes about 1 KB.
-   */
-  public static final int MOST = 20_000;
+  /** The maximum number of meters. Each takes about 1 KB. */
+  public static final int MAX_METERS = 20_000;
 
   private record Stream(Kind kind, String topic, String group) {}
 
@@ -26,16 +25,16 @@ public final class FlowMeters implements Flow {
   final LongAdder pulledBytes = new LongAdder();
 
   private final TimeSource time;
-  private final AcknowledgeTimes acknowledged;
+  private final AckLatencyHistogram acknowledged;
   private final Map<Stream, FlowMeter> meters = new ConcurrentHashMap<>();
   private long tick;
 
   public FlowMeters(TimeSource time) {
     this.time = time;
-    this.acknowledged = new AcknowledgeTimes(time);
+    this.acknowledged = new AckLatencyHistogram(time);
   }
 
-  public AcknowledgeTimes acknowledged() {
+  public AckLatencyHistogram acknowledged() {
     return acknowledged;
   }
 
@@ -66,14 +65,12 @@ public final class FlowMeters implements Flow {
   }
 
   private @Nullable FlowMeter begin(Stream stream) {
-    return meters.size() >= MOST
+    return meters.size() >= MAX_METERS
         ? null
         : meters.computeIfAbsent(stream, _ -> new FlowMeter(time.nanos()));
   }
 
-  /**
-   * Samples all meters. Must be called every {@link Rates#SAMPLE_MS}.
-   */
+  /** Samples all meters. Must be called every {@link CounterRates#SAMPLE_MS}. */
   public synchronized void sample() {
     tick++;
     long nowNanos = time.nanos();

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /** Reads a whole table page by page. */
 public final class TableScan {
 
-  private static final int PAGE = 1000;
+  private static final int PAGE_SIZE = 1000;
 
   private TableScan() {}
 
@@ -19,7 +19,7 @@ public final class TableScan {
   }
 
   public static List<TableRow> all(Tables tables, String table, Bytes prefix) {
-    return pages(tables, table, prefix, Optional.empty(), PAGE).flatMap(List::stream).toList();
+    return pages(tables, table, prefix, Optional.empty(), PAGE_SIZE).flatMap(List::stream).toList();
   }
 
   /** Returns the non-empty pages of rows after a key. Later pages are read on demand. */

@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The scheduler of a running broker: one platform thread that sleeps until the next task. */
-public final class ThreadScheduler implements Scheduler {
+public final class ThreadScheduler implements DelayScheduler {
 
   private static final Logger LOG = LoggerFactory.getLogger(ThreadScheduler.class);
   private static final Registration NOTHING = () -> {};

@@ -7,7 +7,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A long-polling request, which completes immediately, when a message arrives, or at its deadline. Only the thread that wins {@link #claim} may process it.
+ * A long-polling request, which completes immediately, when a message arrives, or at its deadline.
+ * Only the thread that wins {@link #claim} may process it.
  */
 public abstract class WaitingRequest<A> {
   private static final long NANOS_PER_MS = 1_000_000;
@@ -15,8 +16,8 @@ public abstract class WaitingRequest<A> {
   private final CompletableFuture<A> answer = new CompletableFuture<>();
   private final AtomicBoolean parked = new AtomicBoolean();
   private final long deadlineNanos;
-  private volatile Registration alarm = () -> {};
-  private volatile boolean alarmSet;
+  private volatile Registration timer = () -> {};
+  private volatile boolean timerScheduled;
 
   protected WaitingRequest(long deadlineNanos) {
     this.deadlineNanos = deadlineNanos;
@@ -29,45 +30,38 @@ public abstract class WaitingRequest<A> {
   /**
    * Returns the time remaining until the deadline, which is 0 or less once the deadline has passed.
    */
-  public final long leftNanos(TimeSource time) {
+  public final long remainingNanos(TimeSource time) {
     return deadlineNanos - time.nanos();
   }
 
-  /**
-   * Makes the request available to {@link #claim}.
-   */
+  /** Makes the request available to {@link #claim}. */
   public final void park() {
     parked.set(true);
   }
 
-  /**
-   * Returns true to exactly one caller, which may then process the request.
-   */
+  /** Returns true to exactly one caller, which may then process the request. */
   public final boolean claim() {
     return parked.compareAndSet(true, false);
   }
 
-  /**
-   * Schedules the action for the deadline, unless an action is already scheduled.
-   */
-  public final void setAlarm(Background background, Runnable timeOver) {
-    if (!alarmSet) {
-      alarmSet = true;
-      long leftNanos = Math.max(0, leftNanos(background.time()));
-      alarm = background.scheduler().after(Math.ceilDiv(leftNanos, NANOS_PER_MS), timeOver);
+  /** Schedules the action for the deadline, unless an action is already scheduled. */
+  public final void scheduleTimeout(BrokerRuntime brokerRuntime, Runnable onTimeout) {
+    if (!timerScheduled) {
+      timerScheduled = true;
+      long remainingNanos = Math.max(0, remainingNanos(brokerRuntime.time()));
+      timer =
+          brokerRuntime.scheduler().after(Math.ceilDiv(remainingNanos, NANOS_PER_MS), onTimeout);
     }
   }
 
-  /**
-   * Completes the request. Returns false if it was already completed.
-   */
+  /** Completes the request. Returns false if it was already completed. */
   protected final boolean end(A result) {
-    alarm.close();
+    timer.close();
     return answer.complete(result);
   }
 
   public void failed(Throwable failure) {
-    alarm.close();
-    answer.completeExceptionally(Failures.of(failure));
+    timer.close();
+    answer.completeExceptionally(BrokerExceptions.of(failure));
   }
 }

@@ -1,10 +1,10 @@
 package io.escrowmq.broker.sagas;
 
-import io.escrowmq.broker.runtime.Failures;
-import io.escrowmq.saga.coordinator.Letters;
-import io.escrowmq.saga.coordinator.Payloads;
-import io.escrowmq.saga.coordinator.Saga;
-import io.escrowmq.saga.coordinator.Turn;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.saga.coordinator.PayloadStore;
+import io.escrowmq.saga.coordinator.SagaInstance;
+import io.escrowmq.saga.coordinator.SagaMessages;
+import io.escrowmq.saga.coordinator.SagaStateMachine;
 import io.escrowmq.spi.protocol.sagas.SagaEntry;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
 import io.escrowmq.spi.storage.Bytes;
@@ -23,74 +23,71 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saga state transitions that are written in one batch together with the engine's read offset, so that each takes effect exactly once, even after a crash. Used by one thread.
+ * Saga state transitions that are written in one batch together with the engine's read offset, so
+ * that each takes effect exactly once, even after a crash. Used by one thread.
  */
-final class SagaBatch implements Payloads {
+final class SagaBatch implements PayloadStore {
   private static final Logger LOG = LoggerFactory.getLogger(SagaBatch.class);
 
   /**
-   * The size at which a batch counts as full. One more transition adds at most 100 mutations and 14 MiB.
+   * The size at which a batch counts as full. One more transition adds at most 100 mutations and 14
+   * MiB.
    */
-  private static final int ENOUGH_MUTATIONS = 2_000;
+  private static final int FULL_BATCH_MUTATIONS = 2_000;
 
-  private static final int ENOUGH_BYTES = 1 << 20;
+  private static final int FULL_BATCH_BYTES = 1 << 20;
+
+  /** The saga's row, and the deletion and insertion of its list entry. */
+  private static final int MUTATIONS_PER_SAGA = 3;
+
+  private static final int MAX_SAGAS = 256;
 
   /**
-   * The saga's row, and the deletion and insertion of its list entry.
-   */
-  private static final int MUTATIONS_OF_A_SAGA = 3;
-
-  private static final int MOST_SAGAS = 256;
-
-  /**
-   * The time used for all transitions of the batch, so that a backward clock step cannot undo the time at which a timer was found to be due.
+   * The time used for all transitions of the batch, so that a backward clock step cannot undo the
+   * time at which a timer was found to be due.
    */
   final long nowMs;
 
-  private final SagaEngine.World world;
+  private final SagaEngine.Dependencies dependencies;
   private final SagaCache cache;
-  private final SagaFigures figures;
+  private final SagaMetrics metrics;
   private final List<Mutation> mutations = new ArrayList<>();
-  private final Map<String, Touched> sagas = new LinkedHashMap<>();
+  private final Map<String, LoadedSaga> sagas = new LinkedHashMap<>();
   private final Map<String, String> payloads = new HashMap<>();
   private final Map<SagaStatus, Long> counts = new EnumMap<>(SagaStatus.class);
-  private final List<Runnable> afterwards = new ArrayList<>();
+  private final List<Runnable> afterCommit = new ArrayList<>();
   private long offset;
   private long bytes;
 
-  /**
-   * A saga, and its current list entry in the store. A new saga has no entry.
-   */
-  private static final class Touched {
-    private final Saga saga;
+  /** A saga, and its current list entry in the store. A new saga has no entry. */
+  private static final class LoadedSaga {
+    private final SagaInstance sagaInstance;
     private final @Nullable SagaStatus status;
     private final Bytes listKey;
     private boolean changed;
 
-    Touched(Saga saga, boolean isNew) {
-      this.saga = saga;
-      this.status = isNew ? null : saga.status();
-      this.listKey = isNew ? Bytes.EMPTY : SagaTables.listKey(saga);
+    LoadedSaga(SagaInstance sagaInstance, boolean isNew) {
+      this.sagaInstance = sagaInstance;
+      this.status = isNew ? null : sagaInstance.status();
+      this.listKey = isNew ? Bytes.EMPTY : SagaTables.listKey(sagaInstance);
     }
   }
 
-  SagaBatch(SagaEngine.World world, SagaCache cache, SagaFigures figures) {
-    this.world = world;
-    this.nowMs = world.background().time().nowMs();
+  SagaBatch(SagaEngine.Dependencies dependencies, SagaCache cache, SagaMetrics metrics) {
+    this.dependencies = dependencies;
+    this.nowMs = dependencies.background().time().nowMs();
     this.cache = cache;
-    this.figures = figures;
-    this.offset = figures.progress.offset();
-    counts.putAll(figures.progress.counts());
+    this.metrics = metrics;
+    this.offset = metrics.progress.offset();
+    counts.putAll(metrics.progress.counts());
   }
 
-  /**
-   * Returns the saga as modified by the batch's transitions so far.
-   */
-  Optional<Saga> saga(String id) {
+  /** Returns the saga as modified by the batch's transitions so far. */
+  Optional<SagaInstance> saga(String id) {
     if (!sagas.containsKey(id)) {
-      cache.take(id).ifPresent(saga -> sagas.put(id, new Touched(saga, false)));
+      cache.take(id).ifPresent(sagaInstance -> sagas.put(id, new LoadedSaga(sagaInstance, false)));
     }
-    return Optional.ofNullable(sagas.get(id)).map(it -> it.saga);
+    return Optional.ofNullable(sagas.get(id)).map(it -> it.sagaInstance);
   }
 
   @Override
@@ -98,13 +95,14 @@ final class SagaBatch implements Payloads {
     return Optional.ofNullable(payloads.get(key)).or(() -> cache.find(key));
   }
 
-  Turn turn(Saga saga) {
-    return new Turn(saga, this, nowMs);
+  SagaStateMachine stateMachine(SagaInstance sagaInstance) {
+    return new SagaStateMachine(sagaInstance, this, nowMs);
   }
 
-  void add(Turn.Effects effects) {
-    Saga saga = effects.saga();
-    sagas.computeIfAbsent(saga.id(), _ -> new Touched(saga, true)).changed |= effects.changed();
+  void add(SagaStateMachine.Effects effects) {
+    SagaInstance sagaInstance = effects.saga();
+    sagas.computeIfAbsent(sagaInstance.id(), _ -> new LoadedSaga(sagaInstance, true)).changed |=
+        effects.changed();
     effects
         .payloads()
         .forEach((key, json) -> {
@@ -113,51 +111,51 @@ final class SagaBatch implements Payloads {
           bytes += value.size();
           add(new Mutation.Put(SagaTables.PAYLOADS, Bytes.utf8(key), value));
         });
-    for (Letters.Letter letter : effects.letters()) {
-      Mutation.Append append = world.mail().append(letter);
+    for (SagaMessages.OutgoingMessage message : effects.messages()) {
+      Mutation.Append append = dependencies.messageEncoder().append(message);
       int size = append.message().size();
       bytes += size;
       add(append);
-      afterwards.add(() -> world.counters().sent(letter.topic(), 1, size));
+      afterCommit.add(() -> dependencies.counters().sent(message.topic(), 1, size));
     }
-    if (effects.timerAtMs() != Saga.NEVER) {
-      afterwards.add(
-          () -> figures.nextTimerMs = Math.min(figures.nextTimerMs, effects.timerAtMs()));
+    if (effects.timerAtMs() != SagaInstance.NEVER) {
+      afterCommit.add(
+          () -> metrics.nextTimerMs = Math.min(metrics.nextTimerMs, effects.timerAtMs()));
       add(
           new Mutation.Put(
-              SagaTables.TIMERS, SagaTables.timerKey(effects.timerAtMs(), saga.id()), Bytes.EMPTY));
+              SagaTables.TIMERS,
+              SagaTables.timerKey(effects.timerAtMs(), sagaInstance.id()),
+              Bytes.EMPTY));
     }
-    bytes += saga.mostRowBytes();
-    effects.conflicts().forEach(what -> conflict(saga.entry(), what));
-    afterwards.add(() -> figures.stepFailures.add(effects.failures()));
+    bytes += sagaInstance.maxRowBytes();
+    effects.conflicts().forEach(conflict -> conflict(sagaInstance.entry(), conflict));
+    afterCommit.add(() -> metrics.stepFailures.add(effects.failures()));
   }
 
   void add(Mutation mutation) {
     mutations.add(mutation);
   }
 
-  private void conflict(SagaEntry saga, String what) {
+  private void conflict(SagaEntry saga, String conflict) {
     add(
-        world
+        dependencies
             .audit()
             .record(
                 "saga.conflict",
                 saga.id(),
                 Map.of(),
-                Map.of("saga", saga.saga(), "key", saga.key(), "conflict", what)));
-    afterwards.add(() -> {
-      figures.conflicts.increment();
-      LOG.warn("saga {} ({}) has a conflict: {}", saga.id(), saga.saga(), what);
+                Map.of("saga", saga.saga(), "key", saga.key(), "conflict", conflict)));
+    afterCommit.add(() -> {
+      metrics.conflicts.increment();
+      LOG.warn("saga {} ({}) has a conflict: {}", saga.id(), saga.saga(), conflict);
     });
   }
 
-  /**
-   * Deletes all rows of a saga that has ended.
-   */
-  void forget(SagaStatus status, SagaTables.Dated line) {
+  /** Deletes all rows of a saga that has ended. */
+  void delete(SagaStatus status, SagaTables.TimedEntry line) {
     cache
         .take(line.id())
-        .map(Payloads::keysOf)
+        .map(PayloadStore::keysOf)
         .orElse(List.of())
         .forEach(key -> add(new Mutation.Delete(SagaTables.PAYLOADS, Bytes.utf8(key))));
     add(new Mutation.Delete(SagaTables.SAGAS, Bytes.utf8(line.id())));
@@ -165,56 +163,55 @@ final class SagaBatch implements Payloads {
     counts.merge(status, -1L, Long::sum);
   }
 
-  /**
-   * Marks the events before this offset as processed.
-   */
+  /** Marks the events before this offset as processed. */
   void readUntil(long nextOffset) {
     offset = nextOffset;
   }
 
-  /**
-   * Registers a task to run once the batch is durable.
-   */
-  void afterwards(Runnable task) {
-    afterwards.add(task);
+  /** Registers a task to run once the batch is durable. */
+  void afterCommit(Runnable task) {
+    afterCommit.add(task);
   }
 
   boolean isFull() {
-    return mutations.size() + MUTATIONS_OF_A_SAGA * sagas.size() >= ENOUGH_MUTATIONS
-        || bytes >= ENOUGH_BYTES
-        || sagas.size() >= MOST_SAGAS;
+    return mutations.size() + MUTATIONS_PER_SAGA * sagas.size() >= FULL_BATCH_MUTATIONS
+        || bytes >= FULL_BATCH_BYTES
+        || sagas.size() >= MAX_SAGAS;
   }
 
   /**
-   * Writes the batch and waits. The write is durable regardless of the store's setting, because a service must not act on a command that a power failure could undo.
+   * Writes the batch and waits. The write is durable regardless of the store's setting, because a
+   * service must not act on a command that a power failure could undo.
    */
   void write() {
     sagas.values().stream().filter(it -> it.changed).forEach(this::put);
-    payloads.forEach((key, json) -> afterwards.add(() -> cache.written(key, json)));
+    payloads.forEach((key, json) -> afterCommit.add(() -> cache.written(key, json)));
     SagaTables.Progress progress = new SagaTables.Progress(offset, counts);
     add(SagaTables.put(progress));
     WriteBatch batch = new WriteBatch(mutations, Optional.of(Durability.DURABLE));
-    var _ = Failures.await(world.gate().during(() -> world.storage().write(batch)));
-    figures.progress = progress;
-    afterwards.forEach(Runnable::run);
+    var _ =
+        BrokerExceptions.await(
+            dependencies.gate().track(() -> dependencies.storage().write(batch)));
+    metrics.progress = progress;
+    afterCommit.forEach(Runnable::run);
   }
 
-  private void put(Touched touched) {
-    Saga saga = touched.saga;
-    Mutation.Put row = SagaTables.put(saga);
+  private void put(LoadedSaga loadedSaga) {
+    SagaInstance sagaInstance = loadedSaga.sagaInstance;
+    Mutation.Put row = SagaTables.put(sagaInstance);
     add(row);
-    afterwards.add(() -> cache.written(saga, row.value().size()));
-    SagaStatus before = touched.status;
-    SagaStatus status = saga.status();
+    afterCommit.add(() -> cache.written(sagaInstance, row.value().size()));
+    SagaStatus before = loadedSaga.status;
+    SagaStatus status = sagaInstance.status();
     if (before == status) {
       return;
     }
     if (before != null) {
-      add(new Mutation.Delete(SagaTables.LIST, touched.listKey));
+      add(new Mutation.Delete(SagaTables.LIST, loadedSaga.listKey));
       counts.merge(before, -1L, Long::sum);
     }
-    add(new Mutation.Put(SagaTables.LIST, SagaTables.listKey(saga), Bytes.EMPTY));
+    add(new Mutation.Put(SagaTables.LIST, SagaTables.listKey(sagaInstance), Bytes.EMPTY));
     counts.merge(status, 1L, Long::sum);
-    afterwards.add(() -> figures.became(saga, before == null));
+    afterCommit.add(() -> metrics.onStatusChanged(sagaInstance, before == null));
   }
 }

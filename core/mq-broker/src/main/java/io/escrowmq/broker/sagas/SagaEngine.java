@@ -1,17 +1,17 @@
 package io.escrowmq.broker.sagas;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
-import io.escrowmq.broker.runtime.Background;
-import io.escrowmq.broker.runtime.ClockWatch;
-import io.escrowmq.broker.runtime.Counters;
-import io.escrowmq.broker.runtime.Failures;
-import io.escrowmq.broker.runtime.Gate;
-import io.escrowmq.broker.topics.Topics;
-import io.escrowmq.saga.coordinator.Digests;
-import io.escrowmq.saga.coordinator.Event;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
+import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.ClockMonitor;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.saga.coordinator.EventReader;
-import io.escrowmq.saga.coordinator.Saga;
-import io.escrowmq.saga.coordinator.Turn;
+import io.escrowmq.saga.coordinator.SagaDigests;
+import io.escrowmq.saga.coordinator.SagaEvent;
+import io.escrowmq.saga.coordinator.SagaInstance;
+import io.escrowmq.saga.coordinator.SagaStateMachine;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
@@ -41,143 +41,135 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes sagas. The engine is the only reader of {@link SagaDesk#TOPIC} and the only writer of saga rows, and writes one batch at a time. All of its state is also in the store, so startup reads one row regardless of the number of open sagas. The engine is idle until the first saga arrives. Thread-safe.
+ * Executes sagas. The engine is the only reader of {@link SagaDesk#TOPIC} and the only writer of
+ * saga rows, and writes one batch at a time. All of its state is also in the store, so startup
+ * reads one row regardless of the number of open sagas. The engine is idle until the first saga
+ * arrives. Thread-safe.
  */
 public final class SagaEngine implements AutoCloseable {
-  /**
-   * How long a saga is retained after it ends.
-   */
-  public static final Duration KEPT = Duration.ofDays(7);
+  /** How long a saga is retained after it ends. */
+  public static final Duration RETENTION = Duration.ofDays(7);
 
   private static final Logger LOG = LoggerFactory.getLogger(SagaEngine.class);
-  private static final ReadLimits EVENTS_AT_ONCE = new ReadLimits(256, 1 << 20);
-  private static final int ROWS_AT_ONCE = 256;
-  private static final long LOOK_MS = 250;
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final ReadLimits EVENT_READ_LIMITS = new ReadLimits(256, 1 << 20);
+  private static final int MAX_ROWS_PER_SCAN = 256;
+  private static final long POLL_INTERVAL_MS = 250;
+  private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(10);
 
-  private final World world;
+  private final Dependencies dependencies;
   private final SagaTables tables;
   private final SagaCache cache;
-  private final SagaFigures figures = new SagaFigures();
+  private final SagaMetrics metrics = new SagaMetrics();
 
   /**
-   * Held while a batch is built and written. The lock is fair, so that operators need not wait until all events are processed.
+   * Held while a batch is built and written. The lock is fair, so that operators need not wait
+   * until all events are processed.
    */
-  private final ReentrantLock writing = new ReentrantLock(true);
+  private final ReentrantLock writeLock = new ReentrantLock(true);
 
   /**
-   * The number of {@link #wake} calls that have not been handled. A run is in progress while it is positive.
+   * The number of {@link #wake} calls that have not been handled. A run is in progress while it is
+   * positive.
    */
   private final AtomicInteger wakes = new AtomicInteger();
 
-  private final AtomicBoolean looking = new AtomicBoolean();
+  private final AtomicBoolean polling = new AtomicBoolean();
 
-  /**
-   * Null until the in-memory state is known to match the store, and again after a failure.
-   */
+  /** Null until the in-memory state is known to match the store, and again after a failure. */
   private @Nullable String secret;
 
-  private volatile boolean troubled;
+  private volatile boolean failing;
   private volatile boolean closed;
 
-  /**
-   * The components that the engine uses.
-   */
-  public record World(
+  /** The components that the engine uses. */
+  public record Dependencies(
       Storage storage,
-      Background background,
-      Gate gate,
-      SagaMail mail,
+      BrokerRuntime background,
+      BrokerAdmissionControl gate,
+      SagaMessageEncoder messageEncoder,
       StoredAuditLog audit,
-      Counters counters,
-      ClockWatch clock) {}
+      BrokerCounters counters,
+      ClockMonitor clock) {}
 
-  public SagaEngine(World world) {
-    this.world = world;
-    this.tables = new SagaTables(world.storage().tables());
+  public SagaEngine(Dependencies dependencies) {
+    this.dependencies = dependencies;
+    this.tables = new SagaTables(dependencies.storage().tables());
     this.cache = new SagaCache(tables);
   }
 
-  /**
-   * Resumes from the progress in the store. Blocks to read one row.
-   */
+  /** Resumes from the progress in the store. Blocks to read one row. */
   public void start() {
     if (isUsed()) {
-      figures.progress = tables.progress();
-      keepLooking();
-    } else if (!world.mail().topics().isOfSagas(SagaDesk.TOPIC)) {
+      metrics.progress = tables.progress();
+      startPolling();
+    } else if (!dependencies.messageEncoder().topics().isSagaTopic(SagaDesk.TOPIC)) {
       LOG.warn(
-          "sagas are disabled because an application topic is named {}: move its messages" + " to another topic, and delete it",
+          "sagas are disabled because an application topic is named {}: move its messages"
+              + " to another topic, and delete it",
           SagaDesk.TOPIC);
     }
   }
 
   private boolean isUsed() {
-    Topics topics = world.mail().topics();
-    return topics.find(SagaDesk.TOPIC) != null && topics.isOfSagas(SagaDesk.TOPIC);
+    TopicManager topicManager = dependencies.messageEncoder().topics();
+    return topicManager.find(SagaDesk.TOPIC) != null && topicManager.isSagaTopic(SagaDesk.TOPIC);
   }
 
-  /**
-   * Returns the queue to watch for new messages, for stores that must be polled.
-   */
-  public Set<QueueId> waitedFor() {
+  /** Returns the queue to watch for new messages, for stores that must be polled. */
+  public Set<QueueId> watchedQueues() {
     return isUsed() ? Set.of(SagaTables.EVENTS) : Set.of();
   }
 
-  /**
-   * Called when a queue has new messages. Never blocks.
-   */
+  /** Called when a queue has new messages. Never blocks. */
   public void appended(QueueId queue) {
     if (queue.equals(SagaTables.EVENTS) && isUsed()) {
-      keepLooking();
-      if (!troubled) {
+      startPolling();
+      if (!failing) {
         wake();
       }
     }
   }
 
-  /**
-   * Returns the offset of the next event that the store's saga engine will read. Blocks.
-   */
+  /** Returns the offset of the next event that the store's saga engine will read. Blocks. */
   public static long readUntil(Tables tables) {
     return new SagaTables(tables).progress().offset();
   }
 
-  private void keepLooking() {
-    if (!looking.get() && looking.compareAndSet(false, true)) {
-      lookLater();
+  private void startPolling() {
+    if (!polling.get() && polling.compareAndSet(false, true)) {
+      schedulePoll();
     }
   }
 
-  private void lookLater() {
+  private void schedulePoll() {
     var _ =
-        world
+        dependencies
             .background()
             .scheduler()
             .after(
-                LOOK_MS,
+                POLL_INTERVAL_MS,
                 () -> {
                   if (!closed) {
-                    if (troubled || figures.nextTimerMs <= nowMs()) {
+                    if (failing || metrics.nextTimerMs <= nowMs()) {
                       wake();
                     }
-                    lookLater();
+                    schedulePoll();
                   }
                 });
   }
 
   private void wake() {
     if (!closed && wakes.getAndIncrement() == 0) {
-      world.background().workers().execute(this::run);
+      dependencies.background().workers().execute(this::run);
     }
   }
 
   private void run() {
-    int heard;
+    int handledWakes;
     do {
-      heard = wakes.get();
+      handledWakes = wakes.get();
       work();
-    } while (wakes.addAndGet(-heard) > 0);
+    } while (wakes.addAndGet(-handledWakes) > 0);
   }
 
   private void work() {
@@ -186,33 +178,36 @@ public final class SagaEngine implements AutoCloseable {
       while (more && !closed) {
         more = write(this::fill);
       }
-      if (troubled) {
-        troubled = false;
-        wakes.incrementAndGet(); // for events that arrived during the failure and did not wake the engine
+      if (failing) {
+        failing = false;
+        wakes
+            .incrementAndGet(); // for events that arrived during the failure and did not wake the
+                                // engine
         LOG.info("saga processing has resumed");
       }
     } catch (RuntimeException e) {
-      world.counters().backgroundErrors.increment();
-      if (!troubled && !closed) {
-        Failures.sayAgain(LOG, "processing sagas", e);
+      dependencies.counters().backgroundErrors.increment();
+      if (!failing && !closed) {
+        BrokerExceptions.logRetry(LOG, "processing sagas", e);
       }
-      troubled = true;
+      failing = true;
     }
   }
 
   /**
    * Lets the callback fill a batch, and writes the batch unless the callback returns false. Blocks.
+   *
    * @throws BrokerException if the batch is not known to have been written
    */
   boolean write(Predicate<SagaBatch> filling) {
     lock();
     boolean known = false;
     try {
-      world.gate().checkOpen();
+      dependencies.gate().checkOpen();
       if (secret == null) {
         load();
       }
-      SagaBatch batch = new SagaBatch(world, cache, figures);
+      SagaBatch batch = new SagaBatch(dependencies, cache, metrics);
       boolean filled = filling.test(batch);
       if (filled) {
         batch.write();
@@ -222,18 +217,20 @@ public final class SagaEngine implements AutoCloseable {
     } finally {
       if (!known) {
         secret = null;
-        figures.nextTimerMs = 0;
+        metrics.nextTimerMs = 0;
       }
-      writing.unlock();
+      writeLock.unlock();
     }
   }
 
   private void lock() {
     try {
-      if (!writing.tryLock(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!writeLock.tryLock(LOCK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new BrokerException(
             ErrorCode.STORE_UNAVAILABLE,
-            "the saga engine has been waiting for the store for " + PATIENCE.toSeconds() + " s; nothing was done",
+            "the saga engine has been waiting for the store for "
+                + LOCK_TIMEOUT.toSeconds()
+                + " s; nothing was done",
             "Check the store's health, and try again.");
       }
     } catch (InterruptedException e) {
@@ -247,29 +244,31 @@ public final class SagaEngine implements AutoCloseable {
   }
 
   /**
-   * Reloads the state after a write barrier, because a batch with an unknown outcome may still be in flight.
+   * Reloads the state after a write barrier, because a batch with an unknown outcome may still be
+   * in flight.
    */
   private void load() {
-    var _ = Failures.await(world.storage().write(SagaTables.barrier()));
+    var _ = BrokerExceptions.await(dependencies.storage().write(SagaTables.barrier()));
     cache.clear();
-    figures.progress = tables.progress();
+    metrics.progress = tables.progress();
     secret = tables.secret();
   }
 
   /**
-   * Processes timers and events in time order, so that a queued reply takes effect before a later timeout.
+   * Processes timers and events in time order, so that a queued reply takes effect before a later
+   * timeout.
    */
   private boolean fill(SagaBatch batch) {
-    long from = figures.progress.offset();
+    long from = metrics.progress.offset();
     try (MessageBatch events =
-        world.storage().log().read(SagaTables.EVENTS, from, EVENTS_AT_ONCE)) {
+        dependencies.storage().log().read(SagaTables.EVENTS, from, EVENT_READ_LIMITS)) {
       if (from < events.bounds().min()) {
-        lost(batch, from, events.bounds().min());
+        skipLostEvents(batch, from, events.bounds().min());
         return true;
       }
       List<Message> waiting = events.messages();
       boolean fired =
-          fire(
+          fireTimers(
               batch,
               waiting.isEmpty()
                   ? batch.nowMs
@@ -277,7 +276,7 @@ public final class SagaEngine implements AutoCloseable {
       long next = from;
       for (Message event : waiting) {
         if (!batch.isFull()) {
-          take(batch, event);
+          processEvent(batch, event);
           batch.readUntil(++next);
         }
       }
@@ -285,133 +284,133 @@ public final class SagaEngine implements AutoCloseable {
     }
   }
 
-  private void lost(SagaBatch batch, long from, long to) {
+  private void skipLostEvents(SagaBatch batch, long from, long to) {
     batch.readUntil(to);
     batch.add(
-        world
+        dependencies
             .audit()
             .record(
                 "saga.events-lost",
                 SagaDesk.TOPIC,
                 Map.of(),
                 Map.of("fromOffset", from, "toOffset", to)));
-    batch.afterwards(() -> {
-      figures.setAside.add(to - from);
+    batch.afterCommit(() -> {
+      metrics.setAside.add(to - from);
       LOG.error(
-          "retention has deleted {} saga starts or step replies before they were read." + " Commands are sent again; starts are lost",
+          "retention has deleted {} saga starts or step replies before they were read."
+              + " Commands are sent again; starts are lost",
           to - from);
     });
   }
 
-  private void take(SagaBatch batch, Message message) {
-    Event event;
+  private void processEvent(SagaBatch batch, Message message) {
+    SagaEvent sagaEvent;
     try {
-      event = EventReader.read(message.body(), message.systemFlag());
+      sagaEvent = EventReader.read(message.body(), message.systemFlag());
     } catch (IllegalArgumentException e) {
       setAside(batch, message, String.valueOf(e.getMessage()));
       return;
     }
-    switch (event) {
-      case Event.Start start -> begin(batch, message, start);
-      case Event.Answer answer ->
+    switch (sagaEvent) {
+      case SagaEvent.Start start -> begin(batch, message, start);
+      case SagaEvent.Answer answer ->
           batch
               .saga(answer.token().sagaId())
               .filter(answer.token()::isOf)
               .ifPresentOrElse(
-                  it -> batch.add(batch.turn(it).answer(answer)),
+                  it -> batch.add(batch.stateMachine(it).answer(answer)),
                   () -> setAside(batch, message, "no saga of this broker has its token"));
     }
   }
 
-  private void begin(SagaBatch batch, Message message, Event.Start start) {
+  private void begin(SagaBatch batch, Message message, SagaEvent.Start start) {
     String ofStore = Objects.requireNonNull(secret);
-    String id = Digests.sagaId(ofStore, start.saga(), start.key());
+    String id = SagaDigests.sagaId(ofStore, start.saga(), start.key());
     // Deterministic, so that services recognize their steps if a restored store processes the start
     // again.
     String own =
-        Digests.of(
+        SagaDigests.of(
             ofStore, id, message.uniqueKey().orElse(""), Long.toString(message.bornTimeMs()));
     batch.add(
         batch
             .saga(id)
-            .map(it -> batch.turn(it).startAgain(start))
-            .orElseGet(() -> Turn.start(start, id, own, batch.nowMs)));
+            .map(it -> batch.stateMachine(it).startAgain(start))
+            .orElseGet(() -> SagaStateMachine.start(start, id, own, batch.nowMs)));
   }
 
-  private void setAside(SagaBatch batch, Message message, String why) {
+  private void setAside(SagaBatch batch, Message message, String reason) {
     long offset = message.queueOffset();
-    batch.afterwards(() -> {
-      figures.setAside.increment();
-      long count = figures.setAside.sum();
-      if (count <= ROWS_AT_ONCE || Long.bitCount(count) == 1) { // a flood of such messages must not fill the log
+    batch.afterCommit(() -> {
+      metrics.setAside.increment();
+      long count = metrics.setAside.sum();
+      if (count <= MAX_ROWS_PER_SCAN
+          || Long.bitCount(count) == 1) { // a flood of such messages must not fill the log
         LOG.warn(
             "the message at offset {} of topic {} has no effect: {}",
             offset,
             SagaDesk.TOPIC,
-            why.replaceAll("\\p{Cntrl}", " "));
+            reason.replaceAll("\\p{Cntrl}", " "));
       }
     });
   }
 
-  private boolean fire(SagaBatch batch, long untilMs) {
-    if (figures.nextTimerMs > untilMs) {
+  private boolean fireTimers(SagaBatch batch, long untilMs) {
+    if (metrics.nextTimerMs > untilMs) {
       return false;
     }
-    List<SagaTables.Dated> timers = tables.timers(figures.nextTimerMs, ROWS_AT_ONCE);
+    List<SagaTables.TimedEntry> timers = tables.timers(metrics.nextTimerMs, MAX_ROWS_PER_SCAN);
     boolean fired = false;
-    for (SagaTables.Dated timer : timers) {
-      figures.nextTimerMs = timer.atMs();
+    for (SagaTables.TimedEntry timer : timers) {
+      metrics.nextTimerMs = timer.atMs();
       if (timer.atMs() > untilMs || batch.isFull()) {
         return fired;
       }
       batch.add(new Mutation.Delete(SagaTables.TIMERS, timer.key()));
       batch
           .saga(timer.id())
-          .ifPresent(saga -> batch.add(batch.turn(saga).tick(world.clock().servingSinceMs())));
+          .ifPresent(sagaInstance ->
+              batch.add(
+                  batch.stateMachine(sagaInstance).tick(dependencies.clock().servingSinceMs())));
       fired = true;
     }
-    if (timers.size() < ROWS_AT_ONCE) {
-      figures.nextTimerMs = Saga.NEVER;
+    if (timers.size() < MAX_ROWS_PER_SCAN) {
+      metrics.nextTimerMs = SagaInstance.NEVER;
     }
     return fired;
   }
 
-  /**
-   * Deletes the sagas that ended before the given time. Blocks.
-   */
-  public void forget(long beforeMs) {
+  /** Deletes the sagas that ended before the given time. Blocks. */
+  public void deleteEndedBefore(long beforeMs) {
     for (SagaStatus status : List.of(SagaStatus.COMPLETE, SagaStatus.UNDONE)) {
       Optional<Bytes> after =
           Optional.of(SagaTables.listKey(status, Math.max(0, beforeMs - 1), ""));
-      boolean more = figures.progress.count(status) > 0;
+      boolean more = metrics.progress.count(status) > 0;
       while (more && !closed) {
         more =
             write(batch -> {
-              List<SagaTables.Dated> old = tables.listed(status, after, ROWS_AT_ONCE);
+              List<SagaTables.TimedEntry> old = tables.listed(status, after, MAX_ROWS_PER_SCAN);
               old.stream()
                   .takeWhile(_ -> !batch.isFull())
-                  .forEach(line -> batch.forget(status, line));
+                  .forEach(line -> batch.delete(status, line));
               return !old.isEmpty();
             });
       }
     }
   }
 
-  /**
-   * Adds the saga statistics, omitting those that the store fails to provide.
-   */
+  /** Adds the saga statistics, omitting those that the store fails to provide. */
   public void addTo(Map<String, Long> statistics) {
-    figures.addTo(statistics);
+    metrics.addTo(statistics);
     try {
-      figures.addWaiting(statistics, world.storage(), isUsed(), nowMs());
+      metrics.addWaiting(statistics, dependencies.storage(), isUsed(), nowMs());
     } catch (StorageException e) {
       // The store's health check reports the cause.
-      world.counters().backgroundErrors.increment();
+      dependencies.counters().backgroundErrors.increment();
     }
   }
 
   private long nowMs() {
-    return world.background().time().nowMs();
+    return dependencies.background().time().nowMs();
   }
 
   @Override

@@ -2,8 +2,8 @@ package io.escrowmq.broker.sagas;
 
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
-import io.escrowmq.saga.coordinator.Payloads;
-import io.escrowmq.saga.coordinator.Saga;
+import io.escrowmq.saga.coordinator.PayloadStore;
+import io.escrowmq.saga.coordinator.SagaInstance;
 import io.escrowmq.saga.coordinator.SagaRow;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
@@ -20,10 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Reads and encodes the rows of sagas ({@code docs/formats/sagas.md}). Thread-safe; blocks.
- */
-record SagaTables(Tables tables) implements Payloads {
+/** Reads and encodes the rows of sagas ({@code docs/formats/sagas.md}). Thread-safe; blocks. */
+record SagaTables(Tables tables) implements PayloadStore {
   static final QueueId EVENTS = new QueueId(SagaDesk.TOPIC, 0);
   static final String SAGAS = "saga";
   static final String PAYLOADS = "saga-payload";
@@ -37,6 +35,7 @@ record SagaTables(Tables tables) implements Payloads {
 
   /**
    * The engine's progress.
+   *
    * @param offset the offset of the next event
    * @param counts the number of stored sagas, by status
    */
@@ -48,24 +47,21 @@ record SagaTables(Tables tables) implements Payloads {
     }
   }
 
-  /**
-   * A timer or a list entry: a saga id with a time.
-   */
-  record Dated(long atMs, String id, Bytes key) {}
+  /** A timer or a list entry: a saga id with a time. */
+  record TimedEntry(long atMs, String id, Bytes key) {}
 
-  /**
-   * Returns the store's secret, from which saga ids and tokens are derived.
-   */
+  /** Returns the store's secret, from which saga ids and tokens are derived. */
   String secret() {
     return HexFormat.of().formatHex(ServerSecret.derived(tables, "sagas").orElseThrow());
   }
 
-  Optional<Saga> saga(String id) {
+  Optional<SagaInstance> saga(String id) {
     return tables.get(SAGAS, Bytes.utf8(id)).map(row -> SagaRow.read(row.value().toArray()));
   }
 
-  static Mutation.Put put(Saga saga) {
-    return new Mutation.Put(SAGAS, Bytes.utf8(saga.id()), Bytes.wrap(SagaRow.write(saga)));
+  static Mutation.Put put(SagaInstance sagaInstance) {
+    return new Mutation.Put(
+        SAGAS, Bytes.utf8(sagaInstance.id()), Bytes.wrap(SagaRow.write(sagaInstance)));
   }
 
   @Override
@@ -96,7 +92,8 @@ record SagaTables(Tables tables) implements Payloads {
   }
 
   /**
-   * Returns a batch that changes nothing. Once its receipt arrives, no earlier write can still take effect.
+   * Returns a batch that changes nothing. Once its receipt arrives, no earlier write can still take
+   * effect.
    */
   static WriteBatch barrier() {
     return WriteBatch.of(new Mutation.Delete(ENGINE, Bytes.utf8("nothing")));
@@ -106,10 +103,8 @@ record SagaTables(Tables tables) implements Payloads {
     return Bytes.utf8(HexFormat.of().toHexDigits(atMs) + id);
   }
 
-  /**
-   * Returns the timers from the given time on, in time order.
-   */
-  List<Dated> timers(long fromMs, int limit) {
+  /** Returns the timers from the given time on, in time order. */
+  List<TimedEntry> timers(long fromMs, int limit) {
     return tables.scan(TIMERS, Bytes.EMPTY, Optional.of(timerKey(fromMs, "")), limit).stream()
         .map(row -> dated(row, 0, false))
         .toList();
@@ -125,11 +120,11 @@ record SagaTables(Tables tables) implements Payloads {
             + id);
   }
 
-  static Bytes listKey(Saga saga) {
-    return listKey(saga.status(), saga.listedAtMs(), saga.id());
+  static Bytes listKey(SagaInstance sagaInstance) {
+    return listKey(sagaInstance.status(), sagaInstance.listedAtMs(), sagaInstance.id());
   }
 
-  List<Dated> listed(SagaStatus status, Optional<Bytes> after, int limit) {
+  List<TimedEntry> listed(SagaStatus status, Optional<Bytes> after, int limit) {
     String prefix = prefix(status);
     return tables.scan(LIST, Bytes.utf8(prefix), after, limit).stream()
         .map(row -> dated(row, prefix.length(), !status.isOpen()))
@@ -140,10 +135,10 @@ record SagaTables(Tables tables) implements Payloads {
     return status.name() + "/";
   }
 
-  private static Dated dated(TableRow row, int from, boolean countedDown) {
+  private static TimedEntry dated(TableRow row, int from, boolean countedDown) {
     String key = row.key().asUtf8();
     long time = HexFormat.fromHexDigitsToLong(key, from, from + TIME_DIGITS);
-    return new Dated(
+    return new TimedEntry(
         countedDown ? Long.MAX_VALUE - time : time, key.substring(from + TIME_DIGITS), row.key());
   }
 }

@@ -1,10 +1,10 @@
 package io.escrowmq.broker.sending;
 
 import io.escrowmq.broker.messages.DeliveryTimes;
-import io.escrowmq.broker.messages.Encoder;
 import io.escrowmq.broker.messages.PropertyScan;
-import io.escrowmq.broker.runtime.Counters;
-import io.escrowmq.broker.runtime.Ids;
+import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldId;
@@ -29,7 +29,7 @@ public record AdmittedMessage(
     String uniqueKey,
     String propertiesText,
     long deliverAtMs,
-    Encoder encoder) {
+    SendRequestEncoder encoder) {
 
   public boolean isDelayed() {
     return deliverAtMs != DeliveryTimes.NOW;
@@ -46,7 +46,7 @@ public record AdmittedMessage(
     if (!isDelayed()) {
       return new MessageWrite(message, new Mutation.Append(queue, message));
     }
-    HoldId id = Ids.ofDelayed(queue.topic(), uniqueKey, deliverAtMs, 0);
+    HoldId id = IdGenerator.ofDelayed(queue.topic(), uniqueKey, deliverAtMs, 0);
     return new MessageWrite(
         message, new Mutation.Hold(id, queue, message, HoldKind.DELAY, deliverAtMs, Bytes.EMPTY));
   }
@@ -55,11 +55,11 @@ public record AdmittedMessage(
   public record MessageWrite(Message message, Mutation mutation) {
 
     /** Counts the message and schedules its delivery. Call this after the batch was applied. */
-    public void onStored(Counters counters, DelayedDelivery delivery) {
-      counters.sent(message.topic(), 1, message.size());
+    public void onStored(BrokerCounters brokerCounters, DelayedDelivery delivery) {
+      brokerCounters.sent(message.topic(), 1, message.size());
       if (mutation instanceof Mutation.Hold hold) {
-        counters.heldDelayed.increment();
-        delivery.expect(hold.id(), hold.wakeAtMs());
+        brokerCounters.heldDelayed.increment();
+        delivery.onHoldWritten(hold.id(), hold.wakeAtMs());
       }
     }
   }

@@ -2,8 +2,8 @@ package io.escrowmq.broker.sending;
 
 import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.PropertyScan;
-import io.escrowmq.broker.runtime.Background;
-import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.GroupTable;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -32,18 +32,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reschedules delayed messages and retries to an earlier time if the clock was set back after they were scheduled. The time of scheduling is derived from the delivery time and the delay. A message with an absolute delivery time keeps that time. Thread-safe; blocks.
+ * Reschedules delayed messages and retries to an earlier time if the clock was set back after they
+ * were scheduled. The time of scheduling is derived from the delivery time and the delay. A message
+ * with an absolute delivery time keeps that time. Thread-safe; blocks.
  */
 public final class DelayCorrection {
 
   private static final Logger LOG = LoggerFactory.getLogger(DelayCorrection.class);
-  private static final int PAGE = 1_000;
+  private static final int PAGE_SIZE = 1_000;
   private static final long RETRY_MS = 5_000;
   private static final HoldId GREATEST_ID = new HoldId(-1, -1);
   private static final QueueId ANY_QUEUE = new QueueId("any", 0);
 
   private final Storage storage;
-  private final Background background;
+  private final BrokerRuntime brokerRuntime;
   private final DelayedDelivery delivery;
   private final DeliveryTimes times;
   private final GroupTable groups;
@@ -51,54 +53,54 @@ public final class DelayCorrection {
 
   public DelayCorrection(
       Storage storage,
-      Background background,
+      BrokerRuntime brokerRuntime,
       DelayedDelivery delivery,
       DeliveryTimes times,
       GroupTable groups) {
     this.storage = storage;
-    this.background = background;
+    this.brokerRuntime = brokerRuntime;
     this.delivery = delivery;
     this.times = times;
     this.groups = groups;
   }
 
-  /**
-   * Corrects all pending delayed messages, in order of delivery time.
-   */
+  /** Corrects all pending delayed messages, in order of delivery time. */
   public void correct(ClockStep step) {
     last = step;
-    long nowMs = background.time().nowMs();
+    long nowMs = brokerRuntime.time().nowMs();
     HoldEntry from = new HoldEntry(GREATEST_ID, ANY_QUEUE, HoldKind.DELAY, 0, nowMs, Bytes.EMPTY);
-    goOn(step, from, false);
+    correctFrom(step, from, false);
   }
 
-  private void goOn(ClockStep step, HoldEntry from, boolean told) {
+  private void correctFrom(ClockStep step, HoldEntry from, boolean logged) {
     HoldEntry after = from;
     try {
       List<HoldEntry> page;
       do {
-        page = storage.escrow().due(HoldKind.DELAY, Optional.of(after), Long.MAX_VALUE, PAGE);
+        page = storage.escrow().due(HoldKind.DELAY, Optional.of(after), Long.MAX_VALUE, PAGE_SIZE);
         correct(page, step);
         after = page.isEmpty() ? after : page.getLast();
-      } while (page.size() == PAGE);
+      } while (page.size() == PAGE_SIZE);
     } catch (RuntimeException e) {
-      if (!told) {
+      if (!logged) {
         LOG.warn(
-            "delayed messages may be delivered late because the clock was put back: {};" + " retrying until the correction succeeds",
+            "delayed messages may be delivered late because the clock was put back: {};"
+                + " retrying until the correction succeeds",
             e.getMessage());
       }
       HoldEntry reached = after;
-      background.blockingAfter(RETRY_MS, () -> goOn(step, reached, true));
+      brokerRuntime.blockingAfter(RETRY_MS, () -> correctFrom(step, reached, true));
     }
   }
 
   /**
-   * Called when a transaction commits a delayed message, whose delivery time was computed when the transaction began.
+   * Called when a transaction commits a delayed message, whose delivery time was computed when the
+   * transaction began.
    */
-  public void committed(HoldId id) {
+  public void onCommitted(HoldId id) {
     ClockStep step = last;
     if (step != null) {
-      background
+      brokerRuntime
           .workers()
           .execute(() -> {
             try {
@@ -127,11 +129,12 @@ public final class DelayCorrection {
     if (changes.isEmpty()) {
       return;
     }
-    WriteReceipt receipt = Failures.await(storage.write(new WriteBatch(changes, Optional.empty())));
+    WriteReceipt receipt =
+        BrokerExceptions.await(storage.write(new WriteBatch(changes, Optional.empty())));
     for (int i = 0; i < changes.size(); i++) {
       if (receipt.outcome(i).result() == Outcome.Result.APPLIED
           && changes.get(i) instanceof Mutation.Reschedule change) {
-        delivery.expect(change.id(), change.wakeAtMs());
+        delivery.onHoldWritten(change.id(), change.wakeAtMs());
       }
     }
   }
@@ -148,7 +151,7 @@ public final class DelayCorrection {
     }
     return delayMs.isEmpty()
         ? 0
-        : step.earlierMs(entry.wakeAtMs() - delayMs.getAsLong(), background.time().nowMs());
+        : step.earlierMs(entry.wakeAtMs() - delayMs.getAsLong(), brokerRuntime.time().nowMs());
   }
 
   private OptionalLong delayOf(Message message) {

@@ -1,8 +1,8 @@
 package io.escrowmq.broker.sending;
 
-import io.escrowmq.broker.runtime.Background;
-import io.escrowmq.broker.runtime.Counters;
-import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;
@@ -23,7 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Releases delayed messages at their delivery time. <p>The store's wake-up order is authoritative. Only the holds of the next few seconds (all those before {@code horizonMs}) are kept in memory, so a million pending messages cost disk space rather than heap, and a restart reads one page. A timer sleeps until the next hold is due; nothing is polled. Releases are idempotent, so a failed or repeated batch is simply written again. Thread-safe.
+ * Releases delayed messages at their delivery time.
+ *
+ * <p>The store's wake-up order is authoritative. Only the holds of the next few seconds (all those
+ * before {@code horizonMs}) are kept in memory, so a million pending messages cost disk space
+ * rather than heap, and a restart reads one page. A timer sleeps until the next hold is due;
+ * nothing is polled. Releases are idempotent, so a failed or repeated batch is simply written
+ * again. Thread-safe.
  */
 public final class DelayedDelivery implements AutoCloseable {
 
@@ -31,10 +37,10 @@ public final class DelayedDelivery implements AutoCloseable {
 
   public static final long HORIZON_MS = 4_000;
   private static final long SWEEP_MS = 60_000;
-  private static final int PAGE = 1_000;
+  private static final int PAGE_SIZE = 1_000;
   private static final int RELEASES_PER_BATCH = 1_000;
   private static final int MAX_LOADED = 20_000;
-  private static final int ENOUGH_LOADED = MAX_LOADED / 2;
+  private static final int RELOAD_THRESHOLD = MAX_LOADED / 2;
   private static final long FIRST_BACK_OFF_MS = 100;
   private static final long MAX_BACK_OFF_MS = 10_000;
   private static final HoldId GREATEST_ID = new HoldId(-1, -1);
@@ -44,8 +50,8 @@ public final class DelayedDelivery implements AutoCloseable {
   private record Due(long atMs, HoldId id) {}
 
   private final Storage storage;
-  private final Background background;
-  private final Counters counters;
+  private final BrokerRuntime brokerRuntime;
+  private final BrokerCounters brokerCounters;
 
   private final Object lock = new Object();
   private final TreeSet<Due> loaded =
@@ -58,25 +64,22 @@ public final class DelayedDelivery implements AutoCloseable {
   private long alarmAtMs = Long.MAX_VALUE;
   private Registration alarm = NO_ALARM;
 
-  public DelayedDelivery(Storage storage, Background background, Counters counters) {
+  public DelayedDelivery(
+      Storage storage, BrokerRuntime brokerRuntime, BrokerCounters brokerCounters) {
     this.storage = storage;
-    this.background = background;
-    this.counters = counters;
+    this.brokerRuntime = brokerRuntime;
+    this.brokerCounters = brokerCounters;
   }
 
-  /**
-   * Starts by releasing the messages that are already due.
-   */
+  /** Starts by releasing the messages that are already due. */
   public void start() {
     synchronized (lock) {
-      armAt(background.time().nowMs());
+      armAt(brokerRuntime.time().nowMs());
     }
   }
 
-  /**
-   * Called after a hold of kind DELAY has been written. Cheap; never blocks.
-   */
-  public void expect(HoldId id, long wakeAtMs) {
+  /** Called after a hold of kind DELAY has been written. Cheap; never blocks. */
+  public void onHoldWritten(HoldId id, long wakeAtMs) {
     synchronized (lock) {
       if (wakeAtMs >= horizonMs) {
         return;
@@ -104,14 +107,14 @@ public final class DelayedDelivery implements AutoCloseable {
       return;
     }
     // Cap the sleep, because the clock may be set back in the meantime.
-    long delayMs = Math.clamp(atMs - background.time().nowMs(), 0, HORIZON_MS / 2);
+    long delayMs = Math.clamp(atMs - brokerRuntime.time().nowMs(), 0, HORIZON_MS / 2);
     alarmAtMs = atMs;
     alarmAfter(delayMs);
   }
 
   private void alarmAfter(long delayMs) {
     alarm.close();
-    alarm = background.scheduler().after(delayMs, this::wake);
+    alarm = brokerRuntime.scheduler().after(delayMs, this::wake);
   }
 
   private void wake() {
@@ -121,7 +124,7 @@ public final class DelayedDelivery implements AutoCloseable {
       }
       running = true;
     }
-    background.workers().execute(this::run);
+    brokerRuntime.workers().execute(this::run);
   }
 
   private void run() {
@@ -130,16 +133,16 @@ public final class DelayedDelivery implements AutoCloseable {
       deliverAllDue();
     } catch (RuntimeException e) {
       failed = true;
-      counters.backgroundErrors.increment();
+      brokerCounters.backgroundErrors.increment();
       report(e);
     } finally {
-      rest(failed);
+      scheduleNextRun(failed);
     }
   }
 
   private void deliverAllDue() {
     while (true) {
-      long nowMs = background.time().nowMs();
+      long nowMs = brokerRuntime.time().nowMs();
       load(nowMs);
       List<Due> due = take(nowMs);
       if (due.isEmpty()) {
@@ -151,16 +154,16 @@ public final class DelayedDelivery implements AutoCloseable {
         done = true;
       } finally {
         if (!done) {
-          giveBack(due);
+          requeue(due);
         }
       }
     }
   }
 
-  private void rest(boolean failed) {
+  private void scheduleNextRun(boolean failed) {
     synchronized (lock) {
       running = false;
-      long nowMs = background.time().nowMs();
+      long nowMs = brokerRuntime.time().nowMs();
       if (failed) {
         backOffMs = Math.clamp(backOffMs * 2, FIRST_BACK_OFF_MS, MAX_BACK_OFF_MS);
         if (!closed) {
@@ -175,14 +178,12 @@ public final class DelayedDelivery implements AutoCloseable {
       }
       // If enough holds are in memory, the next load waits until some of them are delivered.
       long reloadAtMs =
-          loaded.size() >= ENOUGH_LOADED ? Long.MAX_VALUE : horizonMs - HORIZON_MS / 2;
+          loaded.size() >= RELOAD_THRESHOLD ? Long.MAX_VALUE : horizonMs - HORIZON_MS / 2;
       armAt(loaded.isEmpty() ? reloadAtMs : Math.min(reloadAtMs, loaded.first().atMs()));
     }
   }
 
-  /**
-   * Advances the horizon and loads all holds that are due before it.
-   */
+  /** Advances the horizon and loads all holds that are due before it. */
   private void load(long nowMs) {
     long fromMs;
     long toMs = nowMs + HORIZON_MS;
@@ -192,7 +193,7 @@ public final class DelayedDelivery implements AutoCloseable {
         // The loaded times predate a backward clock step; the store has the corrected times.
         loaded.clear();
       }
-      if (loaded.size() >= ENOUGH_LOADED) {
+      if (loaded.size() >= RELOAD_THRESHOLD) {
         return;
       }
       boolean sweep = putBack || nowMs - sweptAtMs >= SWEEP_MS;
@@ -227,12 +228,12 @@ public final class DelayedDelivery implements AutoCloseable {
             : Optional.of(
                 new HoldEntry(GREATEST_ID, ANY_QUEUE, HoldKind.DELAY, 0, fromMs - 1, Bytes.EMPTY));
     while (true) {
-      List<HoldEntry> page = storage.escrow().due(HoldKind.DELAY, after, toMs, PAGE);
+      List<HoldEntry> page = storage.escrow().due(HoldKind.DELAY, after, toMs, PAGE_SIZE);
       synchronized (lock) {
         for (HoldEntry entry : page) {
           loaded.add(new Due(entry.wakeAtMs(), entry.id()));
         }
-        if (page.size() < PAGE) {
+        if (page.size() < PAGE_SIZE) {
           return;
         }
         if (loaded.size() >= MAX_LOADED) {
@@ -257,7 +258,7 @@ public final class DelayedDelivery implements AutoCloseable {
     return due;
   }
 
-  private void giveBack(List<Due> due) {
+  private void requeue(List<Due> due) {
     synchronized (lock) {
       loaded.addAll(due);
     }
@@ -266,12 +267,12 @@ public final class DelayedDelivery implements AutoCloseable {
   private void release(List<Due> due) {
     WriteBatch.Builder batch = WriteBatch.builder();
     due.forEach(one -> batch.add(new Mutation.Release(one.id())));
-    WriteReceipt receipt = Failures.await(storage.write(batch.build()));
+    WriteReceipt receipt = BrokerExceptions.await(storage.write(batch.build()));
     long released =
         receipt.outcomes().stream()
             .filter(outcome -> outcome.result() == Outcome.Result.APPLIED)
             .count();
-    counters.releasedDelayed.add(released);
+    brokerCounters.releasedDelayed.add(released);
   }
 
   private void report(RuntimeException e) {
@@ -281,7 +282,8 @@ public final class DelayedDelivery implements AutoCloseable {
     }
     if (first) {
       LOG.warn(
-          "delayed messages cannot be delivered: {}. They stay in the store, and delivery" + " is retried until it succeeds",
+          "delayed messages cannot be delivered: {}. They stay in the store, and delivery"
+              + " is retried until it succeeds",
           e.getMessage());
     }
   }

@@ -1,15 +1,15 @@
 package io.escrowmq.broker.sending;
 
 import io.escrowmq.broker.messages.DeliveryTimes;
-import io.escrowmq.broker.messages.Encoder;
 import io.escrowmq.broker.messages.PropertyScan;
+import io.escrowmq.broker.messages.SendRequestEncoder;
 import io.escrowmq.broker.messages.StoredProperties;
-import io.escrowmq.broker.runtime.Failures;
-import io.escrowmq.broker.runtime.Gate;
-import io.escrowmq.broker.runtime.Ids;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.topics.TopicAttributes;
-import io.escrowmq.broker.topics.Topics;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.SendRequest;
@@ -34,26 +34,26 @@ public final class MessageAdmission {
   private static final PropertyScan PLAIN = new PropertyScan("");
 
   private final BrokerSettings settings;
-  private final Gate gate;
-  private final Topics topics;
-  private final Ids ids;
-  private final Encoder encoder;
+  private final BrokerAdmissionControl brokerAdmissionControl;
+  private final TopicManager topicManager;
+  private final IdGenerator idGenerator;
+  private final SendRequestEncoder sendRequestEncoder;
   private final TimeSource time;
   private final StoredProperties properties;
   private final DeliveryTimes deliveryTimes;
 
   public MessageAdmission(
       BrokerSettings settings,
-      Gate gate,
-      Topics topics,
-      Ids ids,
-      Encoder encoder,
+      BrokerAdmissionControl brokerAdmissionControl,
+      TopicManager topicManager,
+      IdGenerator idGenerator,
+      SendRequestEncoder sendRequestEncoder,
       TimeSource time) {
     this.settings = settings;
-    this.gate = gate;
-    this.topics = topics;
-    this.ids = ids;
-    this.encoder = encoder;
+    this.brokerAdmissionControl = brokerAdmissionControl;
+    this.topicManager = topicManager;
+    this.idGenerator = idGenerator;
+    this.sendRequestEncoder = sendRequestEncoder;
     this.time = time;
     this.properties = new StoredProperties(settings.cluster(), settings.region());
     this.deliveryTimes = DeliveryTimes.by(settings);
@@ -67,52 +67,55 @@ public final class MessageAdmission {
       SendRequest request,
       SendOrigin origin,
       BiFunction<SendRequest, TopicConfig, CompletionStage<T>> then) {
-    gate.checkOpen();
-    TopicConfig topic = topics.find(request.topic());
+    brokerAdmissionControl.checkOpen();
+    TopicConfig topic = topicManager.find(request.topic());
     if (topic != null) {
       return then.apply(request, topic);
     }
     PropertyScan _ = checkRequest(request, origin);
-    SendRequest owned = Encoder.owned(request);
+    SendRequest owned = SendRequestEncoder.owned(request);
     return withNewTopic(owned, made -> then.apply(owned, made));
   }
 
   /** Creates the request's topic if auto-creation allows it, and then calls {@code then}. */
   <T> CompletionStage<T> withNewTopic(
       SendRequest request, Function<TopicConfig, CompletionStage<T>> then) {
-    return gate.during(() -> Failures.unwrapped(create(request).thenCompose(then)));
+    return brokerAdmissionControl.track(
+        () -> BrokerExceptions.unwrapped(create(request).thenCompose(then)));
   }
 
   /** Returns the request's topic. Blocks if the topic has to be created. */
   public TopicConfig awaitTopic(SendRequest request, SendOrigin origin) {
-    TopicConfig topic = topics.find(request.topic());
+    TopicConfig topic = topicManager.find(request.topic());
     if (topic != null) {
       return topic;
     }
     if (origin == SendOrigin.SAGA) {
-      return Failures.await(topics.ensure(request.topic()));
+      return BrokerExceptions.await(topicManager.ensure(request.topic()));
     }
     PropertyScan _ = checkRequest(request, origin);
-    return Failures.await(create(request));
+    return BrokerExceptions.await(create(request));
   }
 
   private CompletionStage<TopicConfig> create(SendRequest request) {
-    return topics.createForSend(
+    return topicManager.createForSend(
         request.topic(), request.defaultTopic(), request.defaultTopicQueues());
   }
 
   /**
-   * Returns the message's queue, or rejects the message if the topic does not accept it. If the request leaves the choice to the broker, messages with the same sharding key go to the same queue: the queue that official producers choose for a string key.
+   * Returns the message's queue, or rejects the message if the topic does not accept it. If the
+   * request leaves the choice to the broker, messages with the same sharding key go to the same
+   * queue: the queue that official producers choose for a string key.
    */
   public QueueId queueFor(SendRequest request, TopicConfig topic) {
-    Topics.requireWritable(topic);
+    TopicManager.requireWritable(topic);
     int queue = request.queue();
     if (queue < 0) {
       return new QueueId(
           topic.name(),
           MessageProperties.find(request.propertiesText(), PropertyNames.ORDERING_KEY)
               .map(key -> queueOfKey(key, topic))
-              .orElseGet(() -> ids.turn(topic.writeQueues())));
+              .orElseGet(() -> idGenerator.nextRoundRobin(topic.writeQueues())));
     }
     int most = Math.max(topic.readQueues(), topic.writeQueues());
     if (queue >= most) {
@@ -137,7 +140,7 @@ public final class MessageAdmission {
   /** Admits a message to a queue that the caller has chosen. */
   public AdmittedMessage admit(
       SendRequest request, TopicConfig topic, QueueId queue, SendOrigin origin) {
-    return admit(request, topic, queue, origin, ids::uniqueKey);
+    return admit(request, topic, queue, origin, idGenerator::uniqueKey);
   }
 
   /**
@@ -158,18 +161,18 @@ public final class MessageAdmission {
       scan = origin.scan(request);
     } else {
       scan = checkRequest(request, origin);
-      Topics.requireWritable(topic);
-      if (topics.isOfSagas(topic.name())) {
-        SagaChecks.targets(request, topics).forEach(this::checkTakesPlainMessages);
+      TopicManager.requireWritable(topic);
+      if (topicManager.isSagaTopic(topic.name())) {
+        SagaChecks.targets(request, topicManager).forEach(this::checkTakesPlainMessages);
       }
       checkKind(topic, scan, origin);
-      if (scan.wantsDelay()) {
+      if (scan.hasDelay()) {
         deliverAtMs = deliveryTimes.of(scan, time.nowMs());
       }
     }
     String key = scan.uniqueKey == null ? newUniqueKey.get() : scan.uniqueKey;
     String text = properties.of(request.propertiesText(), scan, key);
-    return new AdmittedMessage(request, queue, scan, key, text, deliverAtMs, encoder);
+    return new AdmittedMessage(request, queue, scan, key, text, deliverAtMs, sendRequestEncoder);
   }
 
   /** Applies the rules that need no topic, so that a request that violates them creates none. */
@@ -177,7 +180,7 @@ public final class MessageAdmission {
     origin.checkTopic(request.topic());
     checkSize(request);
     PropertyScan scan = origin.scan(request);
-    if (scan.wantsTransaction() && origin != SendOrigin.CLIENT) {
+    if (scan.isTransactional() && origin != SendOrigin.CLIENT) {
       throw origin.unsupportedKind();
     }
     return scan;
@@ -188,21 +191,17 @@ public final class MessageAdmission {
     checkKind(topic, PLAIN, SendOrigin.CLIENT);
   }
 
-  /**
-   * Rejects a message whose type the topic does not accept, if type checking is enabled.
-   */
+  /** Rejects a message whose type the topic does not accept, if type checking is enabled. */
   private void checkKind(TopicConfig topic, PropertyScan scan, SendOrigin origin) {
     if (!settings.topics().checkMessageType()
-        || (origin == SendOrigin.TRANSACTION && TopicAttributes.takesTransactions(topic))) {
+        || (origin == SendOrigin.TRANSACTION && TopicAttributes.isTransactionTopic(topic))) {
       return;
     }
     // A stream's output counts as plain, because the library sets its ordering key.
     TopicAttributes.checkKind(topic, origin == SendOrigin.STREAM ? PLAIN : scan);
   }
 
-  /**
-   * Rejects a message that exceeds the size limits, before any memory is allocated for it.
-   */
+  /** Rejects a message that exceeds the size limits, before any memory is allocated for it. */
   void checkSize(SendRequest request) {
     int maxMessageBytes = settings.limits().maxMessageBytes();
     int bodyBytes = request.body().remaining();

@@ -1,8 +1,8 @@
 package io.escrowmq.broker.sending;
 
-import io.escrowmq.broker.topics.Topics;
-import io.escrowmq.saga.coordinator.Event;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.saga.coordinator.EventReader;
+import io.escrowmq.saga.coordinator.SagaEvent;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.SendRequest;
@@ -12,24 +12,27 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Rejects at send time the messages that the saga engine could not process, so that the sender gets the error before committing its own transaction. Never blocks.
+ * Rejects at send time the messages that the saga engine could not process, so that the sender gets
+ * the error before committing its own transaction. Never blocks.
  */
 public final class SagaChecks {
   private SagaChecks() {}
 
   /**
-   * Returns the topics that a start message to {@link SagaDesk#TOPIC} names. Rejects the message if one of them does not accept messages.
+   * Returns the topics that a start message to {@link SagaDesk#TOPIC} names. Rejects the message if
+   * one of them does not accept messages.
    */
-  public static List<TopicConfig> targets(SendRequest request, Topics topics) {
-    return read(request.body(), request.systemFlag()) instanceof Event.Start start
-        ? start.topics().stream().map(topics::requireOpenForSend).toList()
+  public static List<TopicConfig> targets(SendRequest request, TopicManager topicManager) {
+    return read(request.body(), request.systemFlag()) instanceof SagaEvent.Start start
+        ? start.topics().stream().map(topicManager::requireOpenForSend).toList()
         : List.of();
   }
 
   /**
-   * Parses a message body. Throws a {@link BrokerException} if the body is neither a saga start nor a step reply.
+   * Parses a message body. Throws a {@link BrokerException} if the body is neither a saga start nor
+   * a step reply.
    */
-  public static Event read(ByteBuffer body, int systemFlag) {
+  public static SagaEvent read(ByteBuffer body, int systemFlag) {
     try {
       return EventReader.read(body, systemFlag);
     } catch (IllegalArgumentException e) {

@@ -1,5 +1,6 @@
 /**
- * The send path. An incoming message becomes visible immediately, at its delivery time, after a transaction decision, or as a retry after a failed attempt. Start at {@link Sending}.
+ * The send path. An incoming message becomes visible immediately, at its delivery time, after a
+ * transaction decision, or as a retry after a failed attempt. Start at {@link SendService}.
  */
 @NullMarked
 package io.escrowmq.broker.sending;

@@ -7,6 +7,7 @@ import java.util.List;
 
 /**
  * The settings of a broker. All defaults are defined here.
+ *
  * @param cluster the cluster name, also a routable topic name
  * @param name the broker name, also a routable topic name
  * @param region the MSG_REGION given to producers and messages
@@ -113,11 +114,16 @@ public record BrokerSettings(
 
   /**
    * The settings for creating topics and groups, and for retries.
-   * @param autoCreate whether a send to an unknown topic creates the topic, and a heartbeat of an unknown group creates the group
-   * @param queues the queue count of the auto-creation template; an auto-created topic gets the lesser of this and the count that the producer requests
-   * @param maxReconsumeTimes the number of retries after the first attempt before a message becomes a dead letter, unless the client specifies otherwise
+   *
+   * @param autoCreate whether a send to an unknown topic creates the topic, and a heartbeat of an
+   *     unknown group creates the group
+   * @param queues the queue count of the auto-creation template; an auto-created topic gets the
+   *     lesser of this and the count that the producer requests
+   * @param maxReconsumeTimes the number of retries after the first attempt before a message becomes
+   *     a dead letter, unless the client specifies otherwise
    * @param delayLevels the delays of levels 1, 2 and so on
-   * @param checkMessageType whether a topic with the attribute {@code message.type} rejects messages of other types
+   * @param checkMessageType whether a topic with the attribute {@code message.type} rejects
+   *     messages of other types
    */
   public record Topics(
       boolean autoCreate,
@@ -126,9 +132,7 @@ public record BrokerSettings(
       List<Duration> delayLevels,
       boolean checkMessageType) {
 
-    /**
-     * Auto-creation with 8 queues, 16 retries, and RocketMQ's 18 delay levels.
-     */
+    /** Auto-creation with 8 queues, 16 retries, and RocketMQ's 18 delay levels. */
     public static final Topics DEFAULT =
         new Topics(true, 8, 16, DelayLevels.parse(DelayLevels.DEFAULT_TEXT), true);
 
@@ -145,11 +149,15 @@ public record BrokerSettings(
 
   /**
    * The limits on sizes and counts.
+   *
    * @param maxMessageBytes the maximum body size
-   * @param maxInFlightBytes the maximum size of the messages that are accepted but not yet stored; further sends are rejected
-   * @param maxPullMessages the maximum number of messages in a pull response, regardless of the client's request
+   * @param maxInFlightBytes the maximum size of the messages that are accepted but not yet stored;
+   *     further sends are rejected
+   * @param maxPullMessages the maximum number of messages in a pull response, regardless of the
+   *     client's request
    * @param pullBytes the size of a pull response for clients that specify none
-   * @param maxPullBytes the maximum size of a pull response, regardless of the client's request; a single larger message is still returned on its own
+   * @param maxPullBytes the maximum size of a pull response, regardless of the client's request; a
+   *     single larger message is still returned on its own
    * @param maxWaitingPulls the maximum number of pulls that wait for messages at the same time
    * @param maxQueuesPerTopic the maximum number of read or write queues
    * @param maxDelay the maximum delivery delay
@@ -167,9 +175,7 @@ public record BrokerSettings(
     private static final int KIB = 1024;
     private static final int MIB = KIB * KIB;
 
-    /**
-     * Generous limits for one server with a 1 GB heap.
-     */
+    /** Generous limits for one server with a 1 GB heap. */
     public static final Limits DEFAULT =
         new Limits(
             4 * MIB, 128L * MIB, 1024, 256 * KIB, 4 * MIB, 100_000, 4096, Duration.ofDays(365));
@@ -187,6 +193,7 @@ public record BrokerSettings(
 
   /**
    * The intervals and timeouts.
+   *
    * @param memberTimeout the time without a heartbeat after which a client is removed
    * @param memberScan the interval between checks for timed-out clients
    * @param lockLease how long a queue lock lasts without renewal
@@ -202,9 +209,7 @@ public record BrokerSettings(
       Duration offsetFlush,
       Duration retention) {
 
-    /**
-     * Uses RocketMQ's values wherever clients depend on them.
-     */
+    /** Uses RocketMQ's values wherever clients depend on them. */
     public static final Timings DEFAULT =
         new Timings(
             Duration.ofSeconds(120),
@@ -216,12 +221,13 @@ public record BrokerSettings(
   }
 
   /**
-   * A separate class, because a nested record that called the outer class would trigger the outer class's initialization before the record's own defaults exist.
+   * A separate class, because a nested record that called the outer class would trigger the outer
+   * class's initialization before the record's own defaults exist.
    */
   private static final class Positive {
-    static void require(String what, long value) {
+    static void require(String setting, long value) {
       if (value < 1) {
-        throw new IllegalArgumentException(what + " must be at least 1: " + value);
+        throw new IllegalArgumentException(setting + " must be at least 1: " + value);
       }
     }
   }

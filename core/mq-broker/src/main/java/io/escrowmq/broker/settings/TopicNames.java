@@ -5,22 +5,16 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.Set;
 
-/**
- * The naming rules for topics and groups (source: Apache RocketMQ 4.x/5.x topic rules).
- */
+/** The naming rules for topics and groups (source: Apache RocketMQ 4.x/5.x topic rules). */
 public final class TopicNames {
 
   /** The template that producers name for auto-creation. */
   public static final String TEMPLATE = "TBW102";
 
-  /**
-   * The topic to which clients send their traces.
-   */
+  /** The topic to which clients send their traces. */
   public static final String TRACE = "RMQ_SYS_TRACE_TOPIC";
 
-  /**
-   * The topic by which tools find a broker.
-   */
+  /** The topic by which tools find a broker. */
   public static final String SELF_TEST = "SELF_TEST_TOPIC";
 
   private static final String RETRY_PREFIX = "%RETRY%";
@@ -30,9 +24,7 @@ public final class TopicNames {
   private static final int MAX_USER_TOPIC_LENGTH = 127;
   private static final int MAX_GROUP_LENGTH = QueueId.MAX_TOPIC_LENGTH - RETRY_PREFIX.length();
 
-  /**
-   * Names that RocketMQ's own broker reserves. Users cannot send to them here either.
-   */
+  /** Names that RocketMQ's own broker reserves. Users cannot send to them here either. */
   private static final Set<String> RESERVED =
       Set.of(
           TEMPLATE,
@@ -67,70 +59,65 @@ public final class TopicNames {
   }
 
   /**
-   * Whether the name denotes the internal repartition queues of a stream application rather than a topic.
+   * Whether the name denotes the internal repartition queues of a stream application rather than a
+   * topic.
    */
-  public static boolean isOfHandOvers(String topic) {
+  public static boolean isRepartitionTopic(String topic) {
     return topic.indexOf(':') >= 0;
   }
 
-  /**
-   * Returns the group that owns a retry or dead-letter topic.
-   */
+  /** Returns the group that owns a retry or dead-letter topic. */
   public static String groupOf(String topic) {
     return topic.substring(isRetry(topic) ? RETRY_PREFIX.length() : DEAD_LETTER_PREFIX.length());
   }
 
   /**
-   * Whether the name is reserved for the system, so that users can neither create the topic nor send to it.
+   * Whether the name is reserved for the system, so that users can neither create the topic nor
+   * send to it.
    */
   public static boolean isReserved(String topic) {
     return RESERVED.contains(topic);
   }
 
-  /**
-   * Rejects an invalid topic name.
-   */
+  /** Rejects an invalid topic name. */
   public static void checkTopic(String topic) {
     boolean internal = isRetry(topic) || isDeadLetter(topic);
     checkName("topic name", topic, internal ? QueueId.MAX_TOPIC_LENGTH : MAX_USER_TOPIC_LENGTH);
   }
 
-  /**
-   * Rejects an invalid group name.
-   */
+  /** Rejects an invalid group name. */
   public static void checkGroup(String group) {
     checkName("group name", group, MAX_GROUP_LENGTH);
   }
 
   /**
-   * Checks the characters of a name in the settings, and throws {@link IllegalArgumentException} if the name is empty or invalid.
+   * Checks the characters of a name in the settings, and throws {@link IllegalArgumentException} if
+   * the name is empty or invalid.
    */
-  public static void requireLegal(String what, String name) {
+  public static void requireLegal(String label, String name) {
     if (name.isEmpty() || !legalCharacters(name)) {
       throw new IllegalArgumentException(
           "%s has an illegal character: '%s'; allowed are %%, |, -, _, a-z, A-Z, 0-9"
-              .formatted(what, name));
+              .formatted(label, name));
     }
   }
 
-  private static void checkName(String what, String name, int maxLength) {
+  private static void checkName(String label, String name, int maxLength) {
     if (name.isEmpty() || name.length() > maxLength) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          "the " + what + " has " + name.length() + " characters",
+          "the " + label + " has " + name.length() + " characters",
           "Use 1 to " + maxLength + " characters.");
     }
     if (!legalCharacters(name)) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          "the " + what + " '" + name + "' has an illegal character",
+          "the " + label + " '" + name + "' has an illegal character",
           "Use only %, |, -, _, a-z, A-Z and 0-9.");
     }
   }
 
-  /**
-   * Whether all characters are allowed in names. True for an empty string.
-   */
+  /** Whether all characters are allowed in names. True for an empty string. */
   public static boolean legalCharacters(String name) {
     for (int i = 0; i < name.length(); i++) {
       char c = name.charAt(i);

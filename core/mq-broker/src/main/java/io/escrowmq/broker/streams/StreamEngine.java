@@ -1,15 +1,15 @@
 package io.escrowmq.broker.streams;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
-import io.escrowmq.broker.messages.Encoder;
-import io.escrowmq.broker.pop.ReadSide;
-import io.escrowmq.broker.runtime.ClockWatch;
-import io.escrowmq.broker.runtime.Failures;
-import io.escrowmq.broker.runtime.Ids;
-import io.escrowmq.broker.runtime.Inlet;
+import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.pop.ReadContext;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.ClockMonitor;
+import io.escrowmq.broker.runtime.IdGenerator;
+import io.escrowmq.broker.runtime.MessageWriter;
 import io.escrowmq.broker.sending.MessageAdmission;
 import io.escrowmq.broker.settings.BrokerSettings;
-import io.escrowmq.broker.topics.Topics;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -23,7 +23,6 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.stream.coordinator.ApplicationRow;
-import io.escrowmq.stream.coordinator.Assignment;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.ReadEvents;
@@ -31,6 +30,7 @@ import io.escrowmq.stream.coordinator.ReadState;
 import io.escrowmq.stream.coordinator.StreamLimits;
 import io.escrowmq.stream.coordinator.StreamRefusal;
 import io.escrowmq.stream.coordinator.Take;
+import io.escrowmq.stream.coordinator.TaskAssignment;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
 import io.escrowmq.tx.DecisionLoop;
@@ -43,83 +43,77 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/**
- * Serves the instances of stream applications. Has no thread of its own. Thread-safe.
- */
+/** Serves the instances of stream applications. Has no thread of its own. Thread-safe. */
 public final class StreamEngine implements StreamServices {
   /**
-   * A former owner has at most one commit in flight, which may be applied between the read and the write.
+   * A former owner has at most one commit in flight, which may be applied between the read and the
+   * write.
    */
-  private static final int TRIES = 5;
+  private static final int MAX_ATTEMPTS = 5;
 
-  private final World world;
-  private final Applications applications;
-  private final Arrivals arrivals = new Arrivals();
-  private final EventReads events;
-  private final Commits commits;
+  private final Dependencies dependencies;
+  private final ApplicationRegistry applicationRegistry;
+  private final FetchWaiters fetchWaiters = new FetchWaiters();
+  private final StreamEventReader events;
+  private final StreamCommitter streamCommitter;
 
-  /**
-   * The broker components that streams use.
-   */
-  public record World(
-      ReadSide side,
-      Inlet inlet,
+  /** The broker components that streams use. */
+  public record Dependencies(
+      ReadContext readContext,
+      MessageWriter inlet,
       MessageAdmission admission,
       GroupServices groups,
-      Encoder encoder,
-      Ids ids,
+      SendRequestEncoder encoder,
+      IdGenerator ids,
       StoredAuditLog audit,
       BrokerSettings settings,
-      ClockWatch clock) {
+      ClockMonitor clock) {
     StreamTables tables() {
-      return new StreamTables(side.storage());
+      return new StreamTables(readContext.storage());
     }
 
-    Topics topics() {
-      return side.checks().topics();
+    TopicManager topicManager() {
+      return readContext.checks().topics();
     }
 
     String broker() {
       return settings.name();
     }
 
-    int mostChanges() {
-      return side.storage().capabilities().contains(Capability.LARGE_BATCHES)
+    int maxChanges() {
+      return readContext.storage().capabilities().contains(Capability.LARGE_BATCHES)
           ? StreamLimits.LARGE_COMMIT_CHANGES
           : StreamLimits.COMMIT_CHANGES;
     }
 
     long nowMs() {
-      return side.time().nowMs();
+      return readContext.time().nowMs();
     }
 
     long steadyMs() {
-      return side.time().steadyMs();
+      return readContext.time().steadyMs();
     }
   }
 
-  /**
-   * Loads the applications. Blocks.
-   */
-  public StreamEngine(World world) {
-    this.world = world;
-    this.applications = new Applications(world);
-    this.events = new EventReads(world, applications, arrivals);
-    this.commits = new Commits(world);
+  /** Loads the applications. Blocks. */
+  public StreamEngine(Dependencies dependencies) {
+    this.dependencies = dependencies;
+    this.applicationRegistry = new ApplicationRegistry(dependencies);
+    this.events = new StreamEventReader(dependencies, applicationRegistry, fetchWaiters);
+    this.streamCommitter = new StreamCommitter(dependencies);
+  }
+
+  /** Returns the admin service for stream applications. */
+  public StreamDesk admin() {
+    return new BrokerStreamAdmin(dependencies, applicationRegistry, fetchWaiters);
   }
 
   /**
-   * Returns the admin service for stream applications.
-   */
-  public StreamDesk desk() {
-    return new StoredStreamDesk(world, applications, arrivals);
-  }
-
-  /**
-   * Rejects changes to the offsets of a group that only mirrors the positions of a stream application.
+   * Rejects changes to the offsets of a group that only mirrors the positions of a stream
+   * application.
    */
   public void requireOrdinaryGroup(String group) {
-    if (applications.find(group).isPresent()) {
+    if (applicationRegistry.find(group).isPresent()) {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,
           "group " + group + " is a stream application, whose positions belong to its state",
@@ -127,39 +121,31 @@ public final class StreamEngine implements StreamServices {
     }
   }
 
-  /**
-   * Whether the group is a stream application that has the topic as an input.
-   */
+  /** Whether the group is a stream application that has the topic as an input. */
   public boolean reads(String group, String topic) {
-    return applications
+    return applicationRegistry
         .find(group)
         .filter(it -> it.row().plan().inputs().contains(topic))
         .isPresent();
   }
 
-  /**
-   * Wakes the requests that wait for messages in the queue. Does not block.
-   */
+  /** Wakes the requests that wait for messages in the queue. Does not block. */
   public void appended(QueueId queue) {
-    arrivals.appended(queue);
+    fetchWaiters.appended(queue);
   }
 
-  public Set<QueueId> waitedFor() {
-    return arrivals.waitedFor();
+  public Set<QueueId> watchedQueues() {
+    return fetchWaiters.watchedQueues();
   }
 
-  /**
-   * Wakes all waiting requests.
-   */
+  /** Wakes all waiting requests. */
   public void close() {
-    arrivals.wakeAll();
+    fetchWaiters.wakeAll();
   }
 
-  /**
-   * Runs a service call and translates its failures.
-   */
+  /** Runs a service call and translates its failures. */
   static <T> T serve(Supplier<T> call) {
-    return Failures.translate(() -> {
+    return BrokerExceptions.translate(() -> {
       try {
         return call.get();
       } catch (StreamRefusal e) {
@@ -170,40 +156,42 @@ public final class StreamEngine implements StreamServices {
 
   @Override
   public List<String> inputs(String application) {
-    return applications.find(application).map(it -> it.row().everyInput()).orElse(List.of());
+    return applicationRegistry.find(application).map(it -> it.row().everyInput()).orElse(List.of());
   }
 
   @Override
   public Open.Answer open(Open request) {
     return serve(() -> {
-      world.side().gate().checkOpen();
-      request.definition().ifPresent(it -> applications.define(request.application(), it));
+      dependencies.readContext().gate().checkOpen();
+      request.definition().ifPresent(it -> applicationRegistry.define(request.application(), it));
       Optional<ApplicationRow> row =
-          applications.find(request.application()).map(KnownApplication::row);
+          applicationRegistry.find(request.application()).map(ApplicationState::row);
       row.ifPresent(ApplicationRow::requireUsable);
       return new Open.Answer(
-          world.broker(),
+          dependencies.broker(),
           row.map(ApplicationRow::layout),
-          world.settings().limits().maxMessageBytes(),
-          world.mostChanges());
+          dependencies.settings().limits().maxMessageBytes(),
+          dependencies.maxChanges());
     });
   }
 
   @Override
   public ReadEvents.Answer events(ReadEvents request) {
-    return serve(
-        () -> events.read(applications.require(request.application(), request.id()), request));
+    return serve(() ->
+        events.read(applicationRegistry.require(request.application(), request.id()), request));
   }
 
   @Override
   public ReadState.Answer state(ReadState request) {
     return serve(() -> {
-      KnownApplication application = applications.require(request.application(), request.id());
+      ApplicationState application =
+          applicationRegistry.require(request.application(), request.id());
       ReadState.Answer answer =
-          new StateRead(world.side().storage().tables(), application.name()).answer(request);
+          new StateReader(dependencies.readContext().storage().tables(), application.name())
+              .answer(request);
       List<TaskName> names = request.owned().stream().map(Take.Held::name).toList();
       return names.isEmpty()
-              || request.isOwned(world.tables().tasks(application.name(), names).rows())
+              || request.isOwned(dependencies.tables().tasks(application.name(), names).rows())
           ? answer
           : ReadState.Answer.FENCED;
     });
@@ -211,12 +199,12 @@ public final class StreamEngine implements StreamServices {
 
   @Override
   public Commit.Verdict commit(Commit request, ClientConnection from) {
-    KnownApplication application = applications.require(request.application(), request.id());
+    ApplicationState application = applicationRegistry.require(request.application(), request.id());
     try {
-      return serve(() -> commits.apply(application, request, from.remoteAddress()));
+      return serve(() -> streamCommitter.apply(application, request, from.remoteAddress()));
     } catch (BrokerException e) {
       if (e.code().kind() == ErrorCode.Kind.USER) {
-        application.refused(e.describe(), world.steadyMs());
+        application.refused(e.describe(), dependencies.steadyMs());
       }
       throw e;
     }
@@ -225,47 +213,50 @@ public final class StreamEngine implements StreamServices {
   @Override
   public Take.Answer take(Take request, ClientConnection from) {
     return serve(() -> {
-      KnownApplication application = applications.require(request.application(), request.id());
-      long before = application.assigned(Assignment::revision);
+      ApplicationState application =
+          applicationRegistry.require(request.application(), request.id());
+      long before = application.withAssignment(TaskAssignment::revision);
       Take.Answer answer = take(application, request, from);
       if (answer.revision() != before) {
-        arrivals.wake(application.name());
+        fetchWaiters.wake(application.name());
       }
       return answer;
     });
   }
 
-  private Take.Answer take(KnownApplication application, Take request, ClientConnection from) {
+  private Take.Answer take(ApplicationState application, Take request, ClientConnection from) {
     boolean replaced = request.version() != application.version();
     if (replaced || request.wish() == Take.Wish.LEAVE) {
       application.assign(it -> it.leave(request.member()));
-      world.groups().unregister(from, request.member(), "", application.name());
-      return new Take.Answer(application.assigned(Assignment::revision), replaced, List.of());
+      dependencies.groups().unregister(from, request.member(), "", application.name());
+      return new Take.Answer(
+          application.withAssignment(TaskAssignment::revision), replaced, List.of());
     }
-    boolean _ = world.groups().heartbeat(from, heartbeat(application, request.member()));
-    long untilMs = world.steadyMs() + request.leaseMs();
+    boolean _ = dependencies.groups().heartbeat(from, heartbeat(application, request.member()));
+    long untilMs = dependencies.steadyMs() + request.leaseMs();
     if (request.wish() == Take.Wish.STAY) {
-      application.assign(it -> it.stay(request.member(), untilMs, from::isOpen));
-      return new Take.Answer(application.assigned(Assignment::revision), false, List.of());
+      application.assign(it -> it.renewLease(request.member(), untilMs, from::isOpen));
+      return new Take.Answer(
+          application.withAssignment(TaskAssignment::revision), false, List.of());
     }
-    application.changing.lock();
+    application.changeLock.lock();
     try {
       application.row().requireUsable();
-      long _ = applications.refresh(application);
+      long _ = applicationRegistry.refresh(application);
       Map.Entry<List<TaskName>, Long> share =
-          application.assigned(
+          application.withAssignment(
               it -> Map.entry(it.share(request.member(), untilMs, from::isOpen), it.revision()));
       return new Take.Answer(
-          share.getValue(), false, own(application, share.getKey(), Set.copyOf(request.held())));
+          share.getValue(),
+          false,
+          acquireTasks(application, share.getKey(), Set.copyOf(request.held())));
     } finally {
-      application.changing.unlock();
+      application.changeLock.unlock();
     }
   }
 
-  /**
-   * Builds the heartbeat that lists an instance among the members of its consumer group.
-   */
-  private static Heartbeat heartbeat(KnownApplication application, String member) {
+  /** Builds the heartbeat that lists an instance among the members of its consumer group. */
+  private static Heartbeat heartbeat(ApplicationState application, String member) {
     Set<Subscription> inputs =
         application.row().plan().inputs().stream()
             .map(topic -> new Subscription(topic, Subscription.TAG, Subscription.ALL, 0))
@@ -281,18 +272,19 @@ public final class StreamEngine implements StreamServices {
   }
 
   /**
-   * Assigns a new epoch to each task that the member does not already hold in exactly its stored state.
+   * Assigns a new epoch to each task that the member does not already hold in exactly its stored
+   * state.
    */
-  private List<TaskRow> own(
-      KnownApplication application, List<TaskName> names, Set<Take.Held> held) {
+  private List<TaskRow> acquireTasks(
+      ApplicationState application, List<TaskName> names, Set<Take.Held> held) {
     return DecisionLoop.runBlocking(
-        batch -> Failures.await(world.side().storage().write(batch)),
-        () -> world.tables().tasks(application.name(), names),
+        batch -> BrokerExceptions.await(dependencies.readContext().storage().write(batch)),
+        () -> dependencies.tables().tasks(application.name(), names),
         (stored, _) -> takeOver(application, names, held, stored));
   }
 
   private Step<List<TaskRow>> takeOver(
-      KnownApplication application,
+      ApplicationState application,
       List<TaskName> names,
       Set<Take.Held> held,
       StreamTables.TaskRows stored) {
@@ -300,7 +292,8 @@ public final class StreamEngine implements StreamServices {
     List<Mutation> changes = new ArrayList<>();
     for (TaskName name : names) {
       TaskRow row =
-          Optional.ofNullable(stored.rows().get(name)).orElseGet(() -> first(application, name));
+          Optional.ofNullable(stored.rows().get(name))
+              .orElseGet(() -> initialRow(application, name));
       if (!held.contains(Take.Held.of(row))) {
         row = row.takenOver();
         changes.addAll(stored.replacing(application.name(), row));
@@ -310,22 +303,26 @@ public final class StreamEngine implements StreamServices {
     Supplier<Step<List<TaskRow>>> owned =
         () -> {
           rows.forEach(application::stored);
-          return new Step.Answer<>(rows);
+          return new Step.Complete<>(rows);
         };
     return changes.isEmpty()
         ? owned.get()
         : new Step.Write<>(
             new WriteBatch(changes, Optional.empty()),
             receipt ->
-                receipt.applied() ? owned.get() : new Step.Again<>(TRIES, StreamEngine::busy));
+                receipt.applied()
+                    ? owned.get()
+                    : new Step.Retry<>(MAX_ATTEMPTS, StreamEngine::busy));
   }
 
   private static List<TaskRow> busy() {
     throw new BrokerException(
-        ErrorCode.OVERLOADED, "the former owner of a task is still committing", "Retry the request.");
+        ErrorCode.OVERLOADED,
+        "the former owner of a task is still committing",
+        "Retry the request.");
   }
 
-  private TaskRow first(KnownApplication application, TaskName name) {
+  private TaskRow initialRow(ApplicationState application, TaskName name) {
     if (application.task(name).isPresent()) {
       throw new StreamRefusal(
           "the row of task %s of application %s is missing from the store"
@@ -336,7 +333,11 @@ public final class StreamEngine implements StreamServices {
     long position =
         name.isPartition()
             ? 0
-            : world.side().log().bounds(new QueueId(name.topic(), name.number())).min();
-    return TaskRow.first(name, position, world.nowMs());
+            : dependencies
+                .readContext()
+                .log()
+                .bounds(new QueueId(name.topic(), name.number()))
+                .min();
+    return TaskRow.first(name, position, dependencies.nowMs());
   }
 }

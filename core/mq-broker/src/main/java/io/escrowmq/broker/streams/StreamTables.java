@@ -2,7 +2,7 @@ package io.escrowmq.broker.streams;
 
 import static java.util.Objects.requireNonNull;
 
-import io.escrowmq.broker.runtime.LargeChange;
+import io.escrowmq.broker.runtime.ChunkedWrite;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
@@ -18,9 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Reads and writes the tables of stream applications ({@code docs/formats/streams.md}). Blocks.
- */
+/** Reads and writes the tables of stream applications ({@code docs/formats/streams.md}). Blocks. */
 record StreamTables(Storage storage) {
   static final String APPLICATIONS = "stream-applications";
   static final String TASKS = "stream-tasks";
@@ -28,12 +26,12 @@ record StreamTables(Storage storage) {
 
   /**
    * Task rows as they were read.
-   * @param unchanged for each requested task, a precondition that holds only while its row is unchanged, or still absent
+   *
+   * @param unchanged for each requested task, a precondition that holds only while its row is
+   *     unchanged, or still absent
    */
   record TaskRows(Map<TaskName, TaskRow> rows, Map<TaskName, Mutation> unchanged) {
-    /**
-     * Returns the mutations that write a row unless it has changed since it was read.
-     */
+    /** Returns the mutations that write a row unless it has changed since it was read. */
     List<Mutation> replacing(String application, TaskRow row) {
       return List.of(
           requireNonNull(unchanged.get(row.name())),
@@ -75,13 +73,11 @@ record StreamTables(Storage storage) {
     return read;
   }
 
-  /**
-   * Deletes all rows of an application from a table, one page at a time.
-   */
-  void empty(String table, String application) {
+  /** Deletes all rows of an application from a table, one page at a time. */
+  void deleteAll(String table, String application) {
     TableScan.pages(storage.tables(), table, prefix(application), Optional.empty(), 512)
         .map(page -> page.stream().<Mutation>map(row -> new Mutation.Delete(table, row.key())))
-        .forEach(deletes -> LargeChange.write(storage, deletes.toList()));
+        .forEach(deletes -> ChunkedWrite.write(storage, deletes.toList()));
   }
 
   static Bytes prefix(String application) {
@@ -92,9 +88,7 @@ record StreamTables(Storage storage) {
     return Bytes.utf8(application + "/" + task);
   }
 
-  /**
-   * Returns the store key for an instance's state key.
-   */
+  /** Returns the store key for an instance's state key. */
   static Bytes stateKey(byte[] prefix, byte[] key) {
     byte[] whole = Arrays.copyOf(prefix, prefix.length + key.length);
     System.arraycopy(key, 0, whole, prefix.length, key.length);

@@ -12,16 +12,24 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Encodes consumer groups as rows of the table {@code groups}. The key is the name in UTF-8. The value starts with an int8 version and the int64 creation time in milliseconds. Version 1 ends there, and implies the settings of a new group. <p>Version 2 adds int8 flags (1 consumes, 2 broadcasts, 4 ordered, 8 notifies), the int32 number of retry queues, the int32 maximum number of retries (negative for the broker's setting), and two maps (attributes, others), each an int32 count and that many name-value pairs. <p>Version 3 adds the retry policy: int8 0 for delay levels; 1 followed by three int64 (initial and maximum delay in milliseconds, multiplier); or 2 followed by an int32 count and that many int64 delays in milliseconds.
+ * Encodes consumer groups as rows of the table {@code groups}. The key is the name in UTF-8. The
+ * value starts with an int8 version and the int64 creation time in milliseconds. Version 1 ends
+ * there, and implies the settings of a new group.
+ *
+ * <p>Version 2 adds int8 flags (1 consumes, 2 broadcasts, 4 ordered, 8 notifies), the int32 number
+ * of retry queues, the int32 maximum number of retries (negative for the broker's setting), and two
+ * maps (attributes, others), each an int32 count and that many name-value pairs.
+ *
+ * <p>Version 3 adds the retry policy: int8 0 for delay levels; 1 followed by three int64 (initial
+ * and maximum delay in milliseconds, multiplier); or 2 followed by an int32 count and that many
+ * int64 delays in milliseconds.
  */
 public final class GroupCodec {
 
   public static final String TABLE = "groups";
 
-  /**
-   * The stored retry count that selects the broker's setting.
-   */
-  public static final int BROKERS_RETRIES = -1;
+  /** The stored retry count that selects the broker's setting. */
+  public static final int USE_BROKER_RETRIES = -1;
 
   private static final int VERSION = 3;
   private static final int FIRST_WITH_SETTINGS = 2;
@@ -60,7 +68,7 @@ public final class GroupCodec {
     int version = in.rowVersion(VERSION);
     long _ = in.int64();
     if (version < FIRST_WITH_SETTINGS) {
-      return GroupConfig.of(name, BROKERS_RETRIES);
+      return GroupConfig.of(name, USE_BROKER_RETRIES);
     }
     int flags = in.uint8();
     return new GroupConfig(

@@ -1,8 +1,8 @@
 package io.escrowmq.broker.topics;
 
-import io.escrowmq.broker.audit.Descriptions;
+import io.escrowmq.broker.audit.AuditDescriptions;
 import io.escrowmq.broker.audit.StoredAuditLog;
-import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TopicNames;
@@ -24,7 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores consumer groups as table rows and caches all of them in memory. A group enters the cache only after its row is durable. Thread-safe.
+ * Stores consumer groups as table rows and caches all of them in memory. A group enters the cache
+ * only after its row is durable. Thread-safe.
  */
 public final class GroupTable {
 
@@ -38,9 +39,7 @@ public final class GroupTable {
   private final ReadBans bans;
   private final Map<String, GroupConfig> groups = new ConcurrentHashMap<>();
 
-  /**
-   * Loads all groups. Blocks.
-   */
+  /** Loads all groups. Blocks. */
   public GroupTable(
       Storage storage, TimeSource time, BrokerSettings.Topics settings, StoredAuditLog audit) {
     this.storage = storage;
@@ -61,7 +60,8 @@ public final class GroupTable {
   }
 
   /**
-   * Returns the group, with the broker's settings filled in where it has none of its own, or null if it does not exist.
+   * Returns the group, with the broker's settings filled in where it has none of its own, or null
+   * if it does not exist.
    */
   @Nullable
   public GroupConfig find(String group) {
@@ -69,9 +69,7 @@ public final class GroupTable {
     return found == null ? null : resolved(found);
   }
 
-  /**
-   * Returns all groups in name order.
-   */
+  /** Returns all groups in name order. */
   public List<GroupConfig> list() {
     return groups.values().stream()
         .map(this::resolved)
@@ -80,7 +78,8 @@ public final class GroupTable {
   }
 
   /**
-   * Returns the number of retries after the first attempt before a message of the group becomes a dead letter.
+   * Returns the number of retries after the first attempt before a message of the group becomes a
+   * dead letter.
    */
   public int maxRetries(String group) {
     GroupConfig found = groups.get(group);
@@ -101,26 +100,23 @@ public final class GroupTable {
     return bans;
   }
 
-  /**
-   * Returns the policy that determines the delays of the group's retries.
-   */
+  /** Returns the policy that determines the delays of the group's retries. */
   public RetryPolicy retryPolicy(String group) {
     GroupConfig found = groups.get(group);
     return found == null ? RetryPolicy.LEVELS : found.retryPolicy();
   }
 
-  /**
-   * Whether the group's members are notified when other members join or leave.
-   */
+  /** Whether the group's members are notified when other members join or leave. */
   public boolean notifies(String group) {
     GroupConfig found = groups.get(group);
     return found == null || found.notifies();
   }
 
   /**
-   * Creates the group and its retry topic if the group does not exist and auto-creation is enabled. May block.
+   * Creates the group and its retry topic if the group does not exist and auto-creation is enabled.
+   * May block.
    */
-  public void ensure(String group, Topics topics) {
+  public void ensure(String group, TopicManager topicManager) {
     if (groups.containsKey(group)) {
       return;
     }
@@ -131,14 +127,12 @@ public final class GroupTable {
           "consumer group " + group + " does not exist and auto-creation is off",
           "Create the group, or switch on auto-creation.");
     }
-    write(GroupConfig.of(group, GroupCodec.BROKERS_RETRIES), topics, List.of());
+    write(GroupConfig.of(group, GroupCodec.USE_BROKER_RETRIES), topicManager, List.of());
     LOG.info("consumer group {} created", group);
   }
 
-  /**
-   * Creates or updates a group for an operator. Blocks.
-   */
-  public synchronized void put(GroupConfig group, Topics topics) {
+  /** Creates or updates a group for an operator. Blocks. */
+  public synchronized void put(GroupConfig group, TopicManager topicManager) {
     GroupConfig before = find(group.name());
     List<Mutation> record =
         group.equals(before)
@@ -147,43 +141,39 @@ public final class GroupTable {
                 audit.record(
                     before == null ? "group.create" : "group.update",
                     group.name(),
-                    Descriptions.of(before),
-                    Descriptions.of(group)));
-    write(group, topics, record);
+                    AuditDescriptions.of(before),
+                    AuditDescriptions.of(group)));
+    write(group, topicManager, record);
   }
 
-  /**
-   * Stores a group, and its retry topic with the configured number of queues. Blocks.
-   */
-  private void write(GroupConfig group, Topics topics, List<Mutation> record) {
+  /** Stores a group, and its retry topic with the configured number of queues. Blocks. */
+  private void write(GroupConfig group, TopicManager topicManager, List<Mutation> record) {
     WriteBatch.Builder batch = WriteBatch.builder().addAll(record);
     batch.add(
         new Mutation.Put(
             TABLE, GroupCodec.key(group.name()), GroupCodec.value(group, time.nowMs())));
     TopicConfig retry = TopicConfig.of(TopicNames.retryOf(group.name()), group.retryQueues());
-    TopicConfig known = topics.find(retry.name());
+    TopicConfig known = topicManager.find(retry.name());
     boolean changes = known == null || known.writeQueues() != retry.writeQueues();
     if (changes) {
-      batch.add(Topics.putOf(retry));
+      batch.add(TopicManager.putOf(retry));
     }
-    Failures.await(storage.write(batch.build()));
+    BrokerExceptions.await(storage.write(batch.build()));
     if (changes) {
-      topics.written(retry);
+      topicManager.written(retry);
     }
     groups.put(group.name(), group);
   }
 
-  /**
-   * Deletes a group's row for an operator. Blocks.
-   */
+  /** Deletes a group's row for an operator. Blocks. */
   public synchronized void remove(String group) {
-    Failures.await(
+    BrokerExceptions.await(
         storage.write(
             WriteBatch.of(
                 new Mutation.Delete(TABLE, GroupCodec.key(group)),
-                audit.record("group.delete", group, Descriptions.of(find(group)), Map.of()))));
+                audit.record("group.delete", group, AuditDescriptions.of(find(group)), Map.of()))));
     groups.remove(group);
-    bans.forget(group);
+    bans.removeAll(group);
     LOG.info("consumer group {} deleted", group);
   }
 
@@ -191,9 +181,7 @@ public final class GroupTable {
     return resolved(group, settings);
   }
 
-  /**
-   * Fills in the broker's settings where the group has none of its own.
-   */
+  /** Fills in the broker's settings where the group has none of its own. */
   static GroupConfig resolved(GroupConfig group, BrokerSettings.Topics settings) {
     return group.maxRetries() >= 0
         ? group

@@ -1,7 +1,7 @@
 package io.escrowmq.broker.topics;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
-import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
@@ -14,7 +14,9 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The topics that operators have forbidden groups to read. Stored as rows of the table {@code read-bans}, with the key {@code group@topic} in UTF-8 and a one-byte value, and cached in memory. Thread-safe.
+ * The topics that operators have forbidden groups to read. Stored as rows of the table {@code
+ * read-bans}, with the key {@code group@topic} in UTF-8 and a one-byte value, and cached in memory.
+ * Thread-safe.
  */
 public final class ReadBans {
 
@@ -25,9 +27,7 @@ public final class ReadBans {
   private final StoredAuditLog audit;
   private final Map<String, Set<String>> topicsByGroup = new ConcurrentHashMap<>();
 
-  /**
-   * Loads all bans. Blocks.
-   */
+  /** Loads all bans. Blocks. */
   public ReadBans(Storage storage, StoredAuditLog audit) {
     this.storage = storage;
     this.audit = audit;
@@ -39,30 +39,24 @@ public final class ReadBans {
     }
   }
 
-  /**
-   * Whether the group is forbidden to read the topic. Called for every pull.
-   */
-  public boolean forbid(String group, String topic) {
+  /** Whether the group is forbidden to read the topic. Called for every pull. */
+  public boolean isForbidden(String group, String topic) {
     Set<String> topics = topicsByGroup.get(group);
     return topics != null && topics.contains(topic);
   }
 
-  /**
-   * Returns the topics that the group may not read, in name order.
-   */
+  /** Returns the topics that the group may not read, in name order. */
   public Set<String> of(String group) {
     return new TreeSet<>(topicsByGroup.getOrDefault(group, Set.of()));
   }
 
-  /**
-   * Adds or removes a ban for an operator. Blocks.
-   */
+  /** Adds or removes a ban for an operator. Blocks. */
   public void set(String group, String topic, boolean forbidden) {
     Bytes key = key(group, topic);
     Mutation change =
         forbidden ? new Mutation.Put(TABLE, key, BANNED) : new Mutation.Delete(TABLE, key);
     WriteBatch.Builder batch = WriteBatch.builder().add(change);
-    if (forbid(group, topic) != forbidden) {
+    if (isForbidden(group, topic) != forbidden) {
       batch.add(
           audit.record(
               "group.reading",
@@ -70,7 +64,7 @@ public final class ReadBans {
               Map.of("topic", topic, "readable", forbidden),
               Map.of("topic", topic, "readable", !forbidden)));
     }
-    Failures.await(storage.write(batch.build()));
+    BrokerExceptions.await(storage.write(batch.build()));
     if (forbidden) {
       topics(group).add(topic);
     } else {
@@ -78,10 +72,8 @@ public final class ReadBans {
     }
   }
 
-  /**
-   * Removes all bans of the group. Blocks.
-   */
-  void forget(String group) {
+  /** Removes all bans of the group. Blocks. */
+  void removeAll(String group) {
     for (String topic : of(group)) {
       set(group, topic, false);
     }

@@ -6,25 +6,19 @@ import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.TopicConfig;
 import java.util.function.BiPredicate;
 
-/**
- * The checks that apply to every request for messages. Thread-safe.
- */
+/** The checks that apply to every request for messages. Thread-safe. */
 public record ReadChecks(
     GroupTable groups,
-    Topics topics,
-    Throttle throttle,
+    TopicManager topics,
+    GroupRateLimiter throttle,
     BiPredicate<String, String> readsAsStream) {
 
-  /**
-   * Creates the group if it does not exist and auto-creation is enabled. May block.
-   */
+  /** Creates the group if it does not exist and auto-creation is enabled. May block. */
   public void ensure(String group) {
     groups.ensure(group, topics);
   }
 
-  /**
-   * Returns the topic, or rejects the request if the topic does not exist or is not readable.
-   */
+  /** Returns the topic, or rejects the request if the topic does not exist or is not readable. */
   public TopicConfig readable(String name) {
     TopicConfig topic = topics.require(name);
     if (!topic.readable()) {
@@ -36,18 +30,17 @@ public record ReadChecks(
     return topic;
   }
 
-  /**
-   * Rejects a group whose consumption is disabled, or that may not read the topic.
-   */
-  public void mayConsume(String group, String topic) {
+  /** Rejects a group whose consumption is disabled, or that may not read the topic. */
+  public void requireConsumable(String group, String topic) {
     GroupConfig config = groups.stored(group);
     if (config != null && !config.consumes()) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "group " + group + " may not consume",
-          "An operator disabled consumption for the group; enable it again (mqadmin" + " updateSubGroup -s true).");
+          "An operator disabled consumption for the group; enable it again (mqadmin"
+              + " updateSubGroup -s true).");
     }
-    if (groups.bans().forbid(group, topic)) {
+    if (groups.bans().isForbidden(group, topic)) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "group " + group + " may not read topic " + topic,
@@ -56,9 +49,10 @@ public record ReadChecks(
   }
 
   /**
-   * Rejects a change of a group's offsets in a topic where they only mirror the positions of a stream application.
+   * Rejects a change of a group's offsets in a topic where they only mirror the positions of a
+   * stream application.
    */
-  public void mayMove(String group, String topic) {
+  public void requireMovableOffsets(String group, String topic) {
     if (readsAsStream.test(group, topic)) {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,

@@ -10,18 +10,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topic attributes that the broker interprets (source of names and values: Apache RocketMQ 5.x). Other attributes are only stored.
+ * The topic attributes that the broker interprets (source of names and values: Apache RocketMQ
+ * 5.x). Other attributes are only stored.
  */
 public final class TopicAttributes {
 
-  /**
-   * The type of messages that the topic accepts.
-   */
+  /** The type of messages that the topic accepts. */
   public static final String MESSAGE_TYPE = "message.type";
 
-  /**
-   * The topic's retention in whole hours, or -1 for the store's retention.
-   */
+  /** The topic's retention in whole hours, or -1 for the store's retention. */
   public static final String RESERVE_TIME = "reserve.time";
 
   private static final String NORMAL = "NORMAL";
@@ -29,14 +26,12 @@ public final class TopicAttributes {
   private static final String DELAY = "DELAY";
   private static final String TRANSACTION = "TRANSACTION";
 
-  /**
-   * Newer types are stored and reported, so that newer tools work, but they are not enforced.
-   */
+  /** Newer types are stored and reported, so that newer tools work, but they are not enforced. */
   private static final List<String> TYPES =
       List.of("UNSPECIFIED", NORMAL, FIFO, DELAY, TRANSACTION, "MIXED", "PRIORITY", "LITE");
 
   private static final long NO_LIMIT = -1;
-  private static final long MOST_HOURS = Duration.ofDays(36_500).toHours();
+  private static final long MAX_HOURS = Duration.ofDays(36_500).toHours();
 
   private TopicAttributes() {}
 
@@ -53,13 +48,11 @@ public final class TopicAttributes {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
           "topic " + topic.name() + " cannot have " + RESERVE_TIME + "=" + hours,
-          "Use whole hours from 1 to " + MOST_HOURS + ", or -1 for the store's retention.");
+          "Use whole hours from 1 to " + MAX_HOURS + ", or -1 for the store's retention.");
     }
   }
 
-  /**
-   * Returns the topic's own retention, if it has one.
-   */
+  /** Returns the topic's own retention, if it has one. */
   public static Optional<Duration> reserveTime(TopicConfig topic) {
     String text = topic.attributes().get(RESERVE_TIME);
     Long hours = text == null ? null : hours(text);
@@ -69,7 +62,9 @@ public final class TopicAttributes {
   }
 
   /**
-   * Rejects a message whose type the topic does not accept. A FIFO topic also accepts NORMAL messages, because the producer chooses the queue and need not supply an ordering key. A DELAY topic also accepts NORMAL messages, because a message that is already due needs no delay.
+   * Rejects a message whose type the topic does not accept. A FIFO topic also accepts NORMAL
+   * messages, because the producer chooses the queue and need not supply an ordering key. A DELAY
+   * topic also accepts NORMAL messages, because a message that is already due needs no delay.
    */
   public static void checkKind(TopicConfig topic, PropertyScan scan) {
     String type = topic.attributes().get(MESSAGE_TYPE);
@@ -94,24 +89,24 @@ public final class TopicAttributes {
     }
   }
 
-  public static boolean takesTransactions(TopicConfig topic) {
+  public static boolean isTransactionTopic(TopicConfig topic) {
     return TRANSACTION.equals(topic.attributes().get(MESSAGE_TYPE));
   }
 
   private static String kindOf(PropertyScan scan) {
-    if (scan.wantsTransaction()) {
+    if (scan.isTransactional()) {
       return TRANSACTION;
     }
-    if (scan.wantsDelay()) {
+    if (scan.hasDelay()) {
       return DELAY;
     }
-    return scan.wantsOrder() ? FIFO : NORMAL;
+    return scan.hasOrderingKey() ? FIFO : NORMAL;
   }
 
   private static @Nullable Long hours(String text) {
     try {
       long hours = Long.parseLong(text.strip());
-      return hours == NO_LIMIT || (hours >= 1 && hours <= MOST_HOURS) ? hours : null;
+      return hours == NO_LIMIT || (hours >= 1 && hours <= MAX_HOURS) ? hours : null;
     } catch (NumberFormatException _) {
       return null;
     }

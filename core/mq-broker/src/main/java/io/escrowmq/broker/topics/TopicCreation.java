@@ -7,7 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A topic whose row is being written, and the sends that wait for it. The sends resume in arrival order, which a producer that does not wait for responses relies on. Thread-safe.
+ * A topic whose row is being written, and the sends that wait for it. The sends resume in arrival
+ * order, which a producer that does not wait for responses relies on. Thread-safe.
  */
 final class TopicCreation {
 
@@ -21,9 +22,7 @@ final class TopicCreation {
     this.topic = topic;
   }
 
-  /**
-   * Returns a future that completes once the topic exists.
-   */
+  /** Returns a future that completes once the topic exists. */
   CompletableFuture<TopicConfig> join() {
     CompletableFuture<TopicConfig> mine = new CompletableFuture<>();
     synchronized (lock) {
@@ -57,14 +56,14 @@ final class TopicCreation {
     }
   }
 
-  void failed(Runnable forget, Throwable why) {
+  void failed(Runnable forget, Throwable cause) {
     List<CompletableFuture<TopicConfig>> all;
     synchronized (lock) {
       forget.run();
-      failure = why;
+      failure = cause;
       all = waiting;
       waiting = new ArrayList<>();
     }
-    all.forEach(one -> one.completeExceptionally(why));
+    all.forEach(one -> one.completeExceptionally(cause));
   }
 }

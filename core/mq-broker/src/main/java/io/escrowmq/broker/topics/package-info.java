@@ -1,5 +1,6 @@
 /**
- * Topics and consumer groups, stored as table rows and cached in memory. Start at {@link Topics} and {@link GroupTable}.
+ * Topics and consumer groups, stored as table rows and cached in memory. Start at {@link
+ * TopicManager} and {@link GroupTable}.
  */
 @NullMarked
 package io.escrowmq.broker.topics;

@@ -47,7 +47,7 @@ final class FilterFuzzTest {
     try {
       filter = PropertyFilter.of(text);
     } catch (FilterSyntaxException expected) {
-      Assertions.assertTrue(expected.at() >= 0 && expected.at() <= text.length());
+      Assertions.assertTrue(expected.position() >= 0 && expected.position() <= text.length());
       Assertions.assertFalse(expected.remedy().isEmpty());
       return;
     }

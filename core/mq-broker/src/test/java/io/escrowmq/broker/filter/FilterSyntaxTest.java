@@ -61,7 +61,7 @@ final class FilterSyntaxTest {
     assertWrong("a = 1E400", 4, "the number 1E400 is above 1.7976931348623157E308");
     assertWrong("a = 1E-400", 4, "the number 1E-400 is below 4.9E-324");
     // More than the original knows: it takes 0.0 for a number that is too small.
-    assertThat(verdict("a > 0.0", "a", "0.5")).isEqualTo(Verdict.TRUE);
+    assertThat(verdict("a > 0.0", "a", "0.5")).isEqualTo(TruthValue.TRUE);
   }
 
   @Test
@@ -88,22 +88,31 @@ final class FilterSyntaxTest {
 
   @Test
   void boundsLengthDepthAndNumberOfNames() {
-    String longest = "a = '" + "x".repeat(Parser.MAX_LENGTH - 6) + "'";
-    assertThat(verdict(longest)).isEqualTo(Verdict.UNKNOWN);
-    assertWrong(longest + " ", Parser.MAX_LENGTH, "the expression has 32769 characters, more than 32768");
-
-    assertThat(verdict(nested("(", ")", Parser.MAX_NESTING))).isEqualTo(Verdict.TRUE);
+    String longest = "a = '" + "x".repeat(FilterParser.MAX_LENGTH - 6) + "'";
+    assertThat(verdict(longest)).isEqualTo(TruthValue.UNKNOWN);
     assertWrong(
-        nested("(", ")", Parser.MAX_NESTING + 1), 65, "the expression is nested more than 64 levels deep");
-    assertWrong(nested("NOT ", "", 8_000), 260, "the expression is nested more than 64 levels deep");
-    assertWrong("a = " + "-".repeat(1) + nested("+", "", 8_000), 69, "the expression is nested more than 64");
+        longest + " ",
+        FilterParser.MAX_LENGTH,
+        "the expression has 32769 characters, more than 32768");
 
-    assertThat(verdict(chained(Parser.MAX_CHAIN))).isEqualTo(Verdict.TRUE);
-    assertWrong(chained(Parser.MAX_CHAIN + 1), 33, "more than 4 comparisons are chained");
+    assertThat(verdict(nested("(", ")", FilterParser.MAX_NESTING))).isEqualTo(TruthValue.TRUE);
+    assertWrong(
+        nested("(", ")", FilterParser.MAX_NESTING + 1),
+        65,
+        "the expression is nested more than 64 levels deep");
+    assertWrong(
+        nested("NOT ", "", 8_000), 260, "the expression is nested more than 64 levels deep");
+    assertWrong(
+        "a = " + "-".repeat(1) + nested("+", "", 8_000),
+        69,
+        "the expression is nested more than 64");
 
-    String names = names(Parser.MAX_PROPERTIES);
-    assertThat(verdict(names)).isEqualTo(Verdict.TRUE);
-    assertThat(verdict(names + " AND a1 IS NULL")).isEqualTo(Verdict.TRUE);
+    assertThat(verdict(chained(FilterParser.MAX_CHAIN))).isEqualTo(TruthValue.TRUE);
+    assertWrong(chained(FilterParser.MAX_CHAIN + 1), 33, "more than 4 comparisons are chained");
+
+    String names = names(FilterParser.MAX_PROPERTIES);
+    assertThat(verdict(names)).isEqualTo(TruthValue.TRUE);
+    assertThat(verdict(names + " AND a1 IS NULL")).isEqualTo(TruthValue.TRUE);
     assertWrong(
         names + " AND b IS NULL",
         names.length() + 5,
@@ -114,8 +123,8 @@ final class FilterSyntaxTest {
   void takesManyConditionsInARow() {
     String many =
         IntStream.range(0, 2_500).mapToObj(i -> "a = " + i).collect(Collectors.joining(" OR "));
-    assertThat(verdict(many, "a", "2499")).isEqualTo(Verdict.TRUE);
-    assertThat(verdict(many, "a", "2500")).isEqualTo(Verdict.FALSE);
+    assertThat(verdict(many, "a", "2499")).isEqualTo(TruthValue.TRUE);
+    assertThat(verdict(many, "a", "2500")).isEqualTo(TruthValue.FALSE);
   }
 
   private static String nested(String open, String close, int levels) {
@@ -137,7 +146,7 @@ final class FilterSyntaxTest {
         catchThrowableOfType(FilterSyntaxException.class, () -> PropertyFilter.of(expression));
     assertThat(e).as(expression).isNotNull();
     assertThat(e.getMessage()).startsWith(problem);
-    assertThat(e.at()).as(e.getMessage()).isEqualTo(at);
+    assertThat(e.position()).as(e.getMessage()).isEqualTo(at);
     assertThat(e.remedy()).endsWith(".");
   }
 }

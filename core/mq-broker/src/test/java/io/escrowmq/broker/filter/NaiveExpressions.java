@@ -16,12 +16,12 @@ final class NaiveExpressions {
 
   /** Text, and what it means for a message. */
   record Naive(String text, Function<Map<String, String>, @Nullable Object> meaning) {
-    Verdict verdict(Map<String, String> message) {
+    TruthValue verdict(Map<String, String> message) {
       try {
         Object result = meaning.apply(message);
-        return result == null ? Verdict.UNKNOWN : Verdict.of((Boolean) result);
+        return result == null ? TruthValue.UNKNOWN : TruthValue.of((Boolean) result);
       } catch (NumberFormatException e) {
-        return Verdict.FAILED;
+        return TruthValue.FAILED;
       }
     }
   }

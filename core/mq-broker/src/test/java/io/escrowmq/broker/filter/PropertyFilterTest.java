@@ -1,10 +1,10 @@
 package io.escrowmq.broker.filter;
 
 import static io.escrowmq.broker.filter.Tables.verdict;
-import static io.escrowmq.broker.filter.Verdict.FAILED;
-import static io.escrowmq.broker.filter.Verdict.FALSE;
-import static io.escrowmq.broker.filter.Verdict.TRUE;
-import static io.escrowmq.broker.filter.Verdict.UNKNOWN;
+import static io.escrowmq.broker.filter.TruthValue.FAILED;
+import static io.escrowmq.broker.filter.TruthValue.FALSE;
+import static io.escrowmq.broker.filter.TruthValue.TRUE;
+import static io.escrowmq.broker.filter.TruthValue.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
@@ -193,7 +193,7 @@ final class PropertyFilterTest {
 
   @Test
   void andBindsTighterThanOrAndNotTightestOfAll() {
-    Map<String, Verdict> table =
+    Map<String, TruthValue> table =
         Map.of(
             "TRUE OR FALSE AND FALSE", TRUE,
             "(TRUE OR FALSE) AND FALSE", FALSE,
@@ -224,11 +224,11 @@ final class PropertyFilterTest {
 
   @Test
   void logicHasThreeValues() {
-    Verdict[] values = {TRUE, FALSE, UNKNOWN};
-    Verdict[][] and = {
+    TruthValue[] values = {TRUE, FALSE, UNKNOWN};
+    TruthValue[][] and = {
       {TRUE, FALSE, UNKNOWN}, {FALSE, FALSE, FALSE}, {UNKNOWN, FALSE, UNKNOWN},
     };
-    Verdict[][] or = {
+    TruthValue[][] or = {
       {TRUE, TRUE, TRUE}, {TRUE, FALSE, UNKNOWN}, {TRUE, UNKNOWN, UNKNOWN},
     };
     for (int i = 0; i < values.length; i++) {
@@ -254,7 +254,7 @@ final class PropertyFilterTest {
     assertThat(filter.verdict("")).isEqualTo(UNKNOWN);
   }
 
-  private static String word(Verdict value) {
+  private static String word(TruthValue value) {
     return value == UNKNOWN ? "NULL" : value.name();
   }
 }

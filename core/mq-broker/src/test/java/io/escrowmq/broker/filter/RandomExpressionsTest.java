@@ -15,20 +15,20 @@ final class RandomExpressionsTest {
   void meanWhatANaiveReaderSays() {
     long seed = 20_261_123;
     NaiveExpressions expressions = new NaiveExpressions(new Random(seed));
-    Map<Verdict, Integer> seen = new EnumMap<>(Verdict.class);
+    Map<TruthValue, Integer> seen = new EnumMap<>(TruthValue.class);
     for (int round = 0; round < 20_000; round++) {
       Naive expression = expressions.condition(round % 6);
       PropertyFilter filter = PropertyFilter.of(expression.text());
       for (int i = 0; i < 3; i++) {
         Map<String, String> message = expressions.message();
-        Verdict expected = expression.verdict(message);
+        TruthValue expected = expression.verdict(message);
         assertThat(filter.verdict(MessageProperties.format(message)))
             .as("seed %s: %s about %s", seed, expression.text(), message)
             .isEqualTo(expected);
         seen.merge(expected, 1, Integer::sum);
       }
     }
-    assertThat(seen).hasSize(Verdict.values().length);
+    assertThat(seen).hasSize(TruthValue.values().length);
     assertThat(seen.values()).allMatch(count -> count > 3_000);
   }
 }

@@ -10,7 +10,7 @@ final class Tables {
   private Tables() {}
 
   /** What the expression says about a message with these names and values. */
-  static Verdict verdict(String expression, String... namesAndValues) {
+  static TruthValue verdict(String expression, String... namesAndValues) {
     return PropertyFilter.of(expression).verdict(properties(namesAndValues));
   }
 

@@ -17,7 +17,7 @@ import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.InMemoryStorageProvider;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
-import io.escrowmq.tx.Randomness;
+import io.escrowmq.tx.RandomBytesSource;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -127,7 +127,7 @@ class RelayedIntakeTest {
 
   @Test
   void anythingMayFailAtAnyTime() {
-    long seed = Randomness.system().bytes(1)[0];
+    long seed = RandomBytesSource.system().bytes(1)[0];
     System.out.println("RelayedIntakeTest seed " + seed);
     Random random = new Random(seed);
     long next = 1;
@@ -168,8 +168,10 @@ class RelayedIntakeTest {
 
   @Test
   void aStoreKeepsItsName() {
-    String name = RelayedIntake.nameOf(storage, Randomness.system());
-    assertThat(RelayedIntake.nameOf(storage, Randomness.system())).isEqualTo(name).isNotBlank();
+    String name = RelayedIntake.nameOf(storage, RandomBytesSource.system());
+    assertThat(RelayedIntake.nameOf(storage, RandomBytesSource.system()))
+        .isEqualTo(name)
+        .isNotBlank();
   }
 
   private RelayedIntake started() {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.broker.FakeConnection;
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.operating.StoredAuthority;
-import io.escrowmq.broker.runtime.Ids;
+import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.settings.SecuritySettings;
 import io.escrowmq.spi.protocol.ServerPush.CheckTransaction;
 import io.escrowmq.spi.storage.Disk;
@@ -16,10 +16,10 @@ import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.testkit.InMemoryStorage;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
-import io.escrowmq.tx.Randomness;
-import io.escrowmq.tx.requests.CheckChannel.Asked;
-import io.escrowmq.tx.requests.CheckChannel.Question;
-import io.escrowmq.tx.requests.Handle;
+import io.escrowmq.tx.RandomBytesSource;
+import io.escrowmq.tx.requests.CheckChannel.CheckRequest;
+import io.escrowmq.tx.requests.CheckChannel.CheckSendResult;
+import io.escrowmq.tx.requests.TxHandle;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +40,7 @@ final class ProducerGroupsTest {
   private final ProducerGroups groups =
       new ProducerGroups(
           time,
-          new Ids(Randomness.system()),
+          new IdGenerator(RandomBytesSource.system()),
           SHARE,
           new StoredAuthority(
               storage, SecuritySettings.OPEN, false, new StoredAuditLog(storage, time, 0)));
@@ -52,7 +52,7 @@ final class ProducerGroupsTest {
     join(first, "c1");
     join(second, "c2");
     for (int i = 0; i < SHARE; i++) {
-      assertThat(ask("c2", Optional.empty())).isEqualTo(new Asked.Written("c2"));
+      assertThat(ask("c2", Optional.empty())).isEqualTo(new CheckSendResult.Written("c2"));
     }
     assertThat(first.pushes()).isEmpty();
     assertThat(second.pushes(CheckTransaction.class)).hasSize(SHARE);
@@ -63,7 +63,7 @@ final class ProducerGroupsTest {
     join(first, "c1");
     join(second, "c2");
     for (int i = 0; i < SHARE; i++) {
-      assertThat(ask("gone", Optional.empty())).isInstanceOf(Asked.Written.class);
+      assertThat(ask("gone", Optional.empty())).isInstanceOf(CheckSendResult.Written.class);
     }
     assertThat(first.pushes()).hasSize(SHARE / 2);
     assertThat(second.pushes()).hasSize(SHARE / 2);
@@ -73,32 +73,32 @@ final class ProducerGroupsTest {
   void whoDidNotAnswerIsAskedOnlyIfNobodyElseIsThere() {
     join(first, "c1");
     join(second, "c2");
-    assertThat(ask("c1", Optional.of("c1"))).isEqualTo(new Asked.Written("c2"));
+    assertThat(ask("c1", Optional.of("c1"))).isEqualTo(new CheckSendResult.Written("c2"));
     groups.leaveAll(second);
-    assertThat(ask("c1", Optional.of("c1"))).isEqualTo(new Asked.Written("c1"));
+    assertThat(ask("c1", Optional.of("c1"))).isEqualTo(new CheckSendResult.Written("c1"));
     first.close();
-    assertThat(ask("c1", Optional.of("c1"))).isEqualTo(new Asked.NotWritten());
+    assertThat(ask("c1", Optional.of("c1"))).isEqualTo(new CheckSendResult.NotWritten());
     assertThat(groups.reachable(GROUP)).isFalse();
   }
 
   @Test
   void aClientOnAConnectionHasItsShareOfASecond() {
     join(first, "c1");
-    assertThat(askOften(SHARE)).containsOnly(new Asked.Written("c1"));
+    assertThat(askOften(SHARE)).containsOnly(new CheckSendResult.Written("c1"));
     assertThat(ask("c1", Optional.empty()))
         .as("not counted as a question that nobody got")
-        .isEqualTo(new Asked.Busy());
+        .isEqualTo(new CheckSendResult.Busy());
     time.advance(Duration.ofMillis(1000 / SHARE));
-    assertThat(ask("c1", Optional.empty())).isEqualTo(new Asked.Written("c1"));
-    assertThat(ask("c1", Optional.empty())).isEqualTo(new Asked.Busy());
+    assertThat(ask("c1", Optional.empty())).isEqualTo(new CheckSendResult.Written("c1"));
+    assertThat(ask("c1", Optional.empty())).isEqualTo(new CheckSendResult.Busy());
 
     time.advance(Duration.ofHours(1));
-    assertThat(askOften(SHARE + 1)).as("nothing is saved up").endsWith(new Asked.Busy());
+    assertThat(askOften(SHARE + 1)).as("nothing is saved up").endsWith(new CheckSendResult.Busy());
     assertThat(first.pushes()).hasSize(2 * SHARE + 1);
     time.stepWallTo(time.nowMs() - Duration.ofHours(1).toMillis());
-    assertThat(ask("c1", Optional.empty())).isEqualTo(new Asked.Busy());
+    assertThat(ask("c1", Optional.empty())).isEqualTo(new CheckSendResult.Busy());
     time.advance(Duration.ofSeconds(1));
-    assertThat(ask("c1", Optional.empty())).isEqualTo(new Asked.Written("c1"));
+    assertThat(ask("c1", Optional.empty())).isEqualTo(new CheckSendResult.Written("c1"));
   }
 
   @Test
@@ -106,30 +106,30 @@ final class ProducerGroupsTest {
     join(first, "c1");
     join(second, "c2");
     askOften(SHARE);
-    assertThat(ask("c1", Optional.empty())).isEqualTo(new Asked.Written("c2"));
-    groups.join(new Membership(first, "c1"), "other");
+    assertThat(ask("c1", Optional.empty())).isEqualTo(new CheckSendResult.Written("c2"));
+    groups.join(new ClientEndpoint(first, "c1"), "other");
     assertThat(ask("other", "c1", Optional.empty()))
         .as("the same client on the same connection, in another group")
-        .isEqualTo(new Asked.Busy());
+        .isEqualTo(new CheckSendResult.Busy());
   }
 
   private void join(FakeConnection connection, String clientId) {
-    groups.join(new Membership(connection, clientId), GROUP);
+    groups.join(new ClientEndpoint(connection, clientId), GROUP);
   }
 
-  private List<Asked> askOften(int times) {
+  private List<CheckSendResult> askOften(int times) {
     return IntStream.range(0, times).mapToObj(_ -> ask("c1", Optional.empty())).toList();
   }
 
-  private Asked ask(String sender, Optional<String> avoid) {
+  private CheckSendResult ask(String sender, Optional<String> avoid) {
     return ask(GROUP, sender, avoid);
   }
 
-  private Asked ask(String group, String sender, Optional<String> avoid) {
+  private CheckSendResult ask(String group, String sender, Optional<String> avoid) {
     return groups
         .ask(
-            new Question(
-                new Handle(1, 2),
+            new CheckRequest(
+                new TxHandle(1, 2),
                 group,
                 SampleMessages.message(new QueueId("t", 0), "half"),
                 1,

@@ -15,8 +15,8 @@ final class PropertyScanTest {
 
   @Test
   void findsNothingInNothing() {
-    assertThat(new PropertyScan("").wantsDelay()).isFalse();
-    assertThat(new PropertyScan("").wantsTransaction()).isFalse();
+    assertThat(new PropertyScan("").hasDelay()).isFalse();
+    assertThat(new PropertyScan("").isTransactional()).isFalse();
     assertThat(new PropertyScan("broken").uniqueKey).isNull();
     assertThat(new PropertyScan("\u0001\u0002\u0002\u0001").uniqueKey).isNull();
     assertThat(new PropertyScan("UNIQ_KEY\u0002a\u0001b").uniqueKey).isNull();
@@ -27,13 +27,13 @@ final class PropertyScanTest {
     PropertyScan scan = new PropertyScan("DELAY\u00011\u0002UNIQ_KEY\u0001k\u0002DELAY\u00012");
     assertThat(scan.delayLevel).isEqualTo("2");
     assertThat(scan.uniqueKey).isEqualTo("k");
-    assertThat(scan.wantsDelay()).isTrue();
+    assertThat(scan.hasDelay()).isTrue();
   }
 
   @Test
   void knowsTransactions() {
-    assertThat(new PropertyScan("TRAN_MSG\u0001true\u0002").wantsTransaction()).isTrue();
-    assertThat(new PropertyScan("TRAN_MSG\u0001false\u0002").wantsTransaction()).isFalse();
+    assertThat(new PropertyScan("TRAN_MSG\u0001true\u0002").isTransactional()).isTrue();
+    assertThat(new PropertyScan("TRAN_MSG\u0001false\u0002").isTransactional()).isFalse();
   }
 
   @Test

@@ -19,7 +19,7 @@ final class PopRowsTest {
     NavigableMap<Long, Integer> attempts = new TreeMap<>();
     attempts.put(5L, 0);
     attempts.put(300L, 2);
-    assertThat(PopRows.encode(new Lease(ID, 1_000, 0, "x", attempts)))
+    assertThat(PopRows.encode(new MessageLease(ID, 1_000, 0, "x", attempts)))
         .hasToString("01" + "00000000000003e8" + "0001" + "78" + "00000002" + "0500" + "a70202");
   }
 
@@ -28,8 +28,8 @@ final class PopRowsTest {
     NavigableMap<Long, Integer> attempts = new TreeMap<>();
     attempts.put(0L, 0);
     attempts.put(Long.MAX_VALUE - 1, Integer.MAX_VALUE);
-    byte[] bytes = PopRows.encode(new Lease(ID, Long.MAX_VALUE, 0, "ä", attempts)).toArray();
-    Lease read = PopRows.decode(ID, bytes, TIME);
+    byte[] bytes = PopRows.encode(new MessageLease(ID, Long.MAX_VALUE, 0, "ä", attempts)).toArray();
+    MessageLease read = PopRows.decode(ID, bytes, TIME);
     assertThat(read.attempts()).isEqualTo(attempts);
     assertThat(read.visibleAtMs()).isEqualTo(Long.MAX_VALUE);
     assertThat(read.attemptId()).isEqualTo("ä");

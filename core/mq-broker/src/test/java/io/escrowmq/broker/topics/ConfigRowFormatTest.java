@@ -56,7 +56,7 @@ final class ConfigRowFormatTest {
   @Test
   void groupsOfEarlierVersionsAreRead() {
     assertThat(GroupCodec.decode(row("01 0000000000000007")))
-        .isEqualTo(GroupConfig.of("n", GroupCodec.BROKERS_RETRIES));
+        .isEqualTo(GroupConfig.of("n", GroupCodec.USE_BROKER_RETRIES));
     assertThat(GroupCodec.decode(row("02" + GROUP_SETTINGS))).isEqualTo(group(RetryPolicy.LEVELS));
   }
 

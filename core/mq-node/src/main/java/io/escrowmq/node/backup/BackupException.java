@@ -8,9 +8,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Thrown when a backup cannot be made or used. Carries the reason and a remedy.
- */
+/** Thrown when a backup cannot be made or used. Carries the reason and a remedy. */
 public final class BackupException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -18,43 +16,25 @@ public final class BackupException extends RuntimeException {
   private final Reason reason;
   private final String remedy;
 
-  /**
-   * The reason for the failure.
-   */
+  /** The reason for the failure. */
   public enum Reason {
-    /**
-     * Another backup is in progress.
-     */
+    /** Another backup is in progress. */
     BUSY,
-    /**
-     * The folder already exists.
-     */
+    /** The folder already exists. */
     EXISTS,
-    /**
-     * Writing a backup to that location is not allowed.
-     */
+    /** Writing a backup to that location is not allowed. */
     NOT_ALLOWED,
     /** This store cannot be backed up while it is open. */
     NOT_POSSIBLE,
-    /**
-     * The backup does not exist.
-     */
+    /** The backup does not exist. */
     NOT_FOUND,
-    /**
-     * The backup is incomplete or damaged, or was made by a newer server.
-     */
+    /** The backup is incomplete or damaged, or was made by a newer server. */
     DAMAGED,
-    /**
-     * There is not enough disk space.
-     */
+    /** There is not enough disk space. */
     FULL,
-    /**
-     * The server was stopped during the backup.
-     */
+    /** The server was stopped during the backup. */
     STOPPED,
-    /**
-     * Any other failure.
-     */
+    /** Any other failure. */
     FAILED
   }
 
@@ -68,9 +48,7 @@ public final class BackupException extends RuntimeException {
     this.remedy = OwnCommand.in(remedy);
   }
 
-  /**
-   * Translates a failure that occurred while writing a backup into the folder.
-   */
+  /** Translates a failure that occurred while writing a backup into the folder. */
   static BackupException of(Path folder, Exception e) {
     String text = e.getMessage() == null ? e.toString() : e.getMessage();
     return switch (e) {
@@ -81,12 +59,12 @@ public final class BackupException extends RuntimeException {
       case StorageException.Full _ -> full(text, e);
       case StorageException storage ->
           new BackupException(Reason.FAILED, text, storage.remedy(), storage);
-      case AccessDeniedException _ -> noRight(folder, e);
+      case AccessDeniedException _ -> accessDenied(folder, e);
       case FileSystemException file when text.contains(ServiceUnit.READ_ONLY) ->
           new BackupException(
               Reason.NOT_ALLOWED,
               "the server may not write " + folder + " (" + file + ")",
-              ServiceUnit.letWrite(folder.toAbsolutePath().getParent()),
+              ServiceUnit.writeAccessRemedy(folder.toAbsolutePath().getParent()),
               file);
       default ->
           FileTree.isNoSpace(e)
@@ -107,7 +85,7 @@ public final class BackupException extends RuntimeException {
         e);
   }
 
-  private static BackupException noRight(Path folder, Exception e) {
+  private static BackupException accessDenied(Path folder, Exception e) {
     return new BackupException(
         Reason.NOT_ALLOWED,
         "the server may not write " + folder + " (" + e + ")",

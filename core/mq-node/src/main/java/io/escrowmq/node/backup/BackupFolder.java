@@ -1,7 +1,7 @@
 package io.escrowmq.node.backup;
 
 import io.escrowmq.node.OfflineStore;
-import io.escrowmq.node.StorageCopy.Side;
+import io.escrowmq.node.StorageCopy.StoreLocation;
 import io.escrowmq.spi.storage.HardLinks;
 import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.StorageContext;
@@ -16,22 +16,19 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * A backup on disk. Its files may be hard links shared with a running store, so stores are opened only on copies.
+ * A backup on disk. Its files may be hard links shared with a running store, so stores are opened
+ * only on copies.
  */
 record BackupFolder(Path folder, BackupManifest manifest) {
 
   private static final String STORE = "store";
 
-  /**
-   * Keeps a tenth of the disk free.
-   */
-  private static final int SPARE = 10;
+  /** Keeps a tenth of the disk free. */
+  private static final int RESERVE_DIVISOR = 10;
 
-  private static final Duration FOR_EVER = Duration.ofDays(36_500);
+  private static final Duration UNLIMITED_RETENTION = Duration.ofDays(36_500);
 
-  /**
-   * Opens a usable backup. Throws if the backup is missing, unfinished or damaged.
-   */
+  /** Opens a usable backup. Throws if the backup is missing, unfinished or damaged. */
   static BackupFolder open(Path folder) throws IOException {
     return new BackupFolder(
         folder,
@@ -43,43 +40,40 @@ record BackupFolder(Path folder, BackupManifest manifest) {
                     "Use another one, and delete this folder.")));
   }
 
-  /**
-   * Returns the directory that contains a backup's store files.
-   */
+  /** Returns the directory that contains a backup's store files. */
   static Path store(Path folder) {
     return folder.resolve(STORE);
   }
 
-  /**
-   * Returns the shards of a shared store; empty for a single-server store.
-   */
+  /** Returns the shards of a shared store; empty for a single-server store. */
   List<Integer> shards() {
-    return OfflineStore.shards(side(manifest.engine(), store(folder), "the backup " + folder));
+    return OfflineStore.shards(location(manifest.engine(), store(folder), "the backup " + folder));
   }
 
-  /**
-   * Returns the location of a file-based store, with retention disabled.
-   */
-  static Side side(String engine, Path directory, String name) {
+  /** Returns the location of a file-based store, with retention disabled. */
+  static StoreLocation location(String engine, Path directory, String name) {
     StorageSettings settings =
         StorageSettings.defaults(directory)
-            .withRetention(new RetentionPolicy(FOR_EVER, Long.MAX_VALUE));
-    return new Side(engine, settings, name);
+            .withRetention(new RetentionPolicy(UNLIMITED_RETENTION, Long.MAX_VALUE));
+    return new StoreLocation(engine, settings, name);
   }
 
   /**
-   * Creates a directory on which a store can be opened. With {@code links}, immutable files are hard-linked, which is suitable only for a temporary copy. Throws {@code Corrupt} if a file is missing or does not match the manifest.
+   * Creates a directory on which a store can be opened. With {@code links}, immutable files are
+   * hard-linked, which is suitable only for a temporary copy. Throws {@code Corrupt} if a file is
+   * missing or does not match the manifest.
    */
   void copyTo(Path target, boolean links, LongConsumer progress) throws IOException {
-    CheckedCopy copies = new CheckedCopy(progress);
-    FileTree.createClosed(target);
+    ChecksummingCopier copies = new ChecksummingCopier(progress);
+    FileTree.createPrivate(target);
     long copied = 0;
     for (BackupFile file : manifest.files()) {
       copied += links && file.finished() ? 0 : file.bytes();
     }
     // Keep a reserve: a store may be running on this disk, and rejects messages before the disk is
     // full.
-    FileTree.requireRoom(target, copied + Files.getFileStore(target).getTotalSpace() / SPARE);
+    FileTree.requireSpace(
+        target, copied + Files.getFileStore(target).getTotalSpace() / RESERVE_DIVISOR);
     for (BackupFile file : manifest.files()) {
       Path from = store(folder).resolve(file.name());
       Path to = target.resolve(file.name());
@@ -100,13 +94,14 @@ record BackupFolder(Path folder, BackupManifest manifest) {
   }
 
   /**
-   * Opens a store on a temporary copy in {@code scratch} and reads all its data. Throws if the data is damaged.
+   * Opens a store on a temporary copy in {@code scratch} and reads all its data. Throws if the data
+   * is damaged.
    */
   void verify(Path scratch, StorageContext context, LongConsumer progress) throws IOException {
     try {
       copyTo(scratch, true, progress);
-      Side side = side(manifest.engine(), scratch, "the backup " + folder);
-      var _ = OfflineStore.verify(side, context);
+      StoreLocation storeLocation = location(manifest.engine(), scratch, "the backup " + folder);
+      var _ = OfflineStore.verify(storeLocation, context);
     } finally {
       FileTree.delete(scratch);
     }

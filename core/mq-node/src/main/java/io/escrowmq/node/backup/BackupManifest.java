@@ -49,23 +49,17 @@ record BackupManifest(String engine, Instant takenAt, List<BackupFile> files) {
     files = List.copyOf(files);
   }
 
-  /**
-   * Marks the folder as an unfinished backup.
-   */
+  /** Marks the folder as an unfinished backup. */
   static void begin(Path folder) throws IOException {
     replace(folder, FORMAT + VERSION + "\n" + UNFINISHED + "\n");
   }
 
-  /**
-   * Whether the folder contains a backup, finished or not.
-   */
+  /** Whether the folder contains a backup, finished or not. */
   static boolean isIn(Path folder) {
     return Files.isRegularFile(folder.resolve(FILE));
   }
 
-  /**
-   * Writes the manifest, which marks the backup as complete.
-   */
+  /** Writes the manifest, which marks the backup as complete. */
   void write(Path folder) throws IOException {
     StringBuilder text = new StringBuilder(FORMAT + VERSION + "\n");
     text.append("engine ").append(engine).append("\ntaken-at ").append(takenAt).append('\n');
@@ -79,7 +73,8 @@ record BackupManifest(String engine, Instant takenAt, List<BackupFile> files) {
   }
 
   /**
-   * Reads a manifest; returns empty if the backup is unfinished. Throws if the manifest is missing, damaged or from a newer server.
+   * Reads a manifest; returns empty if the backup is unfinished. Throws if the manifest is missing,
+   * damaged or from a newer server.
    */
   static Optional<BackupManifest> read(Path folder) throws IOException {
     if (!isIn(folder)) {
@@ -112,9 +107,7 @@ record BackupManifest(String engine, Instant takenAt, List<BackupFile> files) {
     }
   }
 
-  /**
-   * Returns the total size of all files.
-   */
+  /** Returns the total size of all files. */
   long bytes() {
     return files.stream().mapToLong(BackupFile::bytes).sum();
   }
@@ -131,15 +124,16 @@ record BackupManifest(String engine, Instant takenAt, List<BackupFile> files) {
               : OptionalLong.of(HexFormat.fromHexDigitsToLong(parts[1]));
       files.add(
           new BackupFile(
-              below(parts[3]), Long.parseLong(parts[0]), checksum, parts[2].equals(FINISHED)));
+              requireRelative(parts[3]),
+              Long.parseLong(parts[0]),
+              checksum,
+              parts[2].equals(FINISHED)));
     }
     return new BackupManifest(engine, takenAt, files);
   }
 
-  /**
-   * Rejects a path that leads out of the folder.
-   */
-  private static String below(String name) throws InvalidPathException {
+  /** Rejects a path that leads out of the folder. */
+  private static String requireRelative(String name) throws InvalidPathException {
     Path path = Path.of(name);
     if (path.isAbsolute() || !path.normalize().equals(path) || path.startsWith("..")) {
       throw new IllegalArgumentException("a file outside the backup: " + name);

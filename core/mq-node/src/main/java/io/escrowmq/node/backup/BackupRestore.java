@@ -2,7 +2,7 @@ package io.escrowmq.node.backup;
 
 import io.escrowmq.node.OfflineStore;
 import io.escrowmq.node.StorageCopy;
-import io.escrowmq.node.StorageCopy.Side;
+import io.escrowmq.node.StorageCopy.StoreLocation;
 import io.escrowmq.node.StorageCopyException;
 import io.escrowmq.node.StorageCopyException.Reason;
 import io.escrowmq.spi.storage.Maintenance.Verification;
@@ -19,39 +19,39 @@ import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
- * Restores a backup into a store on which a server can be started. For the same engine the files are copied, which preserves all positions; for any other engine the contents are copied. In both cases the store is read completely before a server can open it. Single-use and blocking.
+ * Restores a backup into a store on which a server can be started. For the same engine the files
+ * are copied, which preserves all positions; for any other engine the contents are copied. In both
+ * cases the store is read completely before a server can open it. Single-use and blocking.
  */
 public final class BackupRestore {
 
-  /**
-   * The suffix of a directory whose restore is not complete.
-   */
+  /** The suffix of a directory whose restore is not complete. */
   private static final String UNFINISHED = "-restoring";
 
-  private static final int PARTS = 10;
+  private static final int PROGRESS_STEPS = 10;
   private static final int MIB_BITS = 20;
 
   private final Path backup;
   private final int shard;
-  private final Side to;
+  private final StoreLocation to;
   private final StorageContext context;
 
   /**
-   * The result of a restore. The verified store contains every write acknowledged before {@code takenAt}.
+   * The result of a restore. The verified store contains every write acknowledged before {@code
+   * takenAt}.
    */
   public record Restored(Instant takenAt, long records, long bytes) {}
 
-  /**
-   * Creates a restore of the whole backup, without starting it.
-   */
-  public BackupRestore(Path backup, Side to, StorageContext context) {
-    this(backup, Side.ONLY_SHARD, to, context);
+  /** Creates a restore of the whole backup, without starting it. */
+  public BackupRestore(Path backup, StoreLocation to, StorageContext context) {
+    this(backup, StoreLocation.ONLY_SHARD, to, context);
   }
 
   /**
-   * Creates a restore of one shard into its own store, or of all shards for {@link Side#ONLY_SHARD}.
+   * Creates a restore of one shard into its own store, or of all shards for {@link
+   * StoreLocation#ONLY_SHARD}.
    */
-  public BackupRestore(Path backup, int shard, Side to, StorageContext context) {
+  public BackupRestore(Path backup, int shard, StoreLocation to, StorageContext context) {
     this.backup = backup.toAbsolutePath().normalize();
     this.shard = shard;
     this.to = to;
@@ -59,14 +59,15 @@ public final class BackupRestore {
   }
 
   /**
-   * Runs the restore. Throws without any change if the backup or the target is unusable, and also throws if the restore is aborted.
+   * Runs the restore. Throws without any change if the backup or the target is unusable, and also
+   * throws if the restore is aborted.
    */
   public Restored run(StorageCopy.Progress progress) {
     try {
       BackupFolder folder = BackupFolder.open(backup);
-      return folder.manifest().engine().equals(to.type()) && shard == Side.ONLY_SHARD
-          ? files(folder, progress)
-          : content(folder, progress);
+      return folder.manifest().engine().equals(to.type()) && shard == StoreLocation.ONLY_SHARD
+          ? restoreFiles(folder, progress)
+          : restoreByCopy(folder, progress);
     } catch (BackupException e) {
       boolean absent = e.reason() == BackupException.Reason.NOT_FOUND;
       throw failure(absent ? Reason.NO_SOURCE : Reason.NOT_USABLE, e, e.remedy());
@@ -80,7 +81,8 @@ public final class BackupRestore {
     }
   }
 
-  private Restored files(BackupFolder folder, StorageCopy.Progress progress) throws IOException {
+  private Restored restoreFiles(BackupFolder folder, StorageCopy.Progress progress)
+      throws IOException {
     Path directory = to.settings().directory().toAbsolutePath();
     requireEmpty(directory);
     Path fresh = directory.resolveSibling(directory.getFileName() + UNFINISHED);
@@ -88,9 +90,9 @@ public final class BackupRestore {
     try {
       FileTree.createParent(fresh);
       long total = folder.manifest().bytes();
-      progress.begins("copying " + (total >> MIB_BITS) + " MiB of " + backup);
-      folder.copyTo(fresh, false, parts(total, progress));
-      progress.begins("verifying them");
+      progress.onPhase("copying " + (total >> MIB_BITS) + " MiB of " + backup);
+      folder.copyTo(fresh, false, progressReporter(total, progress));
+      progress.onPhase("verifying them");
       Verification verified = verify(fresh);
       Files.deleteIfExists(directory);
       Files.move(fresh, directory, StandardCopyOption.ATOMIC_MOVE);
@@ -102,8 +104,8 @@ public final class BackupRestore {
   }
 
   private Verification verify(Path directory) {
-    Side side = new Side(to.type(), inDirectory(directory), to.name());
-    return OfflineStore.verify(side, context);
+    StoreLocation storeLocation = new StoreLocation(to.type(), inDirectory(directory), to.name());
+    return OfflineStore.verify(storeLocation, context);
   }
 
   private StorageSettings inDirectory(Path directory) {
@@ -115,20 +117,19 @@ public final class BackupRestore {
         to.settings().options());
   }
 
-  /**
-   * Restores through a temporary store of the backup's engine, next to the target.
-   */
-  private Restored content(BackupFolder folder, StorageCopy.Progress progress) throws IOException {
+  /** Restores through a temporary store of the backup's engine, next to the target. */
+  private Restored restoreByCopy(BackupFolder folder, StorageCopy.Progress progress)
+      throws IOException {
     Path directory = to.settings().directory().toAbsolutePath();
     Path scratch = directory.resolveSibling(folder.manifest().engine() + UNFINISHED);
     FileTree.delete(scratch);
     try {
       FileTree.createParent(scratch);
       long total = folder.manifest().bytes();
-      progress.begins("preparing " + (total >> MIB_BITS) + " MiB of " + backup);
-      folder.copyTo(scratch, true, parts(total, progress));
-      Side from =
-          BackupFolder.side(folder.manifest().engine(), scratch, "the backup " + backup)
+      progress.onPhase("preparing " + (total >> MIB_BITS) + " MiB of " + backup);
+      folder.copyTo(scratch, true, progressReporter(total, progress));
+      StoreLocation from =
+          BackupFolder.location(folder.manifest().engine(), scratch, "the backup " + backup)
               .withShard(shard);
       CopyFigures copied = new StorageCopy(from, to, true, context).run(progress);
       long records = copied.messages() + copied.holds() + copied.decisions() + copied.rows();
@@ -138,17 +139,15 @@ public final class BackupRestore {
     }
   }
 
-  /**
-   * Reports the progress of a copy in steps of ten percent.
-   */
-  private static LongConsumer parts(long total, StorageCopy.Progress progress) {
+  /** Reports the progress of a copy in steps of ten percent. */
+  private static LongConsumer progressReporter(long total, StorageCopy.Progress progress) {
     long[] done = new long[1];
     return bytes -> {
-      long before = done[0] * PARTS / Math.max(total, 1);
+      long before = done[0] * PROGRESS_STEPS / Math.max(total, 1);
       done[0] += bytes;
-      long now = done[0] * PARTS / Math.max(total, 1);
+      long now = done[0] * PROGRESS_STEPS / Math.max(total, 1);
       if (now > before) {
-        progress.begins("  " + now * PARTS + " %");
+        progress.onPhase("  " + now * PROGRESS_STEPS + " %");
       }
     };
   }

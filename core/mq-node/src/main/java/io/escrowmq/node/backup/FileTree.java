@@ -13,30 +13,24 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/**
- * Operations on directory trees.
- */
+/** Operations on directory trees. */
 final class FileTree {
 
   private FileTree() {}
 
-  /**
-   * Creates a directory that only this account can access.
-   */
-  static void createClosed(Path directory) throws IOException {
+  /** Creates a directory that only this account can access. */
+  static void createPrivate(Path directory) throws IOException {
     boolean posix = FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
-    FileAttribute<?>[] rights =
+    FileAttribute<?>[] permissions =
         posix
             ? new FileAttribute<?>[] {
               PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
             }
             : new FileAttribute<?>[0];
-    Files.createDirectory(directory, rights);
+    Files.createDirectory(directory, permissions);
   }
 
-  /**
-   * Creates the parent directories of a file.
-   */
+  /** Creates the parent directories of a file. */
   static void createParent(Path file) throws IOException {
     Path parent = file.getParent();
     if (parent != null) {
@@ -44,10 +38,8 @@ final class FileTree {
     }
   }
 
-  /**
-   * Throws {@link StorageException.Full} if the directory's file system has less usable space.
-   */
-  static void requireRoom(Path directory, long bytes) throws IOException {
+  /** Throws {@link StorageException.Full} if the directory's file system has less usable space. */
+  static void requireSpace(Path directory, long bytes) throws IOException {
     long usable = Files.getFileStore(directory).getUsableSpace();
     if (usable < bytes) {
       throw new StorageException.Full(
@@ -62,9 +54,7 @@ final class FileTree {
     }
   }
 
-  /**
-   * Deletes a directory tree if it exists. Links are deleted, not followed.
-   */
+  /** Deletes a directory tree if it exists. Links are deleted, not followed. */
   static void delete(Path root) throws IOException {
     if (Files.exists(root)) {
       List<Path> all;
@@ -77,9 +67,7 @@ final class FileTree {
     }
   }
 
-  /**
-   * Makes all directory entries in the tree durable, including the entry of the root.
-   */
+  /** Makes all directory entries in the tree durable, including the entry of the root. */
   static void sync(Path root) throws IOException {
     List<Path> directories;
     try (Stream<Path> walk = Files.walk(root)) {
@@ -94,9 +82,7 @@ final class FileTree {
     }
   }
 
-  /**
-   * Whether a failure was caused by a lack of disk space.
-   */
+  /** Whether a failure was caused by a lack of disk space. */
   static boolean isNoSpace(Exception e) {
     String text = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
     return text.contains("no space left") || text.contains("quota exceeded");

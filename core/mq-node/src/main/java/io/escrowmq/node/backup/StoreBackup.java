@@ -25,19 +25,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes one backup. The engine writes a snapshot into a staging directory next to its own files, where hard links are cheap, and the files are then linked or copied into the backup folder. A database is first copied into a store of the default engine. Single-use and blocking.
+ * Makes one backup. The engine writes a snapshot into a staging directory next to its own files,
+ * where hard links are cheap, and the files are then linked or copied into the backup folder. A
+ * database is first copied into a store of the default engine. Single-use and blocking.
  */
 final class StoreBackup {
 
   private static final Logger log = LoggerFactory.getLogger(StoreBackup.class);
 
-  /**
-   * The staging directory inside a store's directory, which exists only during a backup.
-   */
+  /** The staging directory inside a store's directory, which exists only during a backup. */
   private static final String STAGE = "backup-stage";
 
   /**
-   * The temporary directory inside the backup folder, used for the copy of a database and for verification.
+   * The temporary directory inside the backup folder, used for the copy of a database and for
+   * verification.
    */
   private static final String SCRATCH = "scratch";
 
@@ -59,15 +60,14 @@ final class StoreBackup {
     this.progress = progress;
   }
 
-  /**
-   * Deletes the staging directory that a killed server left in its store's directory.
-   */
+  /** Deletes the staging directory that a killed server left in its store's directory. */
   static void clean(Path store) throws IOException {
     FileTree.delete(store.resolve(STAGE));
   }
 
   /**
-   * Makes the backup, and deletes it on failure. For {@code verify}, see {@link Backups#begin}.
+   * Makes the backup, and deletes it on failure. For {@code verify}, see {@link
+   * BackupManager#begin}.
    */
   BackupManifest run(boolean verify) {
     boolean done = false;
@@ -96,9 +96,9 @@ final class StoreBackup {
     Path above = folder.toAbsolutePath().getParent();
     if (above != null && !Files.exists(above)) {
       FileTree.createParent(above);
-      FileTree.createClosed(above);
+      FileTree.createPrivate(above);
     }
-    FileTree.createClosed(folder);
+    FileTree.createPrivate(folder);
   }
 
   private void remove() {
@@ -139,7 +139,8 @@ final class StoreBackup {
     Path scratch = folder.resolve(SCRATCH);
     String engine = NodeSettings.DEFAULT_STORAGE_TYPE;
     try (Storage copy =
-        OfflineStore.open(BackupFolder.side(engine, scratch, engine + " in " + scratch), context)) {
+        OfflineStore.open(
+            BackupFolder.location(engine, scratch, engine + " in " + scratch), context)) {
       CopyFigures _ =
           database.read(view -> new StoreCopy(view, copy, this::copied).run("a running server"));
       CopyMark.clear(copy);
@@ -162,57 +163,60 @@ final class StoreBackup {
     for (Path file : staged) {
       total += Files.size(file);
     }
-    Count count = new Count(BackupStep.FILES, total);
-    CheckedCopy copies = new CheckedCopy(count::add);
+    ProgressCounter progressCounter = new ProgressCounter(BackupStep.FILES, total);
+    ChecksummingCopier copies = new ChecksummingCopier(progressCounter::add);
     List<BackupFile> files = new ArrayList<>();
     for (Path file : staged) {
       Path name = stage.relativize(file);
       Path target = BackupFolder.store(folder).resolve(name);
       FileTree.createParent(target);
       long bytes = Files.size(file);
-      boolean ends = finished.contains(file);
+      boolean immutable = finished.contains(file);
       files.add(
           new BackupFile(
               name.toString().replace('\\', '/'),
               bytes,
-              placed(file, target, ends, count, copies),
-              ends));
+              linkOrCopy(file, target, immutable, progressCounter, copies),
+              immutable));
     }
     FileTree.sync(BackupFolder.store(folder));
     return files;
   }
 
   /**
-   * Links or copies a file and returns its checksum. Returns empty for a linked immutable file, which has its own checksums and need not be read.
+   * Links or copies a file and returns its checksum. Returns empty for a linked immutable file,
+   * which has its own checksums and need not be read.
    */
-  private OptionalLong placed(
-      Path file, Path target, boolean finished, Count count, CheckedCopy copies)
+  private OptionalLong linkOrCopy(
+      Path file,
+      Path target,
+      boolean finished,
+      ProgressCounter progressCounter,
+      ChecksummingCopier copies)
       throws IOException {
     if (!HardLinks.link(file, target)) {
-      FileTree.requireRoom(folder, count.left());
+      FileTree.requireSpace(folder, progressCounter.remaining());
       return OptionalLong.of(copies.copy(file, target));
     }
     if (finished) {
-      count.add(Files.size(file));
+      progressCounter.add(Files.size(file));
       return OptionalLong.empty();
     }
     return OptionalLong.of(copies.sync(target));
   }
 
   private void verify(BackupManifest made) throws IOException {
-    Count count = new Count(BackupStep.VERIFICATION, made.bytes());
-    new BackupFolder(folder, made).verify(folder.resolve(SCRATCH), context, count::add);
+    ProgressCounter progressCounter = new ProgressCounter(BackupStep.VERIFICATION, made.bytes());
+    new BackupFolder(folder, made).verify(folder.resolve(SCRATCH), context, progressCounter::add);
   }
 
-  /**
-   * Counts and reports the bytes of one step.
-   */
-  private final class Count {
+  /** Counts and reports the bytes of one step. */
+  private final class ProgressCounter {
     private final BackupStep step;
     private final long total;
     private long done;
 
-    private Count(BackupStep step, long total) {
+    private ProgressCounter(BackupStep step, long total) {
       this.step = step;
       this.total = total;
       add(0);
@@ -223,7 +227,7 @@ final class StoreBackup {
       progress.progress(step, done, total);
     }
 
-    private long left() {
+    private long remaining() {
       return total - done;
     }
   }

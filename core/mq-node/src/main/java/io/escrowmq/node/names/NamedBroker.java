@@ -22,14 +22,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The services of a broker under one of several names, restricted to that name's share of the queues. Thread-safe.
+ * The services of a broker under one of several names, restricted to that name's share of the
+ * queues. Thread-safe.
  */
 public final class NamedBroker implements BrokerServices {
 
-  /**
-   * The time within which a tool sends an offset reset to every name.
-   */
-  private static final long GATHERING_MS = 1_000;
+  /** The time within which a tool sends an offset reset to every name. */
+  private static final long RESET_COALESCE_MS = 1_000;
 
   private final BrokerServices broker;
   private final NamedTopics topics;
@@ -40,26 +39,30 @@ public final class NamedBroker implements BrokerServices {
   private final Operations operations;
   private volatile BrokerIdentity identity;
 
-  private NamedBroker(BrokerServices broker, List<String> names, int index, ResetRelay resets) {
+  private NamedBroker(
+      BrokerServices broker, List<String> names, int index, OffsetResetCoalescer resets) {
     this.broker = broker;
     BrokerIdentity own = broker.identity();
     this.identity =
         new BrokerIdentity(own.cluster(), names.get(index), own.region(), own.address());
-    Share share = new Share(index, names.size(), () -> identity.address());
-    this.topics = new NamedTopics(broker, share, names);
-    this.sending = new NamedSending(broker, share);
-    this.consuming = new NamedConsuming(broker, share);
-    this.groups = new NamedGroups(broker, share);
-    this.offsets = new NamedOffsets(broker, share);
-    this.operations = operations(broker.operations(), share, resets);
+    QueueNumberMapping queueNumberMapping =
+        new QueueNumberMapping(index, names.size(), () -> identity.address());
+    this.topics = new NamedTopics(broker, queueNumberMapping, names);
+    this.sending = new NamedSending(broker, queueNumberMapping);
+    this.consuming = new NamedConsuming(broker, queueNumberMapping);
+    this.groups = new NamedGroups(broker, queueNumberMapping);
+    this.offsets = new NamedOffsets(broker, queueNumberMapping);
+    this.operations = operations(broker.operations(), queueNumberMapping, resets);
   }
 
   /**
-   * Administration for one name. Statistics cover the whole broker; group data covers only this name's queues.
+   * Administration for one name. Statistics cover the whole broker; group data covers only this
+   * name's queues.
    */
-  private static Operations operations(Operations whole, Share share, ResetRelay resets) {
+  private static Operations operations(
+      Operations whole, QueueNumberMapping queueNumberMapping, OffsetResetCoalescer resets) {
     return new BrokerOperations(
-        new NamedDirectory(whole.groups(), share, resets),
+        new NamedDirectory(whole.groups(), queueNumberMapping, resets),
         whole.values(),
         whole::statistics,
         whole::rates,
@@ -74,43 +77,33 @@ public final class NamedBroker implements BrokerServices {
         whole.startedAtMs());
   }
 
-  /**
-   * Creates one instance for each of at least two names. The first name is the broker's own.
-   */
+  /** Creates one instance for each of at least two names. The first name is the broker's own. */
   public static List<NamedBroker> of(BrokerServices broker, List<String> names) {
     return of(
-        broker, names, CompletableFuture.delayedExecutor(GATHERING_MS, TimeUnit.MILLISECONDS));
+        broker, names, CompletableFuture.delayedExecutor(RESET_COALESCE_MS, TimeUnit.MILLISECONDS));
   }
 
-  /**
-   * For tests: uses another delayed executor.
-   */
-  static List<NamedBroker> of(BrokerServices broker, List<String> names, Executor momentLater) {
-    ResetRelay resets = new ResetRelay(broker, names, momentLater);
-    List<NamedBroker> doors = new ArrayList<>();
+  /** For tests: uses another delayed executor. */
+  static List<NamedBroker> of(BrokerServices broker, List<String> names, Executor delayedExecutor) {
+    OffsetResetCoalescer resets = new OffsetResetCoalescer(broker, names, delayedExecutor);
+    List<NamedBroker> namedBrokers = new ArrayList<>();
     for (int index = 0; index < names.size(); index++) {
-      doors.add(new NamedBroker(broker, names, index, resets));
+      namedBrokers.add(new NamedBroker(broker, names, index, resets));
     }
-    return List.copyOf(doors);
+    return List.copyOf(namedBrokers);
   }
 
-  /**
-   * Returns the routes of a broker with these names.
-   */
-  public static Routes routes(BrokerServices broker, List<NamedBroker> doors) {
-    return new NamedRoutes(broker, doors);
+  /** Returns the routes of a broker with these names. */
+  public static Routes routes(BrokerServices broker, List<NamedBroker> namedBrokers) {
+    return new NamedRoutes(broker, namedBrokers);
   }
 
-  /**
-   * Sets the address at which clients reach this name.
-   */
+  /** Sets the address at which clients reach this name. */
   public void advertise(InetSocketAddress resolved) {
     identity = identity.at(resolved);
   }
 
-  /**
-   * Sets the address at which the clients of a protocol reach this name.
-   */
+  /** Sets the address at which the clients of a protocol reach this name. */
   public void advertise(String protocol, InetSocketAddress resolved) {
     identity = identity.with(protocol, resolved);
   }
@@ -145,9 +138,7 @@ public final class NamedBroker implements BrokerServices {
     return offsets;
   }
 
-  /**
-   * The same for every name, because stream instances use the broker's own queue numbers.
-   */
+  /** The same for every name, because stream instances use the broker's own queue numbers. */
   @Override
   public StreamServices streams() {
     return broker.streams();

@@ -7,9 +7,11 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * A client's connection to the listener of one name. Translates the queue numbers in pushed requests.
+ * A client's connection to the listener of one name. Translates the queue numbers in pushed
+ * requests.
  */
-record NamedConnection(ClientConnection connection, Share share) implements ClientConnection {
+record NamedConnection(ClientConnection connection, QueueNumberMapping queueNumberMapping)
+    implements ClientConnection {
 
   @Override
   public String id() {
@@ -28,7 +30,7 @@ record NamedConnection(ClientConnection connection, Share share) implements Clie
 
   @Override
   public String brokerName() {
-    return Integer.toString(share.index());
+    return Integer.toString(queueNumberMapping.index());
   }
 
   @Override
@@ -43,10 +45,10 @@ record NamedConnection(ClientConnection connection, Share share) implements Clie
 
   @Override
   public boolean push(ServerPush push) {
-    return connection.push(shown(push));
+    return connection.push(toExternal(push));
   }
 
-  private ServerPush shown(ServerPush push) {
+  private ServerPush toExternal(ServerPush push) {
     return switch (push) {
       case ServerPush.MembersChanged changed -> changed;
       case ServerPush.Reply reply -> reply;
@@ -55,12 +57,12 @@ record NamedConnection(ClientConnection connection, Share share) implements Clie
               check.producerGroup(),
               check.handle(),
               check.transactionId(),
-              share.shown(check.message()));
+              queueNumberMapping.toExternal(check.message()));
       case ServerPush.OffsetsReset reset ->
           new ServerPush.OffsetsReset(
               reset.topic(),
               reset.consumerGroup(),
-              share.shown(reset.offsets()),
+              queueNumberMapping.toExternal(reset.offsets()),
               reset.elsewhere());
     };
   }

@@ -11,10 +11,9 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Consumption from one name's share of the queues.
- */
-record NamedConsuming(BrokerServices broker, Share share) implements ConsumeServices {
+/** Consumption from one name's share of the queues. */
+record NamedConsuming(BrokerServices broker, QueueNumberMapping queueNumberMapping)
+    implements ConsumeServices {
 
   @Override
   public CompletionStage<PullAnswer> pull(PullRequest request) {
@@ -22,10 +21,10 @@ record NamedConsuming(BrokerServices broker, Share share) implements ConsumeServ
         .consuming()
         .pull(
             new PullRequest(
-                new NamedConnection(request.connection(), share),
+                new NamedConnection(request.connection(), queueNumberMapping),
                 request.clientId(),
                 request.consumerGroup(),
-                share.inner(request.queue()),
+                queueNumberMapping.toInternal(request.queue()),
                 request.offset(),
                 request.maxMessages(),
                 request.maxBytes(),
@@ -36,7 +35,7 @@ record NamedConsuming(BrokerServices broker, Share share) implements ConsumeServ
         .thenApply(answer ->
             new PullAnswer(
                 answer.status(),
-                share.shown(answer.messages()),
+                queueNumberMapping.toExternal(answer.messages()),
                 answer.nextOffset(),
                 answer.bounds(),
                 answer.source()));
@@ -44,42 +43,42 @@ record NamedConsuming(BrokerServices broker, Share share) implements ConsumeServ
 
   @Override
   public PopServices popping() {
-    return new NamedPopping(broker.consuming().popping(), share);
+    return new NamedPopping(broker.consuming().popping(), queueNumberMapping);
   }
 
   @Override
   public Set<QueueId> lock(String consumerGroup, String clientId, Collection<QueueId> queues) {
-    return share.shown(broker.consuming().lock(consumerGroup, clientId, share.inner(queues)));
+    return queueNumberMapping.toExternal(
+        broker.consuming().lock(consumerGroup, clientId, queueNumberMapping.toInternal(queues)));
   }
 
   @Override
   public void unlock(String consumerGroup, String clientId, Collection<QueueId> queues) {
-    broker.consuming().unlock(consumerGroup, clientId, share.inner(queues));
+    broker.consuming().unlock(consumerGroup, clientId, queueNumberMapping.toInternal(queues));
   }
 
   @Override
   public QueueHandover handover() {
-    return new NamedHandover(broker.consuming().handover(), share);
+    return new NamedHandover(broker.consuming().handover(), queueNumberMapping);
   }
 
-  /**
-   * Handover of this name's queues.
-   */
-  private record NamedHandover(QueueHandover whole, Share share) implements QueueHandover {
+  /** Handover of this name's queues. */
+  private record NamedHandover(QueueHandover delegate, QueueNumberMapping queueNumberMapping)
+      implements QueueHandover {
 
     @Override
     public void shares(String consumerGroup, String clientId) {
-      whole.shares(consumerGroup, clientId);
+      delegate.shares(consumerGroup, clientId);
     }
 
     @Override
     public void committed(String consumerGroup, String clientId, QueueId queue) {
-      whole.committed(consumerGroup, clientId, share.inner(queue));
+      delegate.committed(consumerGroup, clientId, queueNumberMapping.toInternal(queue));
     }
 
     @Override
     public CompletionStage<Void> turn(String consumerGroup, String clientId, QueueId queue) {
-      return whole.turn(consumerGroup, clientId, share.inner(queue));
+      return delegate.turn(consumerGroup, clientId, queueNumberMapping.toInternal(queue));
     }
   }
 }

@@ -16,7 +16,8 @@ import java.util.TreeMap;
 /**
  * The group directory for one name. Lists only the members connected through this name's listener.
  */
-record NamedDirectory(GroupDirectory all, Share share, ResetRelay resets)
+record NamedDirectory(
+    GroupDirectory all, QueueNumberMapping queueNumberMapping, OffsetResetCoalescer resets)
     implements GroupDirectory {
 
   @Override
@@ -43,7 +44,7 @@ record NamedDirectory(GroupDirectory all, Share share, ResetRelay resets)
   public List<Consumer> consumers(String consumerGroup) {
     return all.consumers(consumerGroup).stream()
         .flatMap(member ->
-            mine(member.connection()).stream()
+            unwrapIfLocal(member.connection()).stream()
                 .map(own -> new Consumer(own, member.clientId(), member.membership())))
         .toList();
   }
@@ -56,7 +57,7 @@ record NamedDirectory(GroupDirectory all, Share share, ResetRelay resets)
           List<Producer> mine =
               members.stream()
                   .flatMap(member ->
-                      mine(member.connection()).stream()
+                      unwrapIfLocal(member.connection()).stream()
                           .map(own -> new Producer(own, member.clientId())))
                   .toList();
           if (!mine.isEmpty()) {
@@ -68,7 +69,7 @@ record NamedDirectory(GroupDirectory all, Share share, ResetRelay resets)
 
   @Override
   public GroupProgress progress() {
-    return new NamedProgress(all.progress(), share, resets);
+    return new NamedProgress(all.progress(), queueNumberMapping, resets);
   }
 
   @Override
@@ -76,50 +77,48 @@ record NamedDirectory(GroupDirectory all, Share share, ResetRelay resets)
     return all.readRules();
   }
 
-  /**
-   * Group offsets in this name's share of the queues.
-   */
-  private record NamedProgress(GroupProgress whole, Share share, ResetRelay resets)
+  /** Group offsets in this name's share of the queues. */
+  private record NamedProgress(
+      GroupProgress delegate, QueueNumberMapping queueNumberMapping, OffsetResetCoalescer resets)
       implements GroupProgress {
 
     @Override
     public Map<QueueId, Long> of(String consumerGroup) {
-      return share.shown(whole.of(consumerGroup));
+      return queueNumberMapping.toExternal(delegate.of(consumerGroup));
     }
 
     @Override
     public Map<String, Map<QueueId, Long>> all() {
-      return share.shownByName(whole.all());
+      return queueNumberMapping.toExternalByName(delegate.all());
     }
 
     @Override
     public Map<QueueId, Place> places(String consumerGroup, Set<String> topics) {
-      return share.shown(whole.places(consumerGroup, topics));
+      return queueNumberMapping.toExternal(delegate.places(consumerGroup, topics));
     }
 
     @Override
     public void move(String consumerGroup, Map<QueueId, Long> offsets) {
       Map<QueueId, Long> inner = new HashMap<>();
-      offsets.forEach((queue, offset) -> inner.put(share.inner(queue), offset));
-      whole.move(consumerGroup, inner);
+      offsets.forEach((queue, offset) -> inner.put(queueNumberMapping.toInternal(queue), offset));
+      delegate.move(consumerGroup, inner);
     }
 
     @Override
     public Map<String, Long> waitingForRetry() {
-      return whole.waitingForRetry();
+      return delegate.waitingForRetry();
     }
 
     @Override
     public void announce(String consumerGroup, String topic, Map<QueueId, Long> offsets) {
-      resets.add(share.index(), consumerGroup, topic, offsets);
+      resets.add(queueNumberMapping.index(), consumerGroup, topic, offsets);
     }
   }
 
-  /**
-   * Returns the protocol's own connection if the connection belongs to this name.
-   */
-  private Optional<ClientConnection> mine(ClientConnection connection) {
-    return connection instanceof NamedConnection named && named.share().equals(share)
+  /** Returns the protocol's own connection if the connection belongs to this name. */
+  private Optional<ClientConnection> unwrapIfLocal(ClientConnection connection) {
+    return connection instanceof NamedConnection named
+            && named.queueNumberMapping().equals(queueNumberMapping)
         ? Optional.of(named.connection())
         : Optional.empty();
   }

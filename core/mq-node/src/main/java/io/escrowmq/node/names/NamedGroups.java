@@ -7,10 +7,9 @@ import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.Subscription;
 import java.util.List;
 
-/**
- * Registers the clients that connect through the listener of one name.
- */
-record NamedGroups(BrokerServices broker, Share share) implements GroupServices {
+/** Registers the clients that connect through the listener of one name. */
+record NamedGroups(BrokerServices broker, QueueNumberMapping queueNumberMapping)
+    implements GroupServices {
 
   @Override
   public boolean heartbeat(ClientConnection connection, Heartbeat heartbeat) {
@@ -44,6 +43,6 @@ record NamedGroups(BrokerServices broker, Share share) implements GroupServices 
   }
 
   private ClientConnection named(ClientConnection connection) {
-    return new NamedConnection(connection, share);
+    return new NamedConnection(connection, queueNumberMapping);
   }
 }

@@ -13,38 +13,44 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Offsets in one name's share of the queues. A lookup by position finds a message under any name. A lookup by key or id finds it only under its own name, because tools query every name and show all results.
+ * Offsets in one name's share of the queues. A lookup by position finds a message under any name. A
+ * lookup by key or id finds it only under its own name, because tools query every name and show all
+ * results.
  */
-record NamedOffsets(BrokerServices broker, Share share) implements OffsetServices {
+record NamedOffsets(BrokerServices broker, QueueNumberMapping queueNumberMapping)
+    implements OffsetServices {
 
   @Override
   public OptionalLong committed(String consumerGroup, QueueId queue, boolean zeroIfYoung) {
-    return broker.offsets().committed(consumerGroup, share.inner(queue), zeroIfYoung);
+    return broker
+        .offsets()
+        .committed(consumerGroup, queueNumberMapping.toInternal(queue), zeroIfYoung);
   }
 
   @Override
   public void commit(String consumerGroup, QueueId queue, long offset) {
-    broker.offsets().commit(consumerGroup, share.inner(queue), offset);
+    broker.offsets().commit(consumerGroup, queueNumberMapping.toInternal(queue), offset);
   }
 
   @Override
   public QueueBounds bounds(QueueId queue) {
-    return broker.offsets().bounds(share.inner(queue));
+    return broker.offsets().bounds(queueNumberMapping.toInternal(queue));
   }
 
   @Override
   public long offsetAt(QueueId queue, long timeMs, boolean upper) {
-    return broker.offsets().offsetAt(share.inner(queue), timeMs, upper);
+    return broker.offsets().offsetAt(queueNumberMapping.toInternal(queue), timeMs, upper);
   }
 
   @Override
   public List<Message> look(QueueId queue, long fromOffset, int limit) {
-    return share.shown(broker.offsets().look(share.inner(queue), fromOffset, limit));
+    return queueNumberMapping.toExternal(
+        broker.offsets().look(queueNumberMapping.toInternal(queue), fromOffset, limit));
   }
 
   @Override
   public Optional<Message> at(long position) {
-    return broker.offsets().at(position).map(this::whereverItIs);
+    return broker.offsets().at(position).map(this::withExternalQueue);
   }
 
   @Override
@@ -54,8 +60,8 @@ record NamedOffsets(BrokerServices broker, Share share) implements OffsetService
     do {
       MessageIndex.Answer page = broker.offsets().find(rest(query, mine.size(), continuation));
       page.messages().stream()
-          .filter(message -> share.has(message.queueId()))
-          .map(share::shown)
+          .filter(message -> queueNumberMapping.has(message.queueId()))
+          .map(queueNumberMapping::toExternal)
           .forEach(mine::add);
       continuation = page.continuation();
     } while (continuation.isPresent() && mine.size() < query.limit());
@@ -74,13 +80,11 @@ record NamedOffsets(BrokerServices broker, Share share) implements OffsetService
         continuation);
   }
 
-  /**
-   * For display, gives the message the queue number that it has under its own name.
-   */
-  private Message whereverItIs(Message message) {
-    if (share.has(message.queueId())) {
-      return share.shown(message);
+  /** For display, gives the message the queue number that it has under its own name. */
+  private Message withExternalQueue(Message message) {
+    if (queueNumberMapping.has(message.queueId())) {
+      return queueNumberMapping.toExternal(message);
     }
-    return message.withQueue(message.queue() / share.count());
+    return message.withQueue(message.queue() / queueNumberMapping.count());
   }
 }

@@ -12,51 +12,50 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** POP from one name's share of the queues. */
-record NamedPopping(PopServices whole, Share share) implements PopServices {
+record NamedPopping(PopServices delegate, QueueNumberMapping queueNumberMapping)
+    implements PopServices {
 
   @Override
   public CompletionStage<PopAnswer> pop(PopRequest request) {
-    return whole.pop(inner(request)).thenApply(this::shown);
+    return delegate.pop(toInternal(request)).thenApply(this::toExternal);
   }
 
   @Override
   public CompletionStage<List<Delivery.Outcome>> ack(
       String consumerGroup, List<Delivery> deliveries) {
-    return whole.ack(consumerGroup, deliveries.stream().map(this::inner).toList());
+    return delegate.ack(consumerGroup, deliveries.stream().map(this::toInternal).toList());
   }
 
   @Override
   public CompletionStage<Changed> changeInvisible(
       String consumerGroup, Delivery delivery, long invisibleMs) {
-    return whole.changeInvisible(consumerGroup, inner(delivery), invisibleMs);
+    return delegate.changeInvisible(consumerGroup, toInternal(delivery), invisibleMs);
   }
 
   @Override
   public CompletionStage<Boolean> hasMessages(PopRequest request) {
-    return whole.hasMessages(inner(request));
+    return delegate.hasMessages(toInternal(request));
   }
 
   @Override
   public CompletionStage<PopAnswer> peek(PopRequest request) {
-    return whole.peek(inner(request)).thenApply(this::shown);
+    return delegate.peek(toInternal(request)).thenApply(this::toExternal);
   }
 
-  /**
-   * A request for any queue counts for every name.
-   */
+  /** A request for any queue counts for every name. */
   @Override
   public int waiting(String consumerGroup, String topic, int queue) {
-    return whole.waiting(consumerGroup, topic, innerQueue(queue));
+    return delegate.waiting(consumerGroup, topic, innerQueue(queue));
   }
 
   @Override
   public RequestModes modes() {
-    return whole.modes();
+    return delegate.modes();
   }
 
   @Override
   public PopLeases leases() {
-    return new Leases(whole.leases(), this);
+    return new Leases(delegate.leases(), this);
   }
 
   private record Leases(PopLeases leases, NamedPopping name) implements PopLeases {
@@ -64,26 +63,27 @@ record NamedPopping(PopServices whole, Share share) implements PopServices {
     @Override
     public CompletionStage<List<Delivery.Outcome>> hold(
         String consumerGroup, List<Delivery> deliveries, long invisibleMs) {
-      return leases.hold(consumerGroup, deliveries.stream().map(name::inner).toList(), invisibleMs);
+      return leases.hold(
+          consumerGroup, deliveries.stream().map(name::toInternal).toList(), invisibleMs);
     }
 
     @Override
     public CompletionStage<Delivery.Outcome> giveUp(String consumerGroup, Delivery delivery) {
-      return leases.giveUp(consumerGroup, name.inner(delivery));
+      return leases.giveUp(consumerGroup, name.toInternal(delivery));
     }
   }
 
   private int innerQueue(int queue) {
-    return queue == PopRequest.ANY_QUEUE ? queue : share.inner(queue);
+    return queue == PopRequest.ANY_QUEUE ? queue : queueNumberMapping.toInternal(queue);
   }
 
-  private PopRequest inner(PopRequest request) {
+  private PopRequest toInternal(PopRequest request) {
     return new PopRequest(
-        new NamedConnection(request.connection(), share),
+        new NamedConnection(request.connection(), queueNumberMapping),
         request.consumerGroup(),
         request.topic(),
         innerQueue(request.queue()),
-        new QueueStride(share.index(), share.count()),
+        new QueueStride(queueNumberMapping.index(), queueNumberMapping.count()),
         request.maxMessages(),
         request.invisibleMs(),
         request.waitMs(),
@@ -93,15 +93,15 @@ record NamedPopping(PopServices whole, Share share) implements PopServices {
         request.attemptId());
   }
 
-  private Delivery inner(Delivery delivery) {
-    QueueId queue = share.inner(delivery.queue());
+  private Delivery toInternal(Delivery delivery) {
+    QueueId queue = queueNumberMapping.toInternal(delivery.queue());
     return new Delivery(queue, delivery.offset(), delivery.popTimeMs(), delivery.generation());
   }
 
-  private PopAnswer shown(PopAnswer answer) {
+  private PopAnswer toExternal(PopAnswer answer) {
     return new PopAnswer(
         answer.status(),
-        share.shown(answer.messages()),
+        queueNumberMapping.toExternal(answer.messages()),
         answer.lease(),
         answer.rest(),
         answer.sources());

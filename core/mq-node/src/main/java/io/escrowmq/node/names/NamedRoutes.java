@@ -7,16 +7,17 @@ import io.escrowmq.spi.protocol.TopicConfig;
 import java.util.List;
 
 /**
- * Routes that list every topic under every name, even if the name has no queue of the topic, because tools query all names.
+ * Routes that list every topic under every name, even if the name has no queue of the topic,
+ * because tools query all names.
  */
 final class NamedRoutes implements Routes {
 
   private final BrokerServices broker;
   private final List<Routes> each;
 
-  NamedRoutes(BrokerServices broker, List<NamedBroker> doors) {
+  NamedRoutes(BrokerServices broker, List<NamedBroker> namedBrokers) {
     this.broker = broker;
-    this.each = doors.stream().map(Routes::ofOne).toList();
+    this.each = namedBrokers.stream().map(Routes::ofOne).toList();
   }
 
   @Override

@@ -20,52 +20,54 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class NamedSending implements SendServices {
 
   private final BrokerServices broker;
-  private final Share share;
+  private final QueueNumberMapping queueNumberMapping;
   private final JointServices joint;
-  private final AtomicInteger turn = new AtomicInteger();
+  private final AtomicInteger roundRobin = new AtomicInteger();
 
-  NamedSending(BrokerServices broker, Share share) {
+  NamedSending(BrokerServices broker, QueueNumberMapping queueNumberMapping) {
     this.broker = broker;
-    this.share = share;
-    this.joint = new NamedJoint(broker, share, this::inner);
+    this.queueNumberMapping = queueNumberMapping;
+    this.joint = new NamedMultiMessageTx(broker, queueNumberMapping, this::toInternal);
   }
 
   @Override
   public CompletionStage<SendReceipt> send(SendRequest request) {
-    return broker.sending().send(inner(request)).thenApply(this::shown);
+    return broker.sending().send(toInternal(request)).thenApply(this::toExternal);
   }
 
   @Override
   public CompletionStage<SendReceipt> sendByHand(SendRequest request) {
-    return broker.sending().sendByHand(inner(request)).thenApply(this::shown);
+    return broker.sending().sendByHand(toInternal(request)).thenApply(this::toExternal);
   }
 
-  /**
-   * Keys are shared by all names, because they belong to the underlying broker.
-   */
+  /** Keys are shared by all names, because they belong to the underlying broker. */
   @Override
   public CompletionStage<SentOnce> sendOnce(SendRequest request, SendKey key) {
     return broker
         .sending()
-        .sendOnce(inner(request), key)
+        .sendOnce(toInternal(request), key)
         .thenApply(once ->
             once instanceof SentOnce.Stored(SendReceipt receipt, boolean repeated)
-                ? new SentOnce.Stored(shown(receipt), repeated)
+                ? new SentOnce.Stored(toExternal(receipt), repeated)
                 : once);
   }
 
   @Override
   public RepeatableSends repeatable() {
     return (request, repeated) ->
-        broker.sending().repeatable().send(inner(request), repeated).thenApply(this::shown);
+        broker
+            .sending()
+            .repeatable()
+            .send(toInternal(request), repeated)
+            .thenApply(this::toExternal);
   }
 
   @Override
   public CompletionStage<SendReceipt> sendBatch(BatchSendRequest request) {
     return broker
         .sending()
-        .sendBatch(new BatchSendRequest(inner(request.envelope()), request.entries()))
-        .thenApply(this::shown);
+        .sendBatch(new BatchSendRequest(toInternal(request.envelope()), request.entries()))
+        .thenApply(this::toExternal);
   }
 
   @Override
@@ -93,12 +95,10 @@ final class NamedSending implements SendServices {
     return joint;
   }
 
-  /**
-   * Translates a request for the underlying broker.
-   */
-  SendRequest inner(SendRequest request) {
+  /** Translates a request for the underlying broker. */
+  SendRequest toInternal(SendRequest request) {
     // A producer's queue count for a new topic applies to each name.
-    int queuesOfNewTopic = request.defaultTopicQueues() * share.count();
+    int queuesOfNewTopic = request.defaultTopicQueues() * queueNumberMapping.count();
     return request.toBuilder()
         .newTopic(request.defaultTopic(), queuesOfNewTopic)
         .queue(innerQueue(request))
@@ -114,27 +114,27 @@ final class NamedSending implements SendServices {
       return 0;
     }
     if (request.queue() >= 0) {
-      return share.inner(request.queue());
+      return queueNumberMapping.toInternal(request.queue());
     }
     int mine =
         broker
             .topics()
             .route(request.topic())
             .map(TopicConfig::writeQueues)
-            .map(share::of)
+            .map(queueNumberMapping::of)
             .orElse(0);
     if (mine == 0) {
       return request.queue();
     }
-    return share.inner(
+    return queueNumberMapping.toInternal(
         MessageProperties.find(request.propertiesText(), PropertyNames.ORDERING_KEY)
             .map(key -> Math.abs(key.hashCode() % mine))
-            .orElseGet(() -> Math.floorMod(turn.getAndIncrement(), mine)));
+            .orElseGet(() -> Math.floorMod(roundRobin.getAndIncrement(), mine)));
   }
 
-  private SendReceipt shown(SendReceipt receipt) {
+  private SendReceipt toExternal(SendReceipt receipt) {
     return new SendReceipt(
-        share.shown(receipt.queue()),
+        queueNumberMapping.toExternal(receipt.queue()),
         receipt.queueOffset(),
         receipt.positions(),
         receipt.uniqueKey(),

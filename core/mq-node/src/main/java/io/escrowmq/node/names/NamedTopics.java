@@ -7,21 +7,22 @@ import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Topics with one name's share of their queues. Each name is also a routable topic.
- */
-record NamedTopics(BrokerServices broker, Share share, List<String> names)
+/** Topics with one name's share of their queues. Each name is also a routable topic. */
+record NamedTopics(BrokerServices broker, QueueNumberMapping queueNumberMapping, List<String> names)
     implements TopicServices {
 
   @Override
   public Optional<TopicConfig> route(String topic) {
     Optional<TopicConfig> found = broker.topics().route(topic);
     if (found.isEmpty() && names.contains(topic)) {
-      return Optional.of(TopicConfig.of(topic, share.of(1)));
+      return Optional.of(TopicConfig.of(topic, queueNumberMapping.of(1)));
     }
     // Every name accepts saga starts, because a transaction's first message has already determined
     // its broker.
-    return found.map(it -> isShared(it) ? Share.withQueues(it, share.of(1), 1) : share.shown(it));
+    return found.map(it ->
+        isShared(it)
+            ? QueueNumberMapping.withQueues(it, queueNumberMapping.of(1), 1)
+            : queueNumberMapping.toExternal(it));
   }
 
   /** True if every name writes to the topic's only queue. */
@@ -31,11 +32,12 @@ record NamedTopics(BrokerServices broker, Share share, List<String> names)
 
   @Override
   public Optional<TopicConfig> configured(String topic) {
-    return broker.topics().configured(topic).map(share::shown);
+    return broker.topics().configured(topic).map(queueNumberMapping::toExternal);
   }
 
   /**
-   * Gives the topic the requested number of queues under each name, because tools send the same request to every broker.
+   * Gives the topic the requested number of queues under each name, because tools send the same
+   * request to every broker.
    */
   @Override
   public void createOrUpdate(TopicConfig topic) {
@@ -43,15 +45,17 @@ record NamedTopics(BrokerServices broker, Share share, List<String> names)
     broker
         .topics()
         .createOrUpdate(
-            Share.withQueues(
+            QueueNumberMapping.withQueues(
                 topic,
-                share.total(topic.readQueues(), now.map(TopicConfig::readQueues).orElse(0)),
-                share.total(topic.writeQueues(), now.map(TopicConfig::writeQueues).orElse(0))));
+                queueNumberMapping.total(
+                    topic.readQueues(), now.map(TopicConfig::readQueues).orElse(0)),
+                queueNumberMapping.total(
+                    topic.writeQueues(), now.map(TopicConfig::writeQueues).orElse(0))));
   }
 
   @Override
   public List<TopicConfig> list() {
-    return broker.topics().list().stream().map(share::shown).toList();
+    return broker.topics().list().stream().map(queueNumberMapping::toExternal).toList();
   }
 
   @Override

@@ -3,7 +3,7 @@ package io.escrowmq.node.names;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.broker.Broker;
+import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.Delivery;
@@ -60,26 +60,28 @@ final class NamedBrokerTest {
 
   private final InMemoryStorage storage =
       InMemoryStorage.open(StorageSettings.defaults(Path.of("unused")), StorageContext.system());
-  private final Broker broker = Broker.start(BrokerSettings.DEFAULT, storage, TimeSource.system());
+  private final MessageBroker messageBroker =
+      MessageBroker.start(BrokerSettings.DEFAULT, storage, TimeSource.system());
   private final List<Runnable> moments = new ArrayList<>();
   private final List<NamedBroker> doors =
-      NamedBroker.of(broker, List.of(broker.identity().name(), "b", "c"), moments::add);
-  private final Routes routes = NamedBroker.routes(broker, doors);
+      NamedBroker.of(
+          messageBroker, List.of(messageBroker.identity().name(), "b", "c"), moments::add);
+  private final Routes routes = NamedBroker.routes(messageBroker, doors);
 
   @BeforeEach
   void advertise() {
-    broker.advertise(HOST);
+    messageBroker.advertise(HOST);
   }
 
   @AfterEach
   void close() {
-    broker.close();
+    messageBroker.close();
     storage.close();
   }
 
   @Test
   void queuesAreDivided() {
-    broker.topics().createOrUpdate(TopicConfig.of("t", 7));
+    messageBroker.topics().createOrUpdate(TopicConfig.of("t", 7));
     assertThat(routes.of("t"))
         .extracting(route -> route.broker().name() + " " + route.topic().readQueues())
         .containsExactly("escrowmq 3", "b 2", "c 2");
@@ -88,14 +90,15 @@ final class NamedBrokerTest {
         .containsExactly(1, 0, 0);
     assertThat(routes.of("nowhere")).isEmpty();
     for (int index = 0; index < 3; index++) {
-      Share share = new Share(index, 3, () -> HOST);
-      for (int shown = 0; shown < share.of(7); shown++) {
-        assertThat(share.inner(shown)).isLessThan(7);
-        assertThat(share.shown(share.inner(shown))).isEqualTo(shown);
+      QueueNumberMapping queueNumberMapping = new QueueNumberMapping(index, 3, () -> HOST);
+      for (int shown = 0; shown < queueNumberMapping.of(7); shown++) {
+        assertThat(queueNumberMapping.toInternal(shown)).isLessThan(7);
+        assertThat(queueNumberMapping.toExternal(queueNumberMapping.toInternal(shown)))
+            .isEqualTo(shown);
       }
     }
-    Share last = new Share(2, 3, () -> HOST);
-    assertThat(last.inner(last.shown(4))).as("a queue of another name").isEqualTo(4);
+    QueueNumberMapping last = new QueueNumberMapping(2, 3, () -> HOST);
+    assertThat(last.toInternal(last.toExternal(4))).as("a queue of another name").isEqualTo(4);
   }
 
   @Test
@@ -119,21 +122,21 @@ final class NamedBrokerTest {
   @Test
   void everyNameHasAsManyQueuesAsWanted() {
     doors.get(1).topics().createOrUpdate(TopicConfig.of("t", 4));
-    assertThat(broker.topics().route("t").orElseThrow().readQueues()).isEqualTo(12);
+    assertThat(messageBroker.topics().route("t").orElseThrow().readQueues()).isEqualTo(12);
     doors.get(2).topics().createOrUpdate(TopicConfig.of("t", 4));
-    assertThat(broker.topics().route("t").orElseThrow().readQueues()).isEqualTo(12);
-    broker.topics().createOrUpdate(TopicConfig.of("odd", 4));
+    assertThat(messageBroker.topics().route("t").orElseThrow().readQueues()).isEqualTo(12);
+    messageBroker.topics().createOrUpdate(TopicConfig.of("odd", 4));
     for (NamedBroker door : doors) {
       door.topics().createOrUpdate(door.topics().route("odd").orElseThrow());
     }
-    assertThat(broker.topics().route("odd").orElseThrow().readQueues())
+    assertThat(messageBroker.topics().route("odd").orElseThrow().readQueues())
         .as("the same again changes nothing")
         .isEqualTo(4);
   }
 
   @Test
   void aKeyIsTheSameBehindEveryName() {
-    broker.topics().createOrUpdate(TopicConfig.of("t", 3));
+    messageBroker.topics().createOrUpdate(TopicConfig.of("t", 3));
     SendKey key = SendKey.of("order-17");
     SendRequest message = message(0, 0);
     assertThat(doors.get(1).sending().sendOnce(message, key).toCompletableFuture().join())
@@ -235,7 +238,7 @@ final class NamedBrokerTest {
     assertThat(queues(joint, id)).containsExactly(1, anywhere.queue());
     assertThat(queues(doors.get(2).sending().joint(), id))
         .as("another name shows them as queues that it does not have")
-        .allMatch(queue -> queue >= Share.FOREIGN);
+        .allMatch(queue -> queue >= QueueNumberMapping.FOREIGN_QUEUE_BASE);
     SortedSet<Integer> both = new TreeSet<>(Set.of(0, 1));
     JointServices.EndRequest end =
         new JointServices.EndRequest(id, "p", "c", Decision.COMMIT, Optional.of(both), false);
@@ -271,7 +274,7 @@ final class NamedBrokerTest {
     second.offsets().commit("g", queue, 1);
     assertThat(second.operations().groups().progress().of("g")).isEqualTo(Map.of(queue, 1L));
     assertThat(doors.get(2).operations().groups().progress().of("g")).isEmpty();
-    assertThat(broker.operations().groups().progress().of("g"))
+    assertThat(messageBroker.operations().groups().progress().of("g"))
         .isEqualTo(Map.of(new QueueId("t", 4), 1L));
     assertThat(second.consuming().lock("g", "one", List.of(queue))).containsExactly(queue);
     assertThat(second.consuming().lock("g", "two", List.of(queue))).isEmpty();
@@ -306,7 +309,7 @@ final class NamedBrokerTest {
     assertThat(here.resets()).isEmpty();
     assertThat(moments).hasSize(1);
     moments.removeFirst().run();
-    String name = broker.identity().name();
+    String name = messageBroker.identity().name();
     assertThat(here.resets())
         .containsExactly(
             new ServerPush.OffsetsReset("t", "g", Map.of(), Map.of(name, first, "c", third)));
@@ -333,7 +336,7 @@ final class NamedBrokerTest {
     assertThat(routes.of("t"))
         .extracting(route -> route.topic().writable())
         .containsExactly(true, false, true);
-    assertThat(NamedBroker.routes(broker, doors).of("t"))
+    assertThat(NamedBroker.routes(messageBroker, doors).of("t"))
         .as("after a restart")
         .extracting(route -> route.topic().writable())
         .containsExactly(true, false, true);
@@ -363,7 +366,12 @@ final class NamedBrokerTest {
     assertThat(doors.get(1).operations().groups().progress().of("g"))
         .isEqualTo(Map.of(new QueueId("t", 0), 1L, new QueueId("t", 1), 1L));
     popped(doors.get(2).consuming().popping().peek(pop(PopRequest.ANY_QUEUE)), "2 0", "2 1");
-    popped(broker.consuming().popping().pop(pop(PopRequest.ANY_QUEUE)), "0 0", "0 1", "2 0", "2 1");
+    popped(
+        messageBroker.consuming().popping().pop(pop(PopRequest.ANY_QUEUE)),
+        "0 0",
+        "0 1",
+        "2 0",
+        "2 1");
   }
 
   private static PopRequest pop(int queue) {

@@ -17,22 +17,21 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Parses start messages and replies ({@code docs/formats/sagas.md}). Stateless.
- */
+/** Parses start messages and replies ({@code docs/formats/sagas.md}). Stateless. */
 public final class EventReader {
   /**
-   * The maximum size of a whole message after decompression. Together with the limits below, it ensures that the effects of one event fit into a batch.
+   * The maximum size of a whole message after decompression. Together with the limits below, it
+   * ensures that the effects of one event fit into a batch.
    */
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MAX_MESSAGE_BYTES = 1 << 20;
 
-  private static final int MOST_PAYLOAD_BYTES = 256 << 10;
-  private static final int MOST_STEPS = 64;
-  private static final int MOST_SIDE_BY_SIDE = 16;
-  private static final int LONGEST_KEY = 255;
-  private static final long USUAL_WITHIN_MS = Duration.ofHours(1).toMillis();
-  private static final long LEAST_WITHIN_MS = 1_000;
-  private static final long MOST_WITHIN_MS = Duration.ofDays(30).toMillis();
+  private static final int MAX_PAYLOAD_BYTES = 256 << 10;
+  private static final int MAX_STEPS = 64;
+  private static final int MAX_PARALLEL_STEPS = 16;
+  private static final int MAX_KEY_LENGTH = 255;
+  private static final long DEFAULT_WITHIN_MS = Duration.ofHours(1).toMillis();
+  private static final long MIN_WITHIN_MS = 1_000;
+  private static final long MAX_WITHIN_MS = Duration.ofDays(30).toMillis();
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_|-]{1,100}");
   private static final String NULL = "null";
 
@@ -40,28 +39,30 @@ public final class EventReader {
 
   /**
    * Parses the body of a message.
+   *
    * @param systemFlag the message's system flag, which says whether the body is compressed
    * @throws IllegalArgumentException with a description of the problem
    */
-  public static Event read(ByteBuffer body, int systemFlag) {
+  public static SagaEvent read(ByteBuffer body, int systemFlag) {
     String text = text(body, (systemFlag & MessageFormat.FLAG_COMPRESSED) != 0);
     JsonObject fields = SagaJson.object("the message", text);
-    Event event = fields.has("token") ? answer(fields) : start(fields, text);
+    SagaEvent sagaEvent = fields.has("token") ? answer(fields) : start(fields, text);
     fields.rejectUnknownMembers();
-    return event;
+    return sagaEvent;
   }
 
   /**
    * Validates a reply that an operator typed, and returns it without surrounding whitespace.
+   *
    * @throws IllegalArgumentException if it is not JSON
    */
-  public static String answerByHand(String json) {
+  public static String manualReply(String json) {
     return SagaJson.single("the answer", json);
   }
 
   private static String text(ByteBuffer body, boolean compressed) {
-    ByteBuffer plain = compressed ? unpacked(body) : body.duplicate();
-    if (plain.remaining() > MOST_BYTES) {
+    ByteBuffer plain = compressed ? decompress(body) : body.duplicate();
+    if (plain.remaining() > MAX_MESSAGE_BYTES) {
       throw new IllegalArgumentException("the message has more than 1 MiB");
     }
     try {
@@ -72,51 +73,56 @@ public final class EventReader {
     }
   }
 
-  private static ByteBuffer unpacked(ByteBuffer body) {
+  private static ByteBuffer decompress(ByteBuffer body) {
     if (!Packing.isZlib(body)) {
       throw new IllegalArgumentException("the message is compressed, and not with zlib");
     }
     try {
-      return ByteBuffer.wrap(Packing.ZLIB.prefix(body, MOST_BYTES + 1));
+      return ByteBuffer.wrap(Packing.ZLIB.prefix(body, MAX_MESSAGE_BYTES + 1));
     } catch (IOException e) {
       throw new IllegalArgumentException("the message cannot be decompressed", e);
     }
   }
 
-  private static Event.Answer answer(JsonObject fields) {
-    Token token =
-        Token.parse(required(fields, "token"))
+  private static SagaEvent.Answer answer(JsonObject fields) {
+    CommandToken commandToken =
+        CommandToken.parse(required(fields, "token"))
             .orElseThrow(() -> new IllegalArgumentException("\"token\" is not that of a command"));
     if (Stream.of("done", "refused", "failed").filter(fields::has).count() != 1) {
       throw new IllegalArgumentException(
           "an answer has one of \"done\", \"refused\" and \"failed\"");
     }
     if (fields.has("refused")) {
-      return new Event.Answer(
-          token, Event.Result.REFUSED, required(fields, "refused"), fields.flag("undo"), "");
+      return new SagaEvent.Answer(
+          commandToken,
+          SagaEvent.Result.REFUSED,
+          required(fields, "refused"),
+          fields.flag("undo"),
+          "");
     }
     if (fields.has("failed")) {
-      return new Event.Answer(token, Event.Result.FAILED, required(fields, "failed"), false, "");
+      return new SagaEvent.Answer(
+          commandToken, SagaEvent.Result.FAILED, required(fields, "failed"), false, "");
     }
-    String step = token.action() == Action.COMPOSE ? name(fields, "step") : "";
-    return new Event.Answer(
-        token, Event.Result.DONE, payload(fields, "done"), fields.flag("confirm"), step);
+    String step = commandToken.action() == StepAction.COMPOSE ? name(fields, "step") : "";
+    return new SagaEvent.Answer(
+        commandToken, SagaEvent.Result.DONE, payload(fields, "done"), fields.flag("confirm"), step);
   }
 
-  private static Event.Start start(JsonObject fields, String text) {
+  private static SagaEvent.Start start(JsonObject fields, String text) {
     String saga = name(fields, "saga");
     String key = required(fields, "key");
     if (key.isEmpty()
-        || key.length() > LONGEST_KEY
-        || key.codePoints().anyMatch(EventReader::isNoLetter)) {
+        || key.length() > MAX_KEY_LENGTH
+        || key.codePoints().anyMatch(EventReader::isIllegalInKey)) {
       throw new IllegalArgumentException(
-          "\"key\" has 1 to " + LONGEST_KEY + " characters, and no control characters");
+          "\"key\" has 1 to " + MAX_KEY_LENGTH + " characters, and no control characters");
     }
     List<StepPlan> steps = new ArrayList<>();
     Map<String, String> commands = new HashMap<>();
     List<String> items = fields.texts("steps");
-    if (items.size() > MOST_STEPS) {
-      throw new IllegalArgumentException("the message has more than " + MOST_STEPS + " steps");
+    if (items.size() > MAX_STEPS) {
+      throw new IllegalArgumentException("the message has more than " + MAX_STEPS + " steps");
     }
     for (String item : items) {
       steps.add(step(SagaJson.object("step " + (steps.size() + 1), item), steps, commands));
@@ -124,24 +130,26 @@ public final class EventReader {
     if (steps.isEmpty()) {
       throw new IllegalArgumentException("a saga has one step at least");
     }
-    for (String own : List.of(Letters.endTopic(saga), Letters.composeTopic(saga), SagaDesk.TOPIC)) {
+    for (String own :
+        List.of(SagaMessages.endTopic(saga), SagaMessages.composeTopic(saga), SagaDesk.TOPIC)) {
       if (steps.stream().anyMatch(step -> step.name().equals(own))) {
         throw new IllegalArgumentException("no step of this saga can be called " + own);
       }
     }
-    return new Event.Start(
+    return new SagaEvent.Start(
         saga,
         key,
         List.copyOf(steps),
         Map.copyOf(commands),
         payload(fields, "input"),
-        Digests.of(text.strip()));
+        SagaDigests.of(text.strip()));
   }
 
   /**
-   * Whether the code point is a control character or an unpaired surrogate. UTF-8 cannot encode the latter, so two different keys would become equal.
+   * Whether the code point is a control character or an unpaired surrogate. UTF-8 cannot encode the
+   * latter, so two different keys would become equal.
    */
-  private static boolean isNoLetter(int codePoint) {
+  private static boolean isIllegalInKey(int codePoint) {
     return Character.isISOControl(codePoint) || Character.getType(codePoint) == Character.SURROGATE;
   }
 
@@ -165,7 +173,7 @@ public final class EventReader {
         fields.flag("together")
             ? sharedStage(name, place, before)
             : before.isEmpty() ? 0 : before.getLast().stage() + 1;
-    long withinMs = fields.number("withinMs", USUAL_WITHIN_MS, LEAST_WITHIN_MS, MOST_WITHIN_MS);
+    long withinMs = fields.number("withinMs", DEFAULT_WITHIN_MS, MIN_WITHIN_MS, MAX_WITHIN_MS);
     fields.rejectUnknownMembers();
     return new StepPlan(name, stage, place, composed, withinMs);
   }
@@ -189,9 +197,9 @@ public final class EventReader {
               + " cannot run together with the one before: there is none, or one of them is the pivot");
     }
     int stage = before.getLast().stage();
-    if (before.stream().filter(other -> other.stage() == stage).count() == MOST_SIDE_BY_SIDE) {
+    if (before.stream().filter(other -> other.stage() == stage).count() == MAX_PARALLEL_STEPS) {
       throw new IllegalArgumentException(
-          "more than " + MOST_SIDE_BY_SIDE + " steps run side by side");
+          "more than " + MAX_PARALLEL_STEPS + " steps run side by side");
     }
     return stage;
   }
@@ -212,7 +220,7 @@ public final class EventReader {
 
   private static String payload(JsonObject fields, String member) {
     String json = fields.textOr(member, NULL);
-    if (json.getBytes(UTF_8).length > MOST_PAYLOAD_BYTES) {
+    if (json.getBytes(UTF_8).length > MAX_PAYLOAD_BYTES) {
       throw new IllegalArgumentException("\"" + member + "\" has more than 256 KiB");
     }
     return json;

@@ -23,9 +23,9 @@ final class EventFuzzTest {
   })
   @FuzzTest(maxDuration = "60s")
   void body(byte[] body) {
-    Event event;
+    SagaEvent sagaEvent;
     try {
-      event =
+      sagaEvent =
           EventReader.read(
               ByteBuffer.wrap(body),
               body.length > 0 && body[0] == 0x78 ? MessageFormat.FLAG_COMPRESSED : 0);
@@ -36,11 +36,11 @@ final class EventFuzzTest {
           .isNotBlank();
       return;
     }
-    if (event instanceof Event.Start start) {
-      assertThat(Turn.start(start, "id", "secret", 1).letters())
+    if (sagaEvent instanceof SagaEvent.Start start) {
+      assertThat(SagaStateMachine.start(start, "id", "secret", 1).messages())
           .isNotEmpty()
-          .allSatisfy(letter ->
-              assertThat(SagaJson.object("a letter", letter.body()).text("key"))
+          .allSatisfy(outgoingMessage ->
+              assertThat(SagaJson.object("a letter", outgoingMessage.body()).text("key"))
                   .isEqualTo(start.key()));
     }
   }

@@ -25,14 +25,14 @@ final class EventReaderTest {
   private static final String START =
       "{\"saga\":\"travel\",\"key\":\"größe 1\",\"steps\":[{\"name\":\"a\",\"command\":{\"cents\":1.10}}]}";
 
-  static Event read(String json) {
+  static SagaEvent read(String json) {
     return EventReader.read(ByteBuffer.wrap(json.getBytes(UTF_8)), 0);
   }
 
   @Test
   void aStartHasStagesAndPlaces() {
-    Event.Start start =
-        (Event.Start)
+    SagaEvent.Start start =
+        (SagaEvent.Start)
             read(
                 """
                 {"saga":"s","key":"k","input":7,"steps":[
@@ -101,7 +101,8 @@ final class EventReaderTest {
     assertThatThrownBy(
             () -> EventReader.read(ByteBuffer.wrap(START.getBytes(StandardCharsets.UTF_16)), 0))
         .hasMessageContaining("not in UTF-8");
-    assertThatThrownBy(() -> read(START + START)).hasMessageContaining("has more content after the end");
+    assertThatThrownBy(() -> read(START + START))
+        .hasMessageContaining("has more content after the end");
   }
 
   @Test
@@ -129,11 +130,11 @@ final class EventReaderTest {
       String blank = List.of("", " ", "\r\n\t").get(random.nextInt(3));
       String done = "\"done\"" + blank + ":" + blank + value + blank;
       String token = "\"token\":\"" + TOKEN + "\"";
-      Event answer =
+      SagaEvent answer =
           read("{" + (random.nextBoolean() ? done + "," + token : token + "," + done) + "}");
 
-      assertThat(((Event.Answer) answer).text()).as("seed %s", seed).isEqualTo(value);
-      assertThat(EventReader.answerByHand(blank + value + blank))
+      assertThat(((SagaEvent.Answer) answer).text()).as("seed %s", seed).isEqualTo(value);
+      assertThat(EventReader.manualReply(blank + value + blank))
           .as("seed %s", seed)
           .isEqualTo(value);
     }

@@ -20,36 +20,43 @@ final class SagaRowTest {
           + "UE9TRUQAAWEAF2EgZG9uZSBieSBhbm46IHRpY2tldCA3AQAERE9ORQABYQACe30AA2FubgAIdGlja2V0IDcA"
           + "AAAAAAAJxAAAAAAAAPQk";
 
-  private static Saga proposed() {
-    Event start =
+  private static SagaInstance proposed() {
+    SagaEvent start =
         EventReaderTest.read(
             """
             {"saga":"s","key":"k","steps":[{"name":"a","command":1},{"name":"b","command":2,"pivot":true}]}\
             """);
-    Turn.Effects first =
-        Turn.start((Event.Start) start, "33e9e74cca09ad0fbf8beb35cb25b885", "secret", 1_000);
-    Saga saga = first.saga();
-    Payloads payloads = key -> Optional.ofNullable(first.payloads().get(key));
+    SagaStateMachine.Effects first =
+        SagaStateMachine.start(
+            (SagaEvent.Start) start, "33e9e74cca09ad0fbf8beb35cb25b885", "secret", 1_000);
+    SagaInstance sagaInstance = first.saga();
+    PayloadStore payloadStore = key -> Optional.ofNullable(first.payloads().get(key));
     var _ =
-        new Turn(saga, payloads, 2_000)
+        new SagaStateMachine(sagaInstance, payloadStore, 2_000)
             .answer(
-                new Event.Answer(
-                    Token.of(saga, 0, Action.DO), Event.Result.FAILED, "down", false, ""));
+                new SagaEvent.Answer(
+                    CommandToken.of(sagaInstance, 0, StepAction.DO),
+                    SagaEvent.Result.FAILED,
+                    "down",
+                    false,
+                    ""));
     var _ =
-        new Steering(new Turn(saga, payloads, 2_500), Optional.of(Duration.ofMinutes(1)))
-            .steer(new SagaWish(SagaWish.Kind.DONE, "a", "{}"), "ann", "ticket 7");
-    return saga;
+        new OperatorActions(
+                new SagaStateMachine(sagaInstance, payloadStore, 2_500),
+                Optional.of(Duration.ofMinutes(1)))
+            .execute(new SagaWish(SagaWish.Kind.DONE, "a", "{}"), "ann", "ticket 7");
+    return sagaInstance;
   }
 
   @Test
   void aSagaOfTheFirstFormatGoesOn() {
     assertThat(Base64.getEncoder().encodeToString(SagaRow.write(proposed()))).isEqualTo(FORMAT_1);
 
-    Saga saga = SagaRow.read(Base64.getDecoder().decode(FORMAT_1));
-    assertThat(saga).usingRecursiveComparison().isEqualTo(proposed());
-    assertThat(new Turn(saga, _ -> Optional.of("1"), 3_000).tick(0).letters())
+    SagaInstance sagaInstance = SagaRow.read(Base64.getDecoder().decode(FORMAT_1));
+    assertThat(sagaInstance).usingRecursiveComparison().isEqualTo(proposed());
+    assertThat(new SagaStateMachine(sagaInstance, _ -> Optional.of("1"), 3_000).tick(0).messages())
         .singleElement()
-        .extracting(Letters.Letter::body)
+        .extracting(SagaMessages.OutgoingMessage::body)
         .isEqualTo(
 """
 {"saga":"s","key":"k","step":"a","id":"b07f7593cd1024844ca3919afddf9277",\

@@ -3,8 +3,8 @@ package io.escrowmq.server.checks;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.server.files.DurationText;
 import io.escrowmq.server.files.PlainText;
-import io.escrowmq.server.files.Problems;
 import io.escrowmq.server.files.SettingsFileLoader;
+import io.escrowmq.server.files.SettingsProblems;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.journal.JournalCheck;
 import io.escrowmq.tx.requests.ExternalCheck;
@@ -27,7 +27,9 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.FileSystemResource;
 
 /**
- * The operator's file that configures external transaction checks for producer groups, with lines of the form {@code group.http.name=value} or {@code group.sql.name=value}. This file is the only source of check addresses.
+ * The operator's file that configures external transaction checks for producer groups, with lines
+ * of the form {@code group.http.name=value} or {@code group.sql.name=value}. This file is the only
+ * source of check addresses.
  */
 public final class ChecksFile {
 
@@ -37,21 +39,17 @@ public final class ChecksFile {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration MAX_TIMEOUT = Duration.ofSeconds(4);
 
-  /**
-   * A smaller number without a unit is unlikely to mean milliseconds.
-   */
-  private static final int SHORTEST_PLAIN_TIMEOUT_MS = 100;
+  /** A smaller number without a unit is unlikely to mean milliseconds. */
+  private static final int MIN_UNITLESS_TIMEOUT_MS = 100;
 
-  private static final int SHORTEST_SECRET = 16;
+  private static final int MIN_SECRET_LENGTH = 16;
 
   private final Path file;
   private final Map<String, Map<String, String>> http = new TreeMap<>();
   private final Map<String, Map<String, String>> sql = new TreeMap<>();
 
-  /**
-   * The location of each line in the file, by key.
-   */
-  private final Map<String, String> places = new HashMap<>();
+  /** The location of each line in the file, by key. */
+  private final Map<String, String> origins = new HashMap<>();
 
   private ChecksFile(Path file) {
     this.file = file;
@@ -59,33 +57,33 @@ public final class ChecksFile {
 
   /**
    * Reads and validates the file.
-   * @throws NodeStartException if the file is unreadable or has an unknown key; further problems are attached as suppressed exceptions
+   *
+   * @throws NodeStartException if the file is unreadable or has an unknown key; further problems
+   *     are attached as suppressed exceptions
    */
   public static ChecksFile read(Path file) {
     ChecksFile checks = new ChecksFile(file);
-    Problems problems = new Problems();
+    SettingsProblems settingsProblems = new SettingsProblems();
     for (PropertySource<?> lines : checks.lines()) {
       if (lines instanceof EnumerablePropertySource<?> known) {
         for (String key : known.getPropertyNames()) {
-          checks.places.put(key, String.valueOf(OriginLookup.getOrigin(known, key)));
+          checks.origins.put(key, String.valueOf(OriginLookup.getOrigin(known, key)));
           String value = PlainText.strip(String.valueOf(known.getProperty(key)));
-          problems.check(() -> checks.add(key, value), key);
+          settingsProblems.check(() -> checks.add(key, value), key);
         }
       }
     }
     // Open and close each check once, so that configuration errors fail the startup.
     TimeSource time = TimeSource.system();
     checks.http.forEach((group, values) ->
-        problems.check(() -> checks.http(group, values, time).close(), group + "."));
-    checks.sql.forEach(
-        (group, values) -> problems.check(() -> checks.sql(group, values).close(), group + "."));
-    problems.refuse();
+        settingsProblems.check(() -> checks.http(group, values, time).close(), group + "."));
+    checks.sql.forEach((group, values) ->
+        settingsProblems.check(() -> checks.sql(group, values).close(), group + "."));
+    settingsProblems.throwIfAny();
     return checks;
   }
 
-  /**
-   * Opens the checks and returns them by producer group. The caller must close them.
-   */
+  /** Opens the checks and returns them by producer group. The caller must close them. */
   public Map<String, ExternalCheck> open(TimeSource time) {
     Map<String, ExternalCheck> checks = new HashMap<>();
     http.forEach((group, values) -> checks.put(group, http(group, values, time)));
@@ -93,9 +91,7 @@ public final class ChecksFile {
     return checks;
   }
 
-  /**
-   * Returns the secret files that the file refers to.
-   */
+  /** Returns the secret files that the file refers to. */
   public List<Path> secretFiles() {
     List<Path> files = new ArrayList<>();
     http.values().forEach(values -> files.add(Path.of(values.get("secret-file"))));
@@ -110,7 +106,7 @@ public final class ChecksFile {
       return new SettingsFileLoader.OfProperties()
           .load(file.toString(), new FileSystemResource(file));
     } catch (IOException e) {
-      throw refusal(
+      throw invalid(
           "",
           "it cannot be read: " + e,
           "Name a text file of lines like billing.http.url=https://billing/escrow-check.");
@@ -119,40 +115,40 @@ public final class ChecksFile {
 
   private void add(String key, String value) {
     String[] parts = key.split("\\.", 3);
-    String way = parts.length == 3 ? parts[1].toLowerCase(Locale.ROOT) : "";
+    String method = parts.length == 3 ? parts[1].toLowerCase(Locale.ROOT) : "";
     String name = parts.length == 3 ? parts[2].toLowerCase(Locale.ROOT) : "";
     boolean known =
-        switch (way) {
+        switch (method) {
           case "http" -> HTTP.contains(name);
           case "sql" -> SQL.contains(name);
           default -> false;
         };
     if (!known) {
-      throw refusal(
+      throw invalid(
           key,
           "there is no '" + key + "'",
           "Lines are GROUP.http." + HTTP + " or GROUP.sql." + SQL + ".");
     }
-    (way.equals("http") ? http : sql)
+    (method.equals("http") ? http : sql)
         .computeIfAbsent(parts[0], _ -> new TreeMap<>())
         .put(name, value);
     if (http.containsKey(parts[0]) && sql.containsKey(parts[0])) {
-      throw refusal(key, "group " + parts[0] + " has two checks", "Keep one of them.");
+      throw invalid(key, "group " + parts[0] + " has two checks", "Keep one of them.");
     }
   }
 
   private ExternalCheck http(String group, Map<String, String> values, TimeSource time) {
-    String way = group + ".http";
-    URI address = address(way + ".url", required(way, values, "url"));
-    Duration timeout = timeout(way + ".timeout", values.get("timeout"));
+    String method = group + ".http";
+    URI address = address(method + ".url", required(method, values, "url"));
+    Duration timeout = timeout(method + ".timeout", values.get("timeout"));
     byte[] secret =
-        firstLine(way + ".secret-file", required(way, values, "secret-file"))
+        firstLine(method + ".secret-file", required(method, values, "secret-file"))
             .getBytes(StandardCharsets.UTF_8);
-    if (secret.length < SHORTEST_SECRET) {
-      throw refusal(
-          way + ".secret-file",
-          "the secret of " + way + " is short enough to be guessed",
-          "Give at least " + SHORTEST_SECRET + " characters.");
+    if (secret.length < MIN_SECRET_LENGTH) {
+      throw invalid(
+          method + ".secret-file",
+          "the secret of " + method + " is short enough to be guessed",
+          "Give at least " + MIN_SECRET_LENGTH + " characters.");
     }
     return new HttpCheck(address, secret, timeout, time);
   }
@@ -162,19 +158,19 @@ public final class ChecksFile {
     try {
       address = URI.create(text);
     } catch (IllegalArgumentException e) {
-      throw refusal(key, key + ": " + e.getMessage(), "Give a web address like https://host/path.");
+      throw invalid(key, key + ": " + e.getMessage(), "Give a web address like https://host/path.");
     }
     String scheme = String.valueOf(address.getScheme()).toLowerCase(Locale.ROOT);
     boolean web = scheme.equals("https") || scheme.equals("http");
     String authority = String.valueOf(address.getRawAuthority());
     if (web && address.getHost() == null && authority.matches("[^@]*_[^@]*")) {
-      throw refusal(
+      throw invalid(
           key,
           key + " has an underscore in its host name '" + authority + "', and no host has one",
           "Give the host a name without it, an alias for example, or use its address.");
     }
     if (!web || address.getHost() == null || address.getUserInfo() != null) {
-      throw refusal(
+      throw invalid(
           key,
           key + " is no plain web address: " + address.getScheme() + "://...",
           "Give http:// or https://, a host, and no user: the request is signed instead.");
@@ -183,7 +179,8 @@ public final class ChecksFile {
   }
 
   /**
-   * Parses a timeout. A number without a unit means milliseconds, unless it is so small that seconds were probably intended.
+   * Parses a timeout. A number without a unit means milliseconds, unless it is so small that
+   * seconds were probably intended.
    */
   private Duration timeout(String key, @Nullable String text) {
     if (text == null) {
@@ -192,14 +189,14 @@ public final class ChecksFile {
     Duration timeout;
     try {
       timeout =
-          text.matches("\\d{3,9}") && Integer.parseInt(text) >= SHORTEST_PLAIN_TIMEOUT_MS
+          text.matches("\\d{3,9}") && Integer.parseInt(text) >= MIN_UNITLESS_TIMEOUT_MS
               ? Duration.ofMillis(Integer.parseInt(text))
               : DurationText.parse(text);
     } catch (IllegalArgumentException e) {
-      throw refusal(key, key + ": " + e.getMessage(), "Write for example 3s.");
+      throw invalid(key, key + ": " + e.getMessage(), "Write for example 3s.");
     }
     if (!timeout.isPositive() || timeout.compareTo(MAX_TIMEOUT) > 0) {
-      throw refusal(
+      throw invalid(
           key,
           key + " is " + text,
           "Give 1ms to " + MAX_TIMEOUT.toMillis() + "ms, for example 3s.");
@@ -208,40 +205,42 @@ public final class ChecksFile {
   }
 
   private ExternalCheck sql(String group, Map<String, String> values) {
-    String way = group + ".sql";
-    String url = required(way, values, "url");
+    String method = group + ".sql";
+    String url = required(method, values, "url");
     String key = values.getOrDefault("key", "message").toLowerCase(Locale.ROOT);
     if (!key.equals("message") && !key.equals("handle")) {
-      throw refusal(way + ".key", way + ".key is " + key, "It is message or handle.");
+      throw invalid(method + ".key", method + ".key is " + key, "It is message or handle.");
     }
     @Nullable String passwordFile = values.get("password-file");
     try {
-      JournalCheck.Place place =
-          new JournalCheck.Place(
+      JournalCheck.JournalLocation journalLocation =
+          new JournalCheck.JournalLocation(
               url,
               values.get("username"),
-              passwordFile == null ? null : firstLine(way + ".password-file", passwordFile),
+              passwordFile == null ? null : firstLine(method + ".password-file", passwordFile),
               values.getOrDefault("table", "escrow_tx"),
               values.getOrDefault("key-column", "tx_id"),
               values.getOrDefault("state-column", "state"));
-      return new SqlCheck(new JournalCheck(place), withoutParameters(url), key.equals("handle"));
+      return new SqlCheck(
+          new JournalCheck(journalLocation), withoutParameters(url), key.equals("handle"));
     } catch (IllegalArgumentException e) {
-      throw refusal(way + ".url", way + ": " + e.getMessage(), "Names are letters, digits and _.");
+      throw invalid(
+          method + ".url", method + ": " + e.getMessage(), "Names are letters, digits and _.");
     }
   }
 
-  /**
-   * Removes the URL's parameters, which may contain a password.
-   */
+  /** Removes the URL's parameters, which may contain a password. */
   private static String withoutParameters(String url) {
     return url.split("[?;]", 2)[0];
   }
 
-  private String required(String way, Map<String, String> values, String name) {
+  private String required(String method, Map<String, String> values, String name) {
     String value = values.get(name);
     if (value == null || value.isEmpty()) {
-      throw refusal(
-          way + "." + name, way + " has no " + name, "Add the line " + way + "." + name + "=...");
+      throw invalid(
+          method + "." + name,
+          method + " has no " + name,
+          "Add the line " + method + "." + name + "=...");
     }
     return value;
   }
@@ -251,15 +250,15 @@ public final class ChecksFile {
     try {
       return PlainText.firstLine(path);
     } catch (IOException e) {
-      throw refusal(
+      throw invalid(
           key, path + " cannot be read: " + e, "Name a text file that the server may read.");
     }
   }
 
-  private NodeStartException refusal(String key, String why, String remedy) {
+  private NodeStartException invalid(String key, String why, String remedy) {
     return new NodeStartException(
         "The checks of transactions are not set up",
-        places.getOrDefault(key, "escrowmq.transactions.checks-file=" + file),
+        origins.getOrDefault(key, "escrowmq.transactions.checks-file=" + file),
         why,
         remedy,
         null);

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.tx.requests.CheckChannel.Question;
+import io.escrowmq.tx.requests.CheckChannel.CheckRequest;
 import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.ExternalCheck;
 import java.io.IOException;
@@ -30,7 +30,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Resolves a transaction by calling a service over HTTP. The request is signed, so that the service can authenticate the server. The address comes only from the operator's file, and redirects are not followed. {@code docs/transactions.md} describes the request and the responses. Thread-safe.
+ * Resolves a transaction by calling a service over HTTP. The request is signed, so that the service
+ * can authenticate the server. The address comes only from the operator's file, and redirects are
+ * not followed. {@code docs/transactions.md} describes the request and the responses. Thread-safe.
  */
 final class HttpCheck implements ExternalCheck {
 
@@ -44,7 +46,7 @@ final class HttpCheck implements ExternalCheck {
 
   private static final String ALGORITHM = "HmacSHA256";
   private static final int MAX_CONCURRENT = 32;
-  private static final int MAX_ANSWER_BYTES = 4096;
+  private static final int MAX_RESPONSE_BYTES = 4096;
   private static final int OK = 200;
   private static final int TOO_MANY = 429;
   private static final int UNAVAILABLE = 503;
@@ -86,16 +88,16 @@ final class HttpCheck implements ExternalCheck {
   }
 
   @Override
-  public CompletionStage<Answer> ask(Question question) {
-    String key = question.message().uniqueKey().orElse("");
-    String handle = question.handle().toString();
+  public CompletionStage<Answer> ask(CheckRequest checkRequest) {
+    String key = checkRequest.message().uniqueKey().orElse("");
+    String handle = checkRequest.handle().toString();
     long nowMs = time.nowMs();
     Map<String, Object> body = new LinkedHashMap<>();
     body.put("id", handle);
     body.put("key", key);
-    body.put("group", question.producerGroup());
-    body.put("topic", question.message().topic());
-    body.put("attempt", question.attempt());
+    body.put("group", checkRequest.producerGroup());
+    body.put("topic", checkRequest.message().topic());
+    body.put("attempt", checkRequest.attempt());
     body.put("timestamp", nowMs);
     HttpRequest request =
         HttpRequest.newBuilder(address)
@@ -109,7 +111,8 @@ final class HttpCheck implements ExternalCheck {
     // A longer response is an error, so that a peer cannot exhaust memory.
     return client
         .sendAsync(
-            request, _ -> BodySubscribers.limiting(BodySubscribers.ofByteArray(), MAX_ANSWER_BYTES))
+            request,
+            _ -> BodySubscribers.limiting(BodySubscribers.ofByteArray(), MAX_RESPONSE_BYTES))
         .orTimeout(2 * timeout.toMillis(), java.util.concurrent.TimeUnit.MILLISECONDS)
         .thenApply(this::answer);
   }
@@ -120,7 +123,8 @@ final class HttpCheck implements ExternalCheck {
   }
 
   /**
-   * The signed text is unambiguous, because the handle has a fixed length and the time has only digits.
+   * The signed text is unambiguous, because the handle has a fixed length and the time has only
+   * digits.
    */
   static String signature(byte[] secret, String handle, long timeMs, String key) {
     try {
@@ -140,27 +144,25 @@ final class HttpCheck implements ExternalCheck {
           && (response.statusCode() == TOO_MANY || response.statusCode() == UNAVAILABLE)) {
         return new Answer.Later(later.get());
       }
-      throw refused("HTTP " + response.statusCode());
+      throw invalidResponse("HTTP " + response.statusCode());
     }
     String decision;
     try {
       JsonNode body = JSON.readTree(new String(response.body(), UTF_8));
       decision = body.path("decision").asString("");
     } catch (JacksonException e) {
-      throw refused("an answer that is not JSON");
+      throw invalidResponse("an answer that is not JSON");
     }
     return switch (decision.toLowerCase(Locale.ROOT)) {
       case "commit" -> new Answer.Decided(Decision.COMMIT);
       case "rollback" -> new Answer.Decided(Decision.ROLLBACK);
       case "unknown" -> later.<Answer>map(Answer.Later::new).orElseGet(Answer.Unknown::new);
-      default -> throw refused("no 'decision' of commit, rollback or unknown");
+      default -> throw invalidResponse("no 'decision' of commit, rollback or unknown");
     };
   }
 
-  /**
-   * An invalid response neither decides the transaction nor counts as an attempt.
-   */
-  private UncheckedIOException refused(String what) {
+  /** An invalid response neither decides the transaction nor counts as an attempt. */
+  private UncheckedIOException invalidResponse(String what) {
     return new UncheckedIOException(new IOException(name() + " answers " + what));
   }
 

@@ -2,7 +2,7 @@ package io.escrowmq.server.checks;
 
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.storage.jdbc.journal.JournalCheck;
-import io.escrowmq.tx.requests.CheckChannel.Question;
+import io.escrowmq.tx.requests.CheckChannel.CheckRequest;
 import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.ExternalCheck;
 import java.util.Optional;
@@ -11,14 +11,13 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Resolves a transaction from the journal table in the producer group's database. Thread-safe.
+ *
  * @param name the name for the audit record, without a password
  * @param byHandle true if the journal's key is the handle; false if it is the message's unique key
  */
 record SqlCheck(JournalCheck journal, String name, boolean byHandle) implements ExternalCheck {
 
-  /**
-   * Equal to the number of the check's database connections.
-   */
+  /** Equal to the number of the check's database connections. */
   private static final int MAX_CONCURRENT = 4;
 
   @Override
@@ -32,11 +31,11 @@ record SqlCheck(JournalCheck journal, String name, boolean byHandle) implements 
   }
 
   @Override
-  public CompletionStage<Answer> ask(Question question) {
+  public CompletionStage<Answer> ask(CheckRequest checkRequest) {
     Optional<String> key =
         byHandle
-            ? Optional.of(question.handle().toString())
-            : question.message().uniqueKey().filter(it -> !it.isEmpty());
+            ? Optional.of(checkRequest.handle().toString())
+            : checkRequest.message().uniqueKey().filter(it -> !it.isEmpty());
     if (key.isEmpty()) {
       // Without a key, no journal row can match, and a tombstone would settle nothing.
       return CompletableFuture.completedFuture(new Answer.Unknown());

@@ -8,7 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A folder in the data directory that replaces the system's temporary directory if that directory is mounted {@code noexec}, full, read-only or missing. Other accounts cannot read the folder.
+ * A folder in the data directory that replaces the system's temporary directory if that directory
+ * is mounted {@code noexec}, full, read-only or missing. Other accounts cannot read the folder.
  */
 public final class ScratchFolder {
 
@@ -17,7 +18,8 @@ public final class ScratchFolder {
   private static final Logger log = LoggerFactory.getLogger(ScratchFolder.class);
 
   /**
-   * The directory into which Netty extracts its native library. Netty works without the library, but more slowly.
+   * The directory into which Netty extracts its native library. Netty works without the library,
+   * but more slowly.
    */
   private static final String NETTY = "io.netty.native.workdir";
 
@@ -25,22 +27,21 @@ public final class ScratchFolder {
 
   private ScratchFolder() {}
 
-  /**
-   * Returns the folder, creating it if necessary.
-   */
+  /** Returns the folder, creating it if necessary. */
   public static Path in(Path dataDirectory) throws IOException {
-    OwnerOnly.create(dataDirectory);
+    OwnerOnlyPermissions.create(dataDirectory);
     Path folder = dataDirectory.toAbsolutePath().resolve(NAME);
-    OwnerOnly.create(folder);
+    OwnerOnlyPermissions.create(folder);
     return folder;
   }
 
   /**
-   * Makes libraries extract their native code into the folder if the temporary directory is unusable.
+   * Makes libraries extract their native code into the folder if the temporary directory is
+   * unusable.
    */
-  public static void useForNativeParts(Path dataDirectory) throws IOException {
+  public static void useForNativeLibraries(Path dataDirectory) throws IOException {
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-    if (holdsPrograms(temporary)) {
+    if (allowsExecutables(temporary)) {
       return;
     }
     Path folder = in(dataDirectory);
@@ -55,10 +56,8 @@ public final class ScratchFolder {
         folder);
   }
 
-  /**
-   * Probes with a real file, because both the permissions and the mount must allow execution.
-   */
-  private static boolean holdsPrograms(Path folder) {
+  /** Probes with a real file, because both the permissions and the mount must allow execution. */
+  private static boolean allowsExecutables(Path folder) {
     try {
       Path probe = Files.createTempFile(folder, "escrowmq-", ".probe");
       try {

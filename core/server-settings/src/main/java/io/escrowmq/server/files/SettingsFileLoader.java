@@ -18,7 +18,8 @@ import org.springframework.core.io.Resource;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /**
- * Loads settings files in the encoding in which they were saved, and reports the line of a syntax error. Takes precedence over the framework's own loaders, and passes them UTF-8.
+ * Loads settings files in the encoding in which they were saved, and reports the line of a syntax
+ * error. Takes precedence over the framework's own loaders, and passes them UTF-8.
  */
 public abstract sealed class SettingsFileLoader implements PropertySourceLoader {
 
@@ -31,14 +32,13 @@ public abstract sealed class SettingsFileLoader implements PropertySourceLoader 
   }
 
   /**
-   * Loads {@code .properties} files. Input that is not UTF-8 is read as ISO 8859-1, Java's traditional encoding.
+   * Loads {@code .properties} files. Input that is not UTF-8 is read as ISO 8859-1, Java's
+   * traditional encoding.
    */
   @Order(0)
   public static final class OfProperties extends SettingsFileLoader {
 
-    /**
-     * Called by the framework, and used for other files of this format.
-     */
+    /** Called by the framework, and used for other files of this format. */
     public OfProperties() {
       super(new PropertiesPropertySourceLoader());
     }
@@ -56,9 +56,7 @@ public abstract sealed class SettingsFileLoader implements PropertySourceLoader 
       }
     }
 
-    /**
-     * Whether the bytes contain any valid multi-byte UTF-8 character.
-     */
+    /** Whether the bytes contain any valid multi-byte UTF-8 character. */
     private static boolean isMixed(byte[] bytes) {
       return new String(bytes, StandardCharsets.UTF_8)
           .chars()
@@ -69,15 +67,14 @@ public abstract sealed class SettingsFileLoader implements PropertySourceLoader 
   @Order(1)
   public static final class OfYaml extends SettingsFileLoader {
 
-    /**
-     * Called by the framework, and used for other files of this format.
-     */
+    /** Called by the framework, and used for other files of this format. */
     public OfYaml() {
       super(new YamlPropertySourceLoader());
     }
 
     /**
-     * Replaces a no-break space after a key, which copying from a web page can add and which looks like a normal space.
+     * Replaces a no-break space after a key, which copying from a web page can add and which looks
+     * like a normal space.
      */
     @Override
     String text(byte[] bytes) throws IOException {
@@ -85,9 +82,7 @@ public abstract sealed class SettingsFileLoader implements PropertySourceLoader 
     }
   }
 
-  /**
-   * Decodes the bytes of a file whose encoding is unknown.
-   */
+  /** Decodes the bytes of a file whose encoding is unknown. */
   abstract String text(byte[] bytes) throws IOException;
 
   @Override
@@ -97,6 +92,7 @@ public abstract sealed class SettingsFileLoader implements PropertySourceLoader 
 
   /**
    * Loads the settings of a file, each with its line number.
+   *
    * @throws NodeStartException if the file cannot be parsed
    */
   @Override
@@ -107,9 +103,7 @@ public abstract sealed class SettingsFileLoader implements PropertySourceLoader 
         : load(name, resource, resource.getContentAsByteArray(), null);
   }
 
-  /**
-   * Loads a file with an explicitly specified encoding.
-   */
+  /** Loads a file with an explicitly specified encoding. */
   @Override
   public final List<PropertySource<?>> load(
       String name, Resource resource, @Nullable Charset encoding) throws IOException {
@@ -140,13 +134,13 @@ public abstract sealed class SettingsFileLoader implements PropertySourceLoader 
     } catch (MarkedYAMLException e) {
       String line =
           e.getProblemMark() == null ? "" : " - line " + (e.getProblemMark().getLine() + 1);
-      throw refusal(
+      throw unreadable(
           resource.getDescription() + line,
           Objects.requireNonNullElse(e.getProblem(), "it is no YAML"),
           "Indent with blanks, not with tabs, and put a blank after each colon.",
           e);
     } catch (IOException | RuntimeException e) {
-      throw refusal(
+      throw unreadable(
           resource.getDescription(),
           Objects.requireNonNullElse(e.getMessage(), e.toString()),
           "Correct the file; in .properties a backslash is written \\\\.",
@@ -154,7 +148,7 @@ public abstract sealed class SettingsFileLoader implements PropertySourceLoader 
     }
   }
 
-  private static NodeStartException refusal(
+  private static NodeStartException unreadable(
       String where, String why, String remedy, Exception cause) {
     return new NodeStartException("A file cannot be understood", where, why, remedy, cause);
   }

@@ -7,9 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/**
- * The authentication and authorization settings.
- */
+/** The authentication and authorization settings. */
 public record AccessSettings(
     @DefaultValue("false") boolean enabled,
     @Nullable String adminUser,
@@ -20,15 +18,13 @@ public record AccessSettings(
     @DefaultValue("400d") Duration auditRetention,
     @DefaultValue("") String allowedHosts) {
   public AccessSettings {
-    Range.of(EscrowSettings.PREFIX + ".security.")
+    RangeValidator.of(EscrowSettings.PREFIX + ".security.")
         .positive("session-idle", sessionIdle)
         .positive("audit-retention", auditRetention)
         .check();
   }
 
-  /**
-   * Returns the allowed host names as a list.
-   */
+  /** Returns the allowed host names as a list. */
   public List<String> allowedHostNames() {
     return Arrays.stream(allowedHosts.split(",", -1))
         .map(String::strip)

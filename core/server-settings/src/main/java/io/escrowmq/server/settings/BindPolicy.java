@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Restricts a server without authentication or TLS to the loopback address, unless the operator overrides the restriction.
+ * Restricts a server without authentication or TLS to the loopback address, unless the operator
+ * overrides the restriction.
  */
 final class BindPolicy {
 
@@ -18,14 +19,13 @@ final class BindPolicy {
 
   /**
    * A listener for the REST API, or for health and metrics.
+   *
    * @param setting the setting that configures the listener's address
    * @param tls whether the listener accepts only TLS
    */
   record HttpListener(String setting, String address, boolean tls) {
 
-    /**
-     * Whether the listener is reachable only from this machine.
-     */
+    /** Whether the listener is reachable only from this machine. */
     boolean local() {
       return resolve(setting, address).isLoopbackAddress();
     }
@@ -33,8 +33,10 @@ final class BindPolicy {
 
   /**
    * Checks the addresses that the server would bind.
+   *
    * @return the warning to log if the override is in use
-   * @throws NodeStartException if an unprotected address is reachable from the network without the override, or if there is no address to advertise
+   * @throws NodeStartException if an unprotected address is reachable from the network without the
+   *     override, or if there is no address to advertise
    */
   static Optional<String> check(EscrowSettings settings, List<HttpListener> http) {
     InetAddress bind = resolve("escrowmq.bind-address", settings.bindAddress());
@@ -47,7 +49,7 @@ final class BindPolicy {
           "Set escrowmq.advertised-address to the host name that clients use.",
           null);
     }
-    List<String> missing = missing(settings, bind.isLoopbackAddress(), open);
+    List<String> missing = missingProtections(settings, bind.isLoopbackAddress(), open);
     if (missing.isEmpty()) {
       return Optional.empty();
     }
@@ -70,10 +72,8 @@ final class BindPolicy {
             .formatted(where, OVERRIDE, String.join("; ", missing)));
   }
 
-  /**
-   * Returns the reasons why the configuration is unsafe; empty if it is safe.
-   */
-  private static List<String> missing(
+  /** Returns the reasons why the configuration is unsafe; empty if it is safe. */
+  private static List<String> missingProtections(
       EscrowSettings settings, boolean bindLocal, List<HttpListener> open) {
     List<String> missing = new ArrayList<>();
     if (!settings.security().enabled() && !(bindLocal && open.isEmpty())) {
@@ -84,11 +84,14 @@ final class BindPolicy {
     if (!bindLocal) {
       missing.addAll(NodeSettingsFactory.PROTOCOLS.dangers(NodeSettingsFactory.plan(settings)));
     }
-    open.stream().filter(listener -> !listener.tls()).map(BindPolicy::plain).forEach(missing::add);
+    open.stream()
+        .filter(listener -> !listener.tls())
+        .map(BindPolicy::noTlsReason)
+        .forEach(missing::add);
     return missing;
   }
 
-  private static String plain(HttpListener listener) {
+  private static String noTlsReason(HttpListener listener) {
     boolean api = listener.setting().startsWith("server");
     return (api ? "the REST API has" : "the port of health and metrics has")
         + " no TLS (server.ssl.certificate and server.ssl.certificate-private-key add it, "
@@ -96,9 +99,7 @@ final class BindPolicy {
         + "=127.0.0.1 keeps it on this machine)";
   }
 
-  /**
-   * Whether the address is reachable only from this machine.
-   */
+  /** Whether the address is reachable only from this machine. */
   static boolean isLoopback(String address) {
     return resolve("address", address).isLoopbackAddress();
   }

@@ -16,7 +16,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
 /**
- * All operator settings with their defaults. Keys are in kebab-case under {@code escrowmq.} in properties, YAML, the environment and the command line.
+ * All operator settings with their defaults. Keys are in kebab-case under {@code escrowmq.} in
+ * properties, YAML, the environment and the command line.
  */
 public record EscrowSettings(
     @DefaultValue("127.0.0.1") String bindAddress,
@@ -27,7 +28,7 @@ public record EscrowSettings(
     @DefaultValue("false") boolean logToFile,
     @DefaultValue Cluster cluster,
     @DefaultValue Storage storage,
-    @OwnSettings.Of(OwnSettings.PROTOCOLS) Map<String, Map<String, String>> protocols,
+    @PluginSettings.Of(PluginSettings.PROTOCOLS) Map<String, Map<String, String>> protocols,
     @DefaultValue Topics topics,
     @DefaultValue Transactions transactions,
     @DefaultValue Streams streams,
@@ -38,47 +39,36 @@ public record EscrowSettings(
   public EscrowSettings {
     protocols = protocols == null ? Map.of() : Collections.unmodifiableMap(protocols);
     intake = intake == null ? Map.of() : Map.copyOf(intake);
-    Range range = Range.of(PREFIX + ".").notNegative("shutdown-grace", shutdownGrace);
+    RangeValidator rangeValidator =
+        RangeValidator.of(PREFIX + ".").notNegative("shutdown-grace", shutdownGrace);
     // Validate at startup, and not when another server's shard is taken over.
-    intake.forEach((name, one) -> one.check(name, range));
-    range.check();
+    intake.forEach((name, one) -> one.check(name, rangeValidator));
+    rangeValidator.check();
   }
 
-  /**
-   * The prefix of every key, without the dot.
-   */
+  /** The prefix of every key, without the dot. */
   public static final String PREFIX = "escrowmq";
 
-  /**
-   * The default backup directory within the data directory.
-   */
+  /** The default backup directory within the data directory. */
   public static final String BACKUPS = "backups";
 
-  /**
-   * The prefix of the storage settings, which also precedes the names of engines.
-   */
+  /** The prefix of the storage settings, which also precedes the names of engines. */
   static final String STORAGE = PREFIX + ".storage";
 
-  /**
-   * Returns the address advertised to clients.
-   */
+  /** Returns the address advertised to clients. */
   public String effectiveAdvertisedAddress() {
     return advertisedAddress == null || advertisedAddress.isBlank()
         ? bindAddress
         : advertisedAddress;
   }
 
-  /**
-   * Returns the directory for backups.
-   */
+  /** Returns the directory for backups. */
   public Path backupDirectory() {
     return backup.dir() == null ? dataDir.resolve(BACKUPS) : backup.dir();
   }
 
-  /**
-   * Returns a copy with the engine-specific and protocol-specific settings.
-   */
-  EscrowSettings withParts(
+  /** Returns a copy with the engine-specific and protocol-specific settings. */
+  EscrowSettings withPluginOptions(
       Map<String, Map<String, String>> engines, Map<String, Map<String, String>> clients) {
     return new EscrowSettings(
         bindAddress,
@@ -98,9 +88,7 @@ public record EscrowSettings(
         security);
   }
 
-  /**
-   * The identity of this server and its cluster.
-   */
+  /** The identity of this server and its cluster. */
   public record Cluster(
       @DefaultValue("DefaultCluster") String name,
       @DefaultValue("escrowmq") String brokerName,
@@ -113,7 +101,7 @@ public record EscrowSettings(
       List<String> further = names(moreBrokerNames);
       List<String> all = new ArrayList<>(List.of(brokerName));
       all.addAll(further);
-      Range.of(PREFIX + ".cluster.")
+      RangeValidator.of(PREFIX + ".cluster.")
           .names("name", List.of(name))
           .names("broker-name", List.of(brokerName))
           .names("more-broker-names", further)
@@ -129,9 +117,7 @@ public record EscrowSettings(
           .check();
     }
 
-    /**
-     * Returns the additional broker names.
-     */
+    /** Returns the additional broker names. */
     public List<String> furtherNames() {
       return names(moreBrokerNames);
     }
@@ -144,20 +130,18 @@ public record EscrowSettings(
     }
   }
 
-  /**
-   * The storage settings.
-   */
+  /** The storage settings. */
   public record Storage(
       @DefaultValue("commitlog") String type,
       @DefaultValue("durable") StoreDurability durability,
       @DefaultValue("7d") Duration decisionRetention,
       @DefaultValue Retention retention,
-      @OwnSettings.Of(OwnSettings.ENGINES) Map<String, Map<String, String>> engines) {
+      @PluginSettings.Of(PluginSettings.ENGINES) Map<String, Map<String, String>> engines) {
 
     public Storage {
       engines = engines == null ? Map.of() : Map.copyOf(engines);
-      type = ownSpelling(type);
-      Range.of(PREFIX + ".storage.")
+      type = canonicalEngineId(type);
+      RangeValidator.of(PREFIX + ".storage.")
           .positive("decision-retention", decisionRetention)
           .require(
               "decision-retention",
@@ -166,10 +150,8 @@ public record EscrowSettings(
           .check();
     }
 
-    /**
-     * Matches an engine id ignoring case. Returns the text unchanged if no engine matches.
-     */
-    private static String ownSpelling(String engine) {
+    /** Matches an engine id ignoring case. Returns the text unchanged if no engine matches. */
+    private static String canonicalEngineId(String engine) {
       return engine.equals(engine.toLowerCase(Locale.ROOT))
           ? engine // the common case needs no engine lookup
           : EscrowNode.engines().stream()
@@ -178,9 +160,7 @@ public record EscrowSettings(
               .orElse(engine);
     }
 
-    /**
-     * Returns the options of the selected engine, under the engine's own keys.
-     */
+    /** Returns the options of the selected engine, under the engine's own keys. */
     Map<String, String> options() {
       return engines.getOrDefault(type, Map.of());
     }
@@ -190,26 +170,20 @@ public record EscrowSettings(
     }
   }
 
-  /**
-   * The durability of an acknowledged send.
-   */
+  /** The durability of an acknowledged send. */
   public enum StoreDurability {
     WRITTEN,
     DURABLE
   }
 
-  /**
-   * The message retention settings.
-   */
+  /** The message retention settings. */
   public record Retention(
       @DefaultValue("72h") Duration maxAge,
       @Nullable DataSize maxBytes,
       @DefaultValue("false") boolean allowShort,
       @DefaultValue("false") boolean deleteUnreadWhenFull) {
 
-    /**
-     * A shorter retention is rejected unless it is explicitly allowed.
-     */
+    /** A shorter retention is rejected unless it is explicitly allowed. */
     private static final Duration SHORT = Duration.ofHours(1);
 
     private static final String TOO_SHORT =
@@ -218,29 +192,27 @@ public record EscrowSettings(
             + ".storage.retention.allow-short=true";
 
     public Retention {
-      Range.of(PREFIX + ".storage.retention.")
+      RangeValidator.of(PREFIX + ".storage.retention.")
           .positive("max-age", maxAge)
           .require("max-age", allowShort || maxAge.compareTo(SHORT) >= 0, TOO_SHORT)
           .check();
     }
   }
 
-  /**
-   * The topic settings.
-   */
+  /** The topic settings. */
   public record Topics(
       @Nullable Boolean autoCreate,
       @DefaultValue("8") int defaultQueues,
       @DefaultValue("true") boolean checkMessageType) {
 
     public Topics {
-      Range.of(PREFIX + ".topics.").between("default-queues", defaultQueues, 1, 4096).check();
+      RangeValidator.of(PREFIX + ".topics.")
+          .between("default-queues", defaultQueues, 1, 4096)
+          .check();
     }
   }
 
-  /**
-   * The transaction settings.
-   */
+  /** The transaction settings. */
   public record Transactions(
       @DefaultValue("6s") Duration checkFirst,
       @DefaultValue("30s") Duration checkInterval,
@@ -256,7 +228,7 @@ public record EscrowSettings(
       @Nullable Path checksFile) {
 
     public Transactions {
-      Range.of(PREFIX + ".transactions.")
+      RangeValidator.of(PREFIX + ".transactions.")
           .notNegative("check-first", checkFirst)
           .positive("check-interval", checkInterval)
           .between("check-max", checkMax, 0, Integer.MAX_VALUE)
@@ -271,15 +243,13 @@ public record EscrowSettings(
     }
   }
 
-  /**
-   * The limits for stream applications on each broker.
-   */
+  /** The limits for stream applications on each broker. */
   public record Streams(
       @DefaultValue("2GB") DataSize maxStateSize,
       @DefaultValue("20000000") int maxStateRows,
       @DefaultValue("100") int maxApplications) {
     public Streams {
-      Range.of(PREFIX + ".streams.")
+      RangeValidator.of(PREFIX + ".streams.")
           .require("max-state-size", maxStateSize.toBytes() > 0, " must be more than 0")
           .between("max-state-rows", maxStateRows, 1, Integer.MAX_VALUE)
           .between("max-applications", maxApplications, 1, 10_000)
@@ -287,9 +257,7 @@ public record EscrowSettings(
     }
   }
 
-  /**
-   * An intake table, into which applications insert messages within their own transactions.
-   */
+  /** An intake table, into which applications insert messages within their own transactions. */
   public record Intake(
       @Nullable String url,
       @Nullable String username,
@@ -300,6 +268,7 @@ public record EscrowSettings(
 
     /**
      * Returns the topics that {@code topics} allows.
+     *
      * @param name the name of the intake
      * @throws IllegalArgumentException if the setting can match no topic
      */
@@ -307,17 +276,15 @@ public record EscrowSettings(
       return IntakeTopics.of(PREFIX + ".intake." + name + ".topics", topics);
     }
 
-    private void check(String name, Range range) {
+    private void check(String name, RangeValidator rangeValidator) {
       try {
         IntakeTopics _ = allowed(name);
       } catch (IllegalArgumentException e) {
-        range.refused("intake." + name + ".topics", String.valueOf(e.getMessage()));
+        rangeValidator.addViolation("intake." + name + ".topics", String.valueOf(e.getMessage()));
       }
     }
   }
 
-  /**
-   * The settings for online backups.
-   */
+  /** The settings for online backups. */
   public record Backup(@Nullable Path dir) {}
 }

@@ -5,9 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Converts the intake settings to the node's types.
- */
+/** Converts the intake settings to the node's types. */
 final class IntakeSettingsFactory {
 
   private IntakeSettingsFactory() {}
@@ -18,7 +16,7 @@ final class IntakeSettingsFactory {
       Map<String, String> options = new HashMap<>();
       put(options, IntakeSettings.URL, intake.url());
       put(options, "username", intake.username());
-      String file = EscrowSettings.PREFIX + ".intake." + name + ".password" + SecretFile.ENDING;
+      String file = EscrowSettings.PREFIX + ".intake." + name + ".password" + SecretFile.SUFFIX;
       put(options, "password", SecretFile.read(file, intake.passwordFile(), intake.password()));
       put(options, "schema", intake.schema());
       all.put(name, IntakeSettings.of(options, intake.allowed(name)));
@@ -27,13 +25,14 @@ final class IntakeSettingsFactory {
   }
 
   /**
-   * Returns the intakes that one shard moves: its part of each table in the store's database. An external table is moved by the first shard, whose own rows record the last move.
+   * Returns the intakes that one shard moves: its part of each table in the store's database. An
+   * external table is moved by the first shard, whose own rows record the last move.
    */
   static Map<String, IntakeSettings> ofShard(
       Map<String, IntakeSettings> intakes, int shard, int shards) {
     Map<String, IntakeSettings> here = new HashMap<>();
     intakes.forEach((name, intake) -> {
-      if (intake.besideTheStore()) {
+      if (intake.isInStoreDatabase()) {
         here.put(name, intake.ofPart(shard, shards));
       } else if (shard == 0) {
         here.put(name, intake);

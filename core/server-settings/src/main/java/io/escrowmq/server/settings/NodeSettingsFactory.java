@@ -16,7 +16,7 @@ import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.stream.coordinator.StreamLimits;
 import io.escrowmq.tx.OperatorDecisions.FourEyes;
-import io.escrowmq.tx.Randomness;
+import io.escrowmq.tx.RandomBytesSource;
 import io.escrowmq.tx.requests.ExternalCheck;
 import io.escrowmq.tx.rules.CheckPolicy;
 import io.escrowmq.tx.rules.CheckRules;
@@ -29,26 +29,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.unit.DataSize;
 
-/**
- * Converts the operator's settings to the node's settings.
- */
+/** Converts the operator's settings to the node's settings. */
 public final class NodeSettingsFactory {
 
-  /**
-   * The engine option that holds this server's address.
-   */
+  /** The engine option that holds this server's address. */
   private static final String ADDRESS = "address";
 
-  /**
-   * The installed protocols, which define their own settings.
-   */
+  /** The installed protocols, which define their own settings. */
   static final InstalledProtocols PROTOCOLS = InstalledProtocols.find();
 
   private NodeSettingsFactory() {}
 
-  /**
-   * Returns the node's settings. The store gets its own subdirectory of the data directory.
-   */
+  /** Returns the node's settings. The store gets its own subdirectory of the data directory. */
   public static NodeSettings from(EscrowSettings settings) {
     return new NodeSettings(
         settings.bindAddress(),
@@ -63,7 +55,8 @@ public final class NodeSettingsFactory {
   }
 
   /**
-   * Returns the options of the client listeners by protocol id. The listeners of additional broker names have the suffix {@code @NAME}.
+   * Returns the options of the client listeners by protocol id. The listeners of additional broker
+   * names have the suffix {@code @NAME}.
    */
   public static Map<String, Map<String, String>> protocols(EscrowSettings settings) {
     ServerPlan plan = plan(settings);
@@ -79,9 +72,7 @@ public final class NodeSettingsFactory {
     return protocols;
   }
 
-  /**
-   * Returns the settings from which protocols derive their listeners.
-   */
+  /** Returns the settings from which protocols derive their listeners. */
   static ServerPlan plan(EscrowSettings settings) {
     return plan(settings, BindPolicy.isLoopback(settings.bindAddress()));
   }
@@ -90,7 +81,7 @@ public final class NodeSettingsFactory {
     Map<String, Map<String, String>> set = new HashMap<>();
     settings
         .protocols()
-        .forEach((id, options) -> set.put(id, withSecrets(OwnSettings.PROTOCOLS, id, options)));
+        .forEach((id, options) -> set.put(id, withSecrets(PluginSettings.PROTOCOLS, id, options)));
     EscrowSettings.Cluster cluster = settings.cluster();
     return new ServerPlan(
         set,
@@ -101,17 +92,13 @@ public final class NodeSettingsFactory {
         settings.security().allowedHostNames());
   }
 
-  /**
-   * Returns the required client ports by role; 0 means any free port.
-   */
+  /** Returns the required client ports by role; 0 means any free port. */
   public static Map<String, Integer> ports(EscrowSettings settings) {
     // The ports do not depend on the bind address, which may be invalid.
     return PROTOCOLS.ports(plan(settings, true));
   }
 
-  /**
-   * Returns the cluster settings. Applies only if {@code cluster.shards} is above zero.
-   */
+  /** Returns the cluster settings. Applies only if {@code cluster.shards} is above zero. */
   public static ClusterSettings cluster(EscrowSettings settings) {
     EscrowSettings.Cluster cluster = settings.cluster();
     String name = cluster.serverName();
@@ -120,7 +107,7 @@ public final class NodeSettingsFactory {
     return new ClusterSettings(
         cluster.shards(),
         // Unique, so that a restarted server is not mistaken for its previous process.
-        readable + "/" + HexFormat.of().formatHex(Randomness.system().bytes(4)),
+        readable + "/" + HexFormat.of().formatHex(RandomBytesSource.system().bytes(4)),
         cluster.lease(),
         (shard, anyPort) -> shardNode(settings, node, shard, anyPort),
         PROTOCOLS.optionsAt(ListenerPlace.FRONT, plan(settings)));
@@ -136,9 +123,7 @@ public final class NodeSettingsFactory {
         .withShutdownGrace(Duration.ofSeconds(5));
   }
 
-  /**
-   * Returns the settings of the store, which has its own subdirectory of the data directory.
-   */
+  /** Returns the settings of the store, which has its own subdirectory of the data directory. */
   public static StorageSettings storage(EscrowSettings settings) {
     EscrowSettings.Storage storage = settings.storage();
     return new StorageSettings(
@@ -160,30 +145,29 @@ public final class NodeSettingsFactory {
   }
 
   /**
-   * Returns the engine's options. An engine whose servers communicate with each other also gets this server's address.
+   * Returns the engine's options. An engine whose servers communicate with each other also gets
+   * this server's address.
    */
   private static Map<String, String> options(EscrowSettings settings) {
     String engine = settings.storage().type();
     Map<String, String> options =
-        withSecrets(OwnSettings.ENGINES, engine, settings.storage().options());
-    if (OwnSettings.ENGINES.has(engine, ADDRESS)) {
+        withSecrets(PluginSettings.ENGINES, engine, settings.storage().options());
+    if (PluginSettings.ENGINES.has(engine, ADDRESS)) {
       options.putIfAbsent(ADDRESS, settings.effectiveAdvertisedAddress());
     }
     return options;
   }
 
-  /**
-   * Returns the options with the secrets read from their files.
-   */
+  /** Returns the options with the secrets read from their files. */
   private static Map<String, String> withSecrets(
-      OwnSettings parts, String part, Map<String, String> set) {
+      PluginSettings parts, String part, Map<String, String> set) {
     Map<String, String> options = new HashMap<>(set);
     parts
         .secretFiles(part, options)
         .forEach((option, file) -> {
-          String setting = parts.setting(part, option) + SecretFile.ENDING;
+          String setting = parts.setting(part, option) + SecretFile.SUFFIX;
           String secret = SecretFile.read(setting, file, options.get(option));
-          options.remove(option + SecretFile.ENDING);
+          options.remove(option + SecretFile.SUFFIX);
           options.put(option, String.valueOf(secret));
         });
     return options;

@@ -6,20 +6,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads a secret from a file that a setting names.
- */
+/** Reads a secret from a file that a setting names. */
 final class SecretFile {
 
-  /**
-   * The suffix that turns a secret's setting into the setting for its file.
-   */
-  static final String ENDING = "-file";
+  /** The suffix that turns a secret's setting into the setting for its file. */
+  static final String SUFFIX = "-file";
 
   private SecretFile() {}
 
   /**
-   * Returns the first line of the file if a file is configured; otherwise the directly configured value.
+   * Returns the first line of the file if a file is configured; otherwise the directly configured
+   * value.
    */
   static @Nullable String read(String setting, @Nullable Path file, @Nullable String set) {
     if (file == null) {
@@ -27,21 +24,21 @@ final class SecretFile {
     }
     String where = setting + "=" + file;
     if (set != null && !set.isEmpty()) {
-      String other = setting.substring(0, setting.length() - ENDING.length());
-      throw refusal(where, other + " is set too", "Set one of the two.", null);
+      String other = setting.substring(0, setting.length() - SUFFIX.length());
+      throw invalid(where, other + " is set too", "Set one of the two.", null);
     }
     try {
       String secret = PlainText.firstLine(file);
       if (secret.isEmpty()) {
-        throw refusal(where, "the file is empty", "Write the password into its first line.", null);
+        throw invalid(where, "the file is empty", "Write the password into its first line.", null);
       }
       return secret;
     } catch (IOException e) {
-      throw refusal(where, e.toString(), "Name a text file that the server may read.", e);
+      throw invalid(where, e.toString(), "Name a text file that the server may read.", e);
     }
   }
 
-  private static NodeStartException refusal(
+  private static NodeStartException invalid(
       String where, String why, String remedy, @Nullable Exception cause) {
     return new NodeStartException("A password cannot be read", where, why, remedy, cause);
   }

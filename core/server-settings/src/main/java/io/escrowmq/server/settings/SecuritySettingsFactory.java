@@ -10,17 +10,17 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Converts the operator's security settings to the broker's settings.
- */
+/** Converts the operator's security settings to the broker's settings. */
 final class SecuritySettingsFactory {
 
-  private static final int SHORTEST_SECRET = 8;
+  private static final int MIN_SECRET_LENGTH = 8;
 
   private SecuritySettingsFactory() {}
 
   /**
-   * Checks that {@link #from} will succeed, and that features that need users have authentication enabled.
+   * Checks that {@link #from} will succeed, and that features that need users have authentication
+   * enabled.
+   *
    * @throws NodeStartException if a check fails
    */
   static void check(EscrowSettings settings) {
@@ -37,13 +37,15 @@ final class SecuritySettingsFactory {
 
   /**
    * Converts the settings, reading the secret's file if there is one.
-   * @throws NodeStartException if security is enabled without an administrator, or the administrator's secret is missing or too short
+   *
+   * @throws NodeStartException if security is enabled without an administrator, or the
+   *     administrator's secret is missing or too short
    */
   static SecuritySettings from(AccessSettings security) {
     String name = security.adminUser();
     if (name == null || name.isBlank()) {
       if (security.enabled()) {
-        throw refusal(
+        throw invalid(
             "escrowmq.security.enabled=true",
             "there is no administrator, so nobody could log in to create users",
             "Set escrowmq.security.admin-user, and its secret in a file that"
@@ -53,18 +55,18 @@ final class SecuritySettingsFactory {
           false, Optional.empty(), security.secretsReadable(), security.auditRetention());
     }
     if (!name.matches("[A-Za-z0-9_.@%|-]{1,64}")) {
-      throw refusal(
+      throw invalid(
           "escrowmq.security.admin-user",
           "it is no name of a user",
           "Use 1 to 64 letters, digits and _ . @ % | -");
     }
     Secret secret = secret(security);
-    if (secret.reveal().length() < SHORTEST_SECRET) {
-      throw refusal(
+    if (secret.reveal().length() < MIN_SECRET_LENGTH) {
+      throw invalid(
           "the secret of escrowmq.security.admin-user",
           secret.isEmpty() ? "it is missing" : "it is short enough to be guessed",
           "Give at least "
-              + SHORTEST_SECRET
+              + MIN_SECRET_LENGTH
               + " characters in a file that escrowmq.security.admin-secret-file names.");
     }
     User admin = new User(name, secret, User.Type.SUPER, User.Status.ENABLED);
@@ -93,7 +95,7 @@ final class SecuritySettingsFactory {
     }
   }
 
-  private static NodeStartException refusal(String where, String why, String remedy) {
+  private static NodeStartException invalid(String where, String why, String remedy) {
     return new NodeStartException("Security is not set up", where, why, remedy, null);
   }
 }

@@ -11,11 +11,15 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
- * Recognizes the environment variables through which Kubernetes publishes service addresses to each pod. For a service whose name begins with {@code escrowmq}, these variables look like settings; {@code escrowmq-remoting} even produces {@code ESCROWMQ_REMOTING_PORT}. The patterns follow the kubelet's function {@code FromServices}.
+ * Recognizes the environment variables through which Kubernetes publishes service addresses to each
+ * pod. For a service whose name begins with {@code escrowmq}, these variables look like settings;
+ * {@code escrowmq-remoting} even produces {@code ESCROWMQ_REMOTING_PORT}. The patterns follow the
+ * kubelet's function {@code FromServices}.
  */
 final class ServiceLinks {
 
-  private static final String OURS = EscrowSettings.PREFIX.toUpperCase(Locale.ROOT) + "_";
+  private static final String VARIABLE_PREFIX =
+      EscrowSettings.PREFIX.toUpperCase(Locale.ROOT) + "_";
 
   private static final Pattern NAME =
       Pattern.compile(
@@ -23,9 +27,7 @@ final class ServiceLinks {
               + "|.*_SERVICE_PORT(_[A-Z0-9_]+)?"
               + "|.*_PORT_\\d+_(TCP|UDP|SCTP)(_PROTO|_PORT|_ADDR)?");
 
-  /**
-   * Can be distinguished from a setting only by its value.
-   */
+  /** Can be distinguished from a setting only by its value. */
   private static final Pattern PORT = Pattern.compile(".*_PORT");
 
   private static final Pattern ADDRESS = Pattern.compile("(tcp|udp|sctp)://.*");
@@ -34,14 +36,12 @@ final class ServiceLinks {
 
   static boolean isLink(String variable, String value) {
     String name = variable.toUpperCase(Locale.ROOT);
-    return name.startsWith(OURS)
+    return name.startsWith(VARIABLE_PREFIX)
         && (NAME.matcher(name).matches()
             || (PORT.matcher(name).matches() && ADDRESS.matcher(value).matches()));
   }
 
-  /**
-   * Removes from the environment the service variables that have the name of a setting.
-   */
+  /** Removes from the environment the service variables that have the name of a setting. */
   static void hide(ConfigurableEnvironment environment, SettingsCatalog catalog) {
     String source = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
     @Nullable PropertySource<?> variables = environment.getPropertySources().get(source);

@@ -3,7 +3,7 @@ package io.escrowmq.server.settings;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.server.files.DurationText;
 import io.escrowmq.server.files.PlainText;
-import io.escrowmq.server.files.Problems;
+import io.escrowmq.server.files.SettingsProblems;
 import io.escrowmq.server.files.SizeText;
 import java.nio.file.InvalidPathException;
 import java.time.Duration;
@@ -31,54 +31,51 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Binds the operator's input to the settings record. Ignores surrounding whitespace, requires units for durations and sizes, and reports all problems at once.
+ * Binds the operator's input to the settings record. Ignores surrounding whitespace, requires units
+ * for durations and sizes, and reports all problems at once.
  */
 public record SettingsBinder(
     Iterable<ConfigurationPropertySource> sources,
     PlaceholdersResolver references,
-    Problems problems) {
+    SettingsProblems problems) {
 
   /**
    * Binds the settings of a server.
+   *
    * @throws NodeStartException if a setting has an invalid value
    */
   public static EscrowSettings bind(ConfigurableEnvironment environment) {
-    Problems problems = new Problems();
-    EscrowSettings settings = bind(environment, problems);
-    problems.refuse();
+    SettingsProblems settingsProblems = new SettingsProblems();
+    EscrowSettings settings = bind(environment, settingsProblems);
+    settingsProblems.throwIfAny();
     return settings;
   }
 
-  /**
-   * Binds the settings and collects the problems. An invalid setting gets its default.
-   */
-  static EscrowSettings bind(ConfigurableEnvironment environment, Problems problems) {
+  /** Binds the settings and collects the problems. An invalid setting gets its default. */
+  static EscrowSettings bind(
+      ConfigurableEnvironment environment, SettingsProblems settingsProblems) {
     return bind(
         ConfigurationPropertySources.get(environment),
         new PropertySourcesPlaceholdersResolver(environment),
-        problems);
+        settingsProblems);
   }
 
-  /**
-   * Binds the settings from arbitrary sources and collects the problems.
-   */
+  /** Binds the settings from arbitrary sources and collects the problems. */
   static EscrowSettings bind(
       Iterable<ConfigurationPropertySource> sources,
       PlaceholdersResolver references,
-      Problems problems) {
-    return new SettingsBinder(sources, references, problems).settings();
+      SettingsProblems settingsProblems) {
+    return new SettingsBinder(sources, references, settingsProblems).settings();
   }
 
-  /**
-   * Converts a binding failure of a framework setting to an exception with a remedy.
-   */
+  /** Converts a binding failure of a framework setting to an exception with a remedy. */
   public static NodeStartException refusal(BindException failure) {
     Throwable root = NestedExceptionUtils.getMostSpecificCause(failure);
     @Nullable ConfigurationProperty property = failure.getProperty();
     String where =
         property == null
             ? failure.getName().toString()
-            : WrittenValue.where(property.getName().toString(), List.of(_ -> property));
+            : RawSettingValues.where(property.getName().toString(), List.of(_ -> property));
     return new NodeStartException(
         "A setting has an unusable value",
         where,
@@ -90,16 +87,18 @@ public record SettingsBinder(
   private EscrowSettings settings() {
     ConversionService conversions = conversions();
     Binder binder = new Binder(sources, this::value, conversions);
-    Reader reader = new Reader();
+    CollectingBindHandler collectingBindHandler = new CollectingBindHandler();
     @Nullable EscrowSettings settings =
-        binder.bindOrCreate(EscrowSettings.PREFIX, Bindable.of(EscrowSettings.class), reader);
+        binder.bindOrCreate(
+            EscrowSettings.PREFIX, Bindable.of(EscrowSettings.class), collectingBindHandler);
     if (settings == null) { // a top-level value is out of range
       settings =
           new Binder(List.of(), this::value, conversions)
               .bindOrCreate(EscrowSettings.PREFIX, EscrowSettings.class);
     }
-    return settings.withParts(
-        OwnSettings.ENGINES.bind(binder, reader), OwnSettings.PROTOCOLS.bind(binder, reader));
+    return settings.withPluginOptions(
+        PluginSettings.ENGINES.bind(binder, collectingBindHandler),
+        PluginSettings.PROTOCOLS.bind(binder, collectingBindHandler));
   }
 
   private @Nullable Object value(@Nullable Object written) {
@@ -108,7 +107,8 @@ public record SettingsBinder(
   }
 
   /**
-   * Returns the framework's conversions with stricter converters, because the framework would read a number without a unit as milliseconds or bytes.
+   * Returns the framework's conversions with stricter converters, because the framework would read
+   * a number without a unit as milliseconds or bytes.
    */
   @SuppressWarnings("NullAway") // a converter returns null for an unset value
   private static ConversionService conversions() {
@@ -132,28 +132,24 @@ public record SettingsBinder(
     return text.isEmpty() ? null : DataSize.ofBytes(SizeText.parse(text));
   }
 
-  /**
-   * Receives the result of binding each setting.
-   */
-  private final class Reader implements BindHandler {
+  /** Receives the result of binding each setting. */
+  private final class CollectingBindHandler implements BindHandler {
 
     @Override
     public Object onSuccess(
         ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
       return context.getConfigurationProperty() == null
           ? result
-          : WrittenValue.of(name, context.getConfigurationProperty(), result);
+          : RawSettingValues.of(name, context.getConfigurationProperty(), result);
     }
 
-    /**
-     * Records the problem and falls back to the default.
-     */
+    /** Records the problem and falls back to the default. */
     @Override
     @SuppressWarnings("NullAway") // null stands for "not set"
     public @Nullable Object onFailure(
         ConfigurationPropertyName name, Bindable<?> target, BindContext context, Exception error) {
       Throwable root = NestedExceptionUtils.getMostSpecificCause(error);
-      if (root instanceof Range.Violation violation) {
+      if (root instanceof RangeValidator.Violation violation) {
         violation.reasons().forEach(this::add);
       } else {
         add(name.toString(), why(target.getType().resolve(Object.class), root));
@@ -162,7 +158,7 @@ public record SettingsBinder(
     }
 
     private void add(String setting, String why) {
-      problems.add(setting, WrittenValue.unusable(setting, sources, why, null));
+      problems.add(setting, RawSettingValues.unusable(setting, sources, why, null));
     }
 
     private static String why(Class<?> type, Throwable root) {

@@ -2,7 +2,7 @@ package io.escrowmq.server.settings;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.escrowmq.json.reader.Spelling;
+import io.escrowmq.json.reader.SpellingSuggestions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -27,18 +27,15 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
 /**
- * All settings under the server's prefix, read by reflection from {@link EscrowSettings} and collected from the engines and protocols. Immutable.
+ * All settings under the server's prefix, read by reflection from {@link EscrowSettings} and
+ * collected from the engines and protocols. Immutable.
  */
-public record SettingsCatalog(List<Setting> settings) {
+public record SettingsCatalog(List<SettingDescriptor> settings) {
 
-  /**
-   * The resource with the description of each setting.
-   */
+  /** The resource with the description of each setting. */
   private static final String TEXTS = "settings.properties";
 
-  /**
-   * The placeholder in keys for a name that the operator chooses.
-   */
+  /** The placeholder in keys for a name that the operator chooses. */
   private static final String NAME = "<name>";
 
   private static final SettingsCatalog INSTANCE =
@@ -52,29 +49,24 @@ public record SettingsCatalog(List<Setting> settings) {
     return INSTANCE;
   }
 
-  /**
-   * Whether the key is a known setting, ignoring case, dashes and underscores.
-   */
+  /** Whether the key is a known setting, ignoring case, dashes and underscores. */
   public boolean knows(String key) {
-    String plain = plain(key);
-    return settings.stream().anyMatch(setting -> matches(plain(setting.key()), plain, "[^.]+"));
+    String plain = normalize(key);
+    return settings.stream()
+        .anyMatch(settingDescriptor -> matches(normalize(settingDescriptor.key()), plain, "[^.]+"));
   }
 
-  /**
-   * Whether the environment variable names a setting, for example ESCROWMQ_DATA_DIR.
-   */
+  /** Whether the environment variable names a setting, for example ESCROWMQ_DATA_DIR. */
   public boolean knowsVariable(String name) {
     String upper = name.toUpperCase(Locale.ROOT);
     return settings.stream()
-        .anyMatch(setting ->
+        .anyMatch(settingDescriptor ->
             Stream.of("", "_")
-                .map(dash -> variable(setting.key(), dash))
+                .map(dash -> variable(settingDescriptor.key(), dash))
                 .anyMatch(variable -> matches(variable, upper, "[A-Z0-9]+")));
   }
 
-  /**
-   * Whether the text matches the key, in which {@link #NAME} matches any name.
-   */
+  /** Whether the text matches the key, in which {@link #NAME} matches any name. */
   private static boolean matches(String key, String text, String names) {
     int name = key.toLowerCase(Locale.ROOT).indexOf(NAME);
     if (name < 0) {
@@ -89,33 +81,30 @@ public record SettingsCatalog(List<Setting> settings) {
     return key.toUpperCase(Locale.ROOT).replace(".", "_").replace("-", dash);
   }
 
-  /**
-   * Returns the known key that is most similar to the given key, if any is similar enough.
-   */
+  /** Returns the known key that is most similar to the given key, if any is similar enough. */
   public Optional<String> nearest(String key) {
-    return Spelling.nearest(key, settings.stream().map(Setting::key).toList(), 3)
+    return SpellingSuggestions.nearest(
+            key, settings.stream().map(SettingDescriptor::key).toList(), 3)
         .or(() -> sameLastWord(key.toLowerCase(Locale.ROOT)));
   }
 
-  /**
-   * Finds a key with a similar last segment, for keys that are under the wrong prefix.
-   */
+  /** Finds a key with a similar last segment, for keys that are under the wrong prefix. */
   private Optional<String> sameLastWord(String wanted) {
     return settings.stream()
-        .map(Setting::key)
-        .filter(key -> Spelling.distance(lastWord(wanted), lastWord(key)) <= 1)
+        .map(SettingDescriptor::key)
+        .filter(key -> SpellingSuggestions.distance(lastWord(wanted), lastWord(key)) <= 1)
         .findFirst();
   }
 
   private static String lastWord(String key) {
-    return plain(key.substring(key.lastIndexOf('.') + 1));
+    return normalize(key.substring(key.lastIndexOf('.') + 1));
   }
 
-  private static List<Setting> collect(String prefix, Class<?> type, Properties texts) {
-    List<Setting> found = new ArrayList<>();
+  private static List<SettingDescriptor> collect(String prefix, Class<?> type, Properties texts) {
+    List<SettingDescriptor> found = new ArrayList<>();
     for (RecordComponent component : type.getRecordComponents()) {
       String key = prefix + "." + kebab(component.getName());
-      OwnSettings.Of parts = component.getAnnotation(OwnSettings.Of.class);
+      PluginSettings.Of parts = component.getAnnotation(PluginSettings.Of.class);
       if (parts != null) {
         found.addAll(parts.value().settings());
       } else if (component.getType().isRecord()) {
@@ -132,14 +121,15 @@ public record SettingsCatalog(List<Setting> settings) {
     return found;
   }
 
-  private static Setting setting(String key, RecordComponent component, Properties texts) {
+  private static SettingDescriptor setting(
+      String key, RecordComponent component, Properties texts) {
     String name = key.substring(EscrowSettings.PREFIX.length() + 1);
     String meaning = texts.getProperty(name);
     if (meaning == null) {
       throw new IllegalStateException("setting " + key + " has no description in " + TEXTS);
     }
     @Nullable DefaultValue value = canonicalDefault(component);
-    return new Setting(
+    return new SettingDescriptor(
         key,
         typeName(component.getType()),
         value == null || value.value().length == 0
@@ -171,9 +161,7 @@ public record SettingsCatalog(List<Setting> settings) {
     return null;
   }
 
-  /**
-   * Returns the name of a type for the reference page.
-   */
+  /** Returns the name of a type for the reference page. */
   static String typeName(Class<?> type) {
     if (type.isEnum()) {
       return Arrays.stream(type.getEnumConstants())
@@ -199,7 +187,7 @@ public record SettingsCatalog(List<Setting> settings) {
     return camelCase.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT);
   }
 
-  private static String plain(String key) {
+  private static String normalize(String key) {
     return key.toLowerCase(Locale.ROOT).replaceAll("[-_]", "");
   }
 }

@@ -1,8 +1,8 @@
 package io.escrowmq.server.settings;
 
 import io.escrowmq.server.checks.ChecksFile;
-import io.escrowmq.server.files.OwnerOnly;
-import io.escrowmq.server.files.Problems;
+import io.escrowmq.server.files.OwnerOnlyPermissions;
+import io.escrowmq.server.files.SettingsProblems;
 import io.escrowmq.server.settings.BindPolicy.HttpListener;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,13 +32,12 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
 /**
- * Validates every setting before anything starts, and derives the Spring settings that depend on the server's settings, such as the address of the REST API and the log file.
+ * Validates every setting before anything starts, and derives the Spring settings that depend on
+ * the server's settings, such as the address of the REST API and the log file.
  */
 final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
 
-  /**
-   * The name of the property source with the derived settings.
-   */
+  /** The name of the property source with the derived settings. */
   static final String DERIVED = "derived from escrowmq";
 
   private static final String MANAGEMENT_ADDRESS = "management.server.address";
@@ -54,9 +53,7 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
     this.log = logs.getLog(SettingsGuard.class);
   }
 
-  /**
-   * Runs after the configuration files have been read.
-   */
+  /** Runs after the configuration files have been read. */
   @Override
   public int getOrder() {
     return Ordered.LOWEST_PRECEDENCE;
@@ -70,59 +67,67 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
 
   /**
    * Validates the settings of an environment and adds the derived settings.
-   * @throws io.escrowmq.node.NodeStartException the first problem, with the others attached as suppressed exceptions
+   *
+   * @throws io.escrowmq.node.NodeStartException the first problem, with the others attached as
+   *     suppressed exceptions
    */
   void check(ConfigurableEnvironment environment) {
     SettingsCatalog catalog = SettingsCatalog.instance();
     ServiceLinks.hide(environment, catalog);
-    Problems problems = new Problems();
-    new UnknownKeys(catalog).check(environment, problems);
-    EscrowSettings settings = SettingsBinder.bind(environment, problems);
+    SettingsProblems settingsProblems = new SettingsProblems();
+    new UnknownKeyCheck(catalog).check(environment, settingsProblems);
+    EscrowSettings settings = SettingsBinder.bind(environment, settingsProblems);
     String httpAddress = environment.getProperty("server.address", settings.bindAddress());
     boolean api =
-        checkFramework(environment, "server", Bindable.of(ServerProperties.class), problems);
+        checkFramework(
+            environment, "server", Bindable.of(ServerProperties.class), settingsProblems);
     boolean management =
         checkFramework(
             environment,
             "management.server",
             Bindable.of(ManagementServerProperties.class),
-            problems);
+            settingsProblems);
     boolean _ =
         checkFramework(
-            environment, "logging.level", Bindable.mapOf(String.class, LogLevel.class), problems);
+            environment,
+            "logging.level",
+            Bindable.mapOf(String.class, LogLevel.class),
+            settingsProblems);
     List<HttpListener> http = api && management ? listeners(environment, httpAddress) : List.of();
-    checkTogether(environment, settings, http, problems);
-    problems.refuse();
+    checkTogether(environment, settings, http, settingsProblems);
+    settingsProblems.throwIfAny();
     environment
         .getPropertySources()
         .addLast(new MapPropertySource(DERIVED, derived(settings, http)));
   }
 
   /**
-   * Validates commonly used framework settings before anything is opened. Returns false if one is invalid.
+   * Validates commonly used framework settings before anything is opened. Returns false if one is
+   * invalid.
    */
   private static boolean checkFramework(
-      ConfigurableEnvironment environment, String prefix, Bindable<?> type, Problems problems) {
+      ConfigurableEnvironment environment,
+      String prefix,
+      Bindable<?> type,
+      SettingsProblems settingsProblems) {
     try {
       BindResult<?> _ = Binder.get(environment).bind(prefix, type);
       return true;
     } catch (BindException e) {
-      problems.add(prefix, SettingsBinder.refusal(e));
+      settingsProblems.add(prefix, SettingsBinder.refusal(e));
       return false;
     }
   }
 
-  /**
-   * Runs the checks that involve several settings or external files.
-   */
+  /** Runs the checks that involve several settings or external files. */
   private void checkTogether(
       ConfigurableEnvironment environment,
       EscrowSettings settings,
       List<HttpListener> http,
-      Problems problems) {
-    problems.check(() -> checkDirectory(environment, settings.dataDir()), DATA_DIR);
-    EngineOptions.check(environment, settings, problems);
-    problems.check(
+      SettingsProblems settingsProblems) {
+    settingsProblems.check(() -> checkDirectory(environment, settings.dataDir()), DATA_DIR);
+    EngineOptionsCheck.check(environment, settings, settingsProblems);
+    settingsProblems.check(
         () -> {
           BindPolicy.check(settings, http).ifPresent(warning -> log.warn(warning));
           NodeSettingsFactory.PROTOCOLS
@@ -134,12 +139,12 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
                 settings.protocols().keySet().stream())
             .map(key -> EscrowSettings.PREFIX + "." + key)
             .toArray(String[]::new));
-    problems.check(() -> SecuritySettingsFactory.check(settings), SECURITY, FOUR_EYES);
-    problems.check(() -> IntakeSettingsFactory.from(settings.intake()), INTAKE);
+    settingsProblems.check(() -> SecuritySettingsFactory.check(settings), SECURITY, FOUR_EYES);
+    settingsProblems.check(() -> IntakeSettingsFactory.from(settings.intake()), INTAKE);
     List<Path> secrets = new ArrayList<>();
     @Nullable Path checks = settings.transactions().checksFile();
     if (checks != null) {
-      problems.check(() -> secrets.addAll(ChecksFile.read(checks).secretFiles()), CHECKS);
+      settingsProblems.check(() -> secrets.addAll(ChecksFile.read(checks).secretFiles()), CHECKS);
     }
     @Nullable Path admin = settings.security().adminSecretFile();
     if (admin != null) {
@@ -150,7 +155,7 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
         .map(options -> Path.of(options.get("tls-key")))
         .forEach(secrets::add);
     secrets.addAll(
-        OwnSettings.ENGINES
+        PluginSettings.ENGINES
             .secretFiles(settings.storage().type(), settings.storage().options())
             .values());
     settings.intake().values().stream()
@@ -159,18 +164,18 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
         .forEach(secrets::add);
     secrets.stream()
         .distinct()
-        .filter(OwnerOnly::everybodyReads)
+        .filter(OwnerOnlyPermissions::isWorldReadable)
         .forEach(file ->
             log.warn(
                 file + " holds a secret that every account of this machine can read: chmod 600"));
   }
 
-  private static void checkDirectory(ConfigurableEnvironment environment, Path meant) {
+  private static void checkDirectory(ConfigurableEnvironment environment, Path intended) {
     @Nullable ConfigurationProperty written =
-        WrittenValue.find(
+        RawSettingValues.find(
             ConfigurationPropertyName.of(DATA_DIR), ConfigurationPropertySources.get(environment));
     if (written != null) {
-      MisreadDirectory.check(String.valueOf(written.getValue()), meant);
+      MisreadDirectoryCheck.check(String.valueOf(written.getValue()), intended);
     }
   }
 
@@ -200,7 +205,8 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
   }
 
   /**
-   * Returns the listener of the REST API, plus the listener for health and metrics if that has its own port.
+   * Returns the listener of the REST API, plus the listener for health and metrics if that has its
+   * own port.
    */
   private static List<HttpListener> listeners(
       ConfigurableEnvironment environment, String httpAddress) {
@@ -212,7 +218,8 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
   }
 
   /**
-   * A separate listener for health and metrics inherits the REST API's address and TLS unless configured otherwise.
+   * A separate listener for health and metrics inherits the REST API's address and TLS unless
+   * configured otherwise.
    */
   private static HttpListener management(ConfigurableEnvironment environment, HttpListener api) {
     String own = "management.server.ssl";

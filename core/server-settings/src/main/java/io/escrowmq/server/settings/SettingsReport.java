@@ -1,7 +1,7 @@
 package io.escrowmq.server.settings;
 
 import io.escrowmq.node.NodeStartException;
-import io.escrowmq.server.files.Problems;
+import io.escrowmq.server.files.SettingsProblems;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,7 +23,9 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
 /**
- * The settings that a server started here would read from its files and environment, with all their problems. Immutable.
+ * The settings that a server started here would read from its files and environment, with all their
+ * problems. Immutable.
+ *
  * @param set the explicitly configured settings, in catalog order; all others have their defaults
  * @param problems the problems that would prevent the server from starting
  * @param settings the resulting settings; an invalid setting has its default
@@ -34,9 +36,7 @@ public record SettingsReport(
 
   private static final int DEFAULT_HTTP_PORT = 8080;
 
-  /**
-   * Matches the settings whose names are not all in the catalog.
-   */
+  /** Matches the settings whose names are not all in the catalog. */
   private static final Pattern NAMED =
       Pattern.compile("(escrowmq\\.intake|server|management|logging)\\..*");
 
@@ -49,6 +49,7 @@ public record SettingsReport(
 
   /**
    * An effective setting.
+   *
    * @param value the value as written, including secrets
    * @param origin the file and line, or the environment variable
    */
@@ -56,6 +57,7 @@ public record SettingsReport(
 
   /**
    * Reads the same sources as a server would.
+   *
    * @param file a settings file in addition to those in the working directory; null for none
    */
   public static SettingsReport of(@Nullable Path file) {
@@ -78,7 +80,7 @@ public record SettingsReport(
     return new SettingsReport(
         lines(environment),
         problems,
-        SettingsBinder.bind(environment, new Problems()),
+        SettingsBinder.bind(environment, new SettingsProblems()),
         port == null ? DEFAULT_HTTP_PORT : port);
   }
 
@@ -86,17 +88,17 @@ public record SettingsReport(
     try {
       check.run();
     } catch (NodeStartException e) {
-      problems.addAll(Problems.all(e).toList());
+      problems.addAll(SettingsProblems.all(e).toList());
     }
   }
 
   private static List<Line> lines(StandardEnvironment environment) {
     Map<ConfigurationPropertyName, Line> found = new LinkedHashMap<>();
-    for (Setting setting : SettingsCatalog.instance().settings()) {
-      if (!NAMED.matcher(setting.key()).matches()) {
-        ConfigurationPropertyName name = ConfigurationPropertyName.of(setting.key());
+    for (SettingDescriptor settingDescriptor : SettingsCatalog.instance().settings()) {
+      if (!NAMED.matcher(settingDescriptor.key()).matches()) {
+        ConfigurationPropertyName name = ConfigurationPropertyName.of(settingDescriptor.key());
         @Nullable ConfigurationProperty property =
-            WrittenValue.find(name, ConfigurationPropertySources.get(environment));
+            RawSettingValues.find(name, ConfigurationPropertySources.get(environment));
         if (property != null) {
           found.put(name, line(name, property));
         }
@@ -110,7 +112,7 @@ public record SettingsReport(
                 .sorted()
                 .forEach(name -> {
                   @Nullable ConfigurationProperty property = source.getConfigurationProperty(name);
-                  if (property != null && isOperators(property)) {
+                  if (property != null && isSetByOperator(property)) {
                     found.putIfAbsent(name, line(name, property));
                   }
                 });
@@ -119,10 +121,8 @@ public record SettingsReport(
     return List.copyOf(found.values());
   }
 
-  /**
-   * Returns false for the server's bundled and derived settings.
-   */
-  private static boolean isOperators(ConfigurationProperty property) {
+  /** Returns false for the server's bundled and derived settings. */
+  private static boolean isSetByOperator(ConfigurationProperty property) {
     String origin = String.valueOf(property.getOrigin());
     return !origin.contains("class path resource") && !origin.contains(SettingsGuard.DERIVED);
   }
@@ -132,7 +132,7 @@ public record SettingsReport(
   }
 
   private static String origin(ConfigurationProperty property) {
-    @Nullable TextResourceOrigin line = WrittenValue.line(property);
+    @Nullable TextResourceOrigin line = RawSettingValues.line(property);
     if (line != null && line.getResource() != null && line.getLocation() != null) {
       return file(line.getResource().getDescription())
           + " line "

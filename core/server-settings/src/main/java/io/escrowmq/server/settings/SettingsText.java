@@ -2,8 +2,8 @@ package io.escrowmq.server.settings;
 
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.server.files.PlainText;
-import io.escrowmq.server.files.Problems;
 import io.escrowmq.server.files.SettingsFileLoader;
+import io.escrowmq.server.files.SettingsProblems;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,15 +18,14 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.FileSystemResource;
 
-/**
- * Binds settings that were passed to a command, instead of this process's own server settings.
- */
+/** Binds settings that were passed to a command, instead of this process's own server settings. */
 public final class SettingsText {
 
   private SettingsText() {}
 
   /**
-   * Returns the data directory configured in a file; empty if the file has none or cannot be parsed.
+   * Returns the data directory configured in a file; empty if the file has none or cannot be
+   * parsed.
    */
   public static Optional<String> dataDirectory(Path file) {
     if (!Files.isReadable(file)) {
@@ -40,7 +39,7 @@ public final class SettingsText {
       MutablePropertySources sources = new MutablePropertySources();
       loader.load("file", new FileSystemResource(file)).forEach(sources::addLast);
       return Optional.ofNullable(
-              WrittenValue.find(
+              RawSettingValues.find(
                   ConfigurationPropertyName.of(EscrowSettings.PREFIX + ".data-dir"),
                   ConfigurationPropertySources.from(sources)))
           .map(property -> PlainText.strip(String.valueOf(property.getValue())));
@@ -50,7 +49,9 @@ public final class SettingsText {
   }
 
   /**
-   * Binds settings as a server would, but ignores files and the environment. A value may refer to an environment variable as {@code ${NAME}}.
+   * Binds settings as a server would, but ignores files and the environment. A value may refer to
+   * an environment variable as {@code ${NAME}}.
+   *
    * @param values the values by full key, including the prefix
    * @throws NodeStartException for unknown keys and invalid values
    */
@@ -62,8 +63,8 @@ public final class SettingsText {
         .getPropertySources()
         .forEach(source -> check.getPropertySources().remove(source.getName()));
     given.forEach(check.getPropertySources()::addLast);
-    Problems problems = new Problems();
-    new UnknownKeys(SettingsCatalog.instance()).check(check, problems);
+    SettingsProblems settingsProblems = new SettingsProblems();
+    new UnknownKeyCheck(SettingsCatalog.instance()).check(check, settingsProblems);
 
     MutablePropertySources known = new MutablePropertySources(given);
     known.addLast(
@@ -74,8 +75,8 @@ public final class SettingsText {
         SettingsBinder.bind(
             ConfigurationPropertySources.from(given),
             new PropertySourcesPlaceholdersResolver(known),
-            problems);
-    problems.refuse();
+            settingsProblems);
+    settingsProblems.throwIfAny();
     return settings;
   }
 }

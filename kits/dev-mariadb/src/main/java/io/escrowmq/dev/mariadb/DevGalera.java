@@ -12,29 +12,30 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Three MariaDB servers on the loopback address that replicate with Galera. The administrator is {@code root}, without a password. The servers stop at the latest when the JVM exits. Not thread-safe, except for the methods that return URLs.
+ * Three MariaDB servers on the loopback address that replicate with Galera. The administrator is
+ * {@code root}, without a password. The servers stop at the latest when the JVM exits. Not
+ * thread-safe, except for the methods that return URLs.
  */
 public final class DevGalera implements AutoCloseable {
 
   public static final int NODES = 3;
 
-  private static final String IN_STEP =
+  private static final String SYNCED_QUERY =
       "select variable_value = 'Synced' from information_schema.global_status where variable_name"
           + " = 'wsrep_local_state_comment'";
 
   private static final Pattern POSITION = Pattern.compile("Recovered position: (\\S+)");
 
-  /**
-   * Suspects an unresponsive node after two seconds instead of five.
-   */
-  private static final String TIMES =
+  /** Suspects an unresponsive node after two seconds instead of five. */
+  private static final String FAILURE_DETECTION_OPTIONS =
       "evs.keepalive_period=PT0.5S;evs.inactive_check_period=PT0.25S;evs.suspect_timeout=PT2S";
 
   private final Path library;
   private final List<Node> nodes = Stream.generate(Node::new).limit(NODES).toList();
 
   /**
-   * A server and its ports for group communication, incremental state transfer and state snapshot transfer.
+   * A server and its ports for group communication, incremental state transfer and state snapshot
+   * transfer.
    */
   private record Node(MariaDbProcess server, int groupPort, int catchUpPort, int copyPort) {
 
@@ -47,7 +48,8 @@ public final class DevGalera implements AutoCloseable {
     }
 
     /**
-     * When started by root, rsync runs as the user {@code nobody}, and must be able to write a new node's data.
+     * When started by root, rsync runs as the user {@code nobody}, and must be able to write a new
+     * node's data.
      */
     private static String user() {
       String self = System.getProperty("user.name");
@@ -61,11 +63,13 @@ public final class DevGalera implements AutoCloseable {
 
   /**
    * Starts the cluster, which takes about twenty seconds.
-   * @throws IllegalStateException if MariaDB or Galera is missing, with the package to install, or if a server does not start
+   *
+   * @throws IllegalStateException if MariaDB or Galera is missing, with the package to install, or
+   *     if a server does not start
    */
   public static DevGalera start() {
     Path library =
-        Binaries.galera()
+        MariaDbBinaries.galera()
             .orElseThrow(() ->
                 new IllegalStateException(
                     "no libgalera_smm.so; install it, for example: apt-get install galera-4 rsync"));
@@ -80,6 +84,7 @@ public final class DevGalera implements AutoCloseable {
 
   /**
    * Returns a JDBC URL that lists all nodes, and creates the database if it does not exist.
+   *
    * @param first the node to list first, counted from 0; must be running
    * @param database lower-case letters, digits and underscores
    */
@@ -90,35 +95,28 @@ public final class DevGalera implements AutoCloseable {
         .collect(joining(",", "jdbc:mariadb://", "/" + database + "?user=root"));
   }
 
-  /**
-   * Returns the JDBC URL of a single node, without a database.
-   */
+  /** Returns the JDBC URL of a single node, without a database. */
   public String nodeUrl(int node) {
     return nodes.get(node).server.url("");
   }
 
-  /**
-   * Kills a node with SIGKILL and waits for the process to exit.
-   */
+  /** Kills a node with SIGKILL and waits for the process to exit. */
   public void kill(int node) {
     nodes.get(node).server.kill();
   }
 
-  /**
-   * Restarts a killed node as a service manager does, and waits until the node is synced.
-   */
+  /** Restarts a killed node as a service manager does, and waits until the node is synced. */
   public void restart(int node) {
-    String said = nodes.get(node).server.runOnce(options(node, "--wsrep-recover"));
-    Matcher position = POSITION.matcher(said);
+    String output = nodes.get(node).server.runOnce(options(node, "--wsrep-recover"));
+    Matcher position = POSITION.matcher(output);
     if (!position.find()) {
-      throw new IllegalStateException("node " + node + " did not recover its replication position:\n" + said);
+      throw new IllegalStateException(
+          "node " + node + " did not recover its replication position:\n" + output);
     }
     start(node, "--wsrep-start-position=" + position.group(1));
   }
 
-  /**
-   * Stops the servers and deletes their data.
-   */
+  /** Stops the servers and deletes their data. */
   @Override
   public void close() {
     nodes.forEach(node -> node.server.close());
@@ -132,7 +130,7 @@ public final class DevGalera implements AutoCloseable {
   }
 
   private void start(int node, String... more) {
-    nodes.get(node).server.start(options(node, more), IN_STEP);
+    nodes.get(node).server.start(options(node, more), SYNCED_QUERY);
   }
 
   private List<String> options(int number, String... more) {
@@ -150,7 +148,7 @@ public final class DevGalera implements AutoCloseable {
     options.add("--wsrep-sst-receive-address=127.0.0.1:" + node.copyPort);
     options.add(
         "--wsrep-provider-options=gmcast.listen_addr=tcp://127.0.0.1:%s;ist.recv_addr=127.0.0.1:%s;gcache.size=64M;%s"
-            .formatted(node.groupPort, node.catchUpPort, TIMES));
+            .formatted(node.groupPort, node.catchUpPort, FAILURE_DETECTION_OPTIONS));
     options.add("--binlog-format=ROW");
     options.add("--innodb-log-file-size=32M");
     options.addAll(List.of(more));

@@ -21,15 +21,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One {@code mariadbd} on a free loopback port, with its own data directory. Not thread-safe, except for {@link #url(String)} and {@link #execute(String)}.
+ * One {@code mariadbd} on a free loopback port, with its own data directory. Not thread-safe,
+ * except for {@link #url(String)} and {@link #execute(String)}.
  */
 final class MariaDbProcess {
 
-  private static final long START_DEADLINE_MS = 180_000;
-  private static final long STOP_DEADLINE_MS = 60_000;
+  private static final long START_TIMEOUT_MS = 180_000;
+  private static final long STOP_TIMEOUT_MS = 60_000;
   private static final long POLL_MS = 50;
 
-  private final Binaries binaries = Binaries.find();
+  private final MariaDbBinaries mariaDbBinaries = MariaDbBinaries.find();
   private final String user;
   private final Path folder;
   private final Path log;
@@ -37,9 +38,7 @@ final class MariaDbProcess {
   private final Thread atExit = Thread.ofPlatform().unstarted(this::end);
   private volatile @Nullable Process process;
 
-  /**
-   * Creates an empty data directory for a server that will run as the given system user.
-   */
+  /** Creates an empty data directory for a server that will run as the given system user. */
   MariaDbProcess(String user) {
     this.user = user;
     try {
@@ -73,13 +72,11 @@ final class MariaDbProcess {
     }
   }
 
-  /**
-   * Creates the system tables.
-   */
+  /** Creates the system tables. */
   void install() {
     run(
         List.of(
-            binaries.installer().toString(),
+            mariaDbBinaries.installer().toString(),
             "--no-defaults",
             "--datadir=" + data(),
             "--auth-root-authentication-method=normal",
@@ -87,23 +84,19 @@ final class MariaDbProcess {
             "--user=" + user));
   }
 
-  /**
-   * Runs the server with options that make it exit by itself, and returns its output.
-   */
+  /** Runs the server with options that make it exit by itself, and returns its output. */
   String runOnce(List<String> options) {
-    int before = said().length();
+    int before = readLog().length();
     run(command(options));
-    return said().substring(before);
+    return readLog().substring(before);
   }
 
-  /**
-   * Starts the server, and waits until the first value of the query is 1.
-   */
-  void start(List<String> options, String ready) {
-    Process started = started(command(options));
+  /** Starts the server, and waits until the first value of the query is 1. */
+  void start(List<String> options, String readyQuery) {
+    Process started = launch(command(options));
     process = started;
-    for (long waitedMs = 0; waitedMs < START_DEADLINE_MS; waitedMs += POLL_MS) {
-      if (isTrue(ready)) {
+    for (long waitedMs = 0; waitedMs < START_TIMEOUT_MS; waitedMs += POLL_MS) {
+      if (isTrue(readyQuery)) {
         return;
       }
       if (await(started, POLL_MS) >= 0) {
@@ -111,12 +104,10 @@ final class MariaDbProcess {
       }
     }
     kill();
-    throw new IllegalStateException("the test MariaDB did not start:\n" + said());
+    throw new IllegalStateException("the test MariaDB did not start:\n" + readLog());
   }
 
-  /**
-   * Kills the server and its child processes with SIGKILL, and waits for the server to exit.
-   */
+  /** Kills the server and its child processes with SIGKILL, and waits for the server to exit. */
   void kill() {
     Process running = process;
     if (running != null) {
@@ -126,9 +117,7 @@ final class MariaDbProcess {
     }
   }
 
-  /**
-   * Stops the server with SIGTERM and waits for the process to exit.
-   */
+  /** Stops the server with SIGTERM and waits for the process to exit. */
   void stop() {
     Process running = process;
     if (running != null) {
@@ -137,9 +126,7 @@ final class MariaDbProcess {
     }
   }
 
-  /**
-   * Stops the server and deletes its data.
-   */
+  /** Stops the server and deletes its data. */
   void close() {
     Runtime.getRuntime().removeShutdownHook(atExit);
     end();
@@ -152,7 +139,7 @@ final class MariaDbProcess {
 
   private List<String> command(List<String> options) {
     List<String> command = new ArrayList<>();
-    command.add(binaries.server().toString());
+    command.add(mariaDbBinaries.server().toString());
     command.add("--no-defaults");
     command.add("--user=" + user);
     command.add("--datadir=" + data());
@@ -169,12 +156,12 @@ final class MariaDbProcess {
   }
 
   private void run(List<String> command) {
-    if (await(started(command), START_DEADLINE_MS) != 0) {
-      throw new IllegalStateException(command.getFirst() + " failed:\n" + said());
+    if (await(launch(command), START_TIMEOUT_MS) != 0) {
+      throw new IllegalStateException(command.getFirst() + " failed:\n" + readLog());
     }
   }
 
-  private Process started(List<String> command) {
+  private Process launch(List<String> command) {
     try {
       return new ProcessBuilder(command)
           .directory(folder.toFile())
@@ -186,7 +173,7 @@ final class MariaDbProcess {
     }
   }
 
-  private String said() {
+  private String readLog() {
     try {
       return Files.exists(log) ? Files.readString(log, StandardCharsets.ISO_8859_1) : "";
     } catch (IOException e) {
@@ -194,9 +181,7 @@ final class MariaDbProcess {
     }
   }
 
-  /**
-   * Whether the query returns true. Also false while the server does not respond.
-   */
+  /** Whether the query returns true. Also false while the server does not respond. */
   boolean isTrue(String query) {
     try (Connection connection = DriverManager.getConnection(url("") + "&connectTimeout=3000");
         Statement statement = connection.createStatement();
@@ -208,14 +193,12 @@ final class MariaDbProcess {
   }
 
   private static void awaitExit(Process process) {
-    if (await(process, STOP_DEADLINE_MS) < 0) {
+    if (await(process, STOP_TIMEOUT_MS) < 0) {
       throw new IllegalStateException("mariadbd did not exit");
     }
   }
 
-  /**
-   * Returns the exit code, or -1 if the process did not exit in time.
-   */
+  /** Returns the exit code, or -1 if the process did not exit in time. */
   private static int await(Process process, long timeoutMs) {
     try {
       return process.waitFor(timeoutMs, TimeUnit.MILLISECONDS) ? process.exitValue() : -1;

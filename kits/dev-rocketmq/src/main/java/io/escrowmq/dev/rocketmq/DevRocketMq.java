@@ -19,22 +19,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Runs Apache RocketMQ as child processes on the loopback address: a name server and brokers, sized for a test. Not thread-safe.
+ * Runs Apache RocketMQ as child processes on the loopback address: a name server and brokers, sized
+ * for a test. Not thread-safe.
  */
 public final class DevRocketMq implements AutoCloseable {
 
-  /**
-   * The RocketMQ release to run.
-   */
+  /** The RocketMQ release to run. */
   public enum Release {
-    /**
-     * Release 5.5, which the other comparisons use.
-     */
+    /** Release 5.5, which the other comparisons use. */
     NEWEST("escrowmq.dev.rocketmq", "dev-rocketmq"),
 
-    /**
-     * Release 4.9, the last of the 4.x line.
-     */
+    /** Release 4.9, the last of the 4.x line. */
     OLD_LINE("escrowmq.dev.rocketmq-4x", "dev-rocketmq-4x");
 
     private final String property;
@@ -56,13 +51,11 @@ public final class DevRocketMq implements AutoCloseable {
     }
   }
 
-  private static final Duration START_DEADLINE = Duration.ofMinutes(3);
-  private static final Duration STOP_DEADLINE = Duration.ofSeconds(30);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
-  /**
-   * The module options from RocketMQ's start script that JDK 17 and later need.
-   */
-  private static final List<String> ACCESS =
+  /** The module options from RocketMQ's start script that JDK 17 and later need. */
+  private static final List<String> MODULE_ACCESS_OPTIONS =
       List.of(
           "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
           "--add-exports=java.base/sun.nio.ch=ALL-UNNAMED",
@@ -71,9 +64,11 @@ public final class DevRocketMq implements AutoCloseable {
           "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
 
   /**
-   * Settings for small files, no failure on a nearly full disk, and little idle work: one thread spins until the first flush of the transaction metrics, and another copies the timer wheel at each flush.
+   * Settings for small files, no failure on a nearly full disk, and little idle work: one thread
+   * spins until the first flush of the transaction metrics, and another copies the timer wheel at
+   * each flush.
    */
-  private static final Map<String, String> SMALL =
+  private static final Map<String, String> SMALL_BROKER_SETTINGS =
       Map.of(
           "mappedFileSizeCommitLog", "16777216",
           "mappedFileSizeConsumeQueue", "600000",
@@ -86,15 +81,19 @@ public final class DevRocketMq implements AutoCloseable {
           "timerFlushIntervalMs", "10000");
 
   /**
-   * A broker sends its name server a request every 5 s, and closes the connection if the response takes 3 s. The name server then drops the broker and its topics ({@code NettyRemotingClient.invokeSync}, {@code BrokerHousekeepingService}) until the next registration, by default 30 s later. On a busy machine, these settings keep the connection open and use the minimum registration period.
+   * A broker sends its name server a request every 5 s, and closes the connection if the response
+   * takes 3 s. The name server then drops the broker and its topics ({@code
+   * NettyRemotingClient.invokeSync}, {@code BrokerHousekeepingService}) until the next
+   * registration, by default 30 s later. On a busy machine, these settings keep the connection open
+   * and use the minimum registration period.
    */
-  private static final Map<String, String> STAYS_REGISTERED =
+  private static final Map<String, String> REGISTRATION_SETTINGS =
       Map.of("clientCloseSocketIfTimeout", "false", "registerNameServerPeriod", "10000");
 
   private final Path jars;
   private final Path home;
   private final Map<String, String> properties;
-  private final SequencedMap<String, Child> children = new LinkedHashMap<>();
+  private final SequencedMap<String, ChildProcess> children = new LinkedHashMap<>();
   private final int nameServerPort;
 
   private DevRocketMq(Path jars, Path home, Map<String, String> properties) {
@@ -104,10 +103,12 @@ public final class DevRocketMq implements AutoCloseable {
     this.nameServerPort = freePort();
   }
 
-  private record Child(Process process, List<String> command, int port) {}
+  private record ChildProcess(Process process, List<String> command, int port) {}
 
   /**
-   * Starts a cluster from the jars that the system property {@code escrowmq.dev.rocketmq} names, and waits until it accepts connections.
+   * Starts a cluster from the jars that the system property {@code escrowmq.dev.rocketmq} names,
+   * and waits until it accepts connections.
+   *
    * @param home a directory for this cluster only
    * @param brokers the names of the brokers
    * @param settings settings for every broker, in addition to those that keep it small
@@ -118,6 +119,7 @@ public final class DevRocketMq implements AutoCloseable {
 
   /**
    * Starts a cluster of the given release.
+   *
    * @param properties system properties for every process
    */
   public static DevRocketMq start(
@@ -148,23 +150,17 @@ public final class DevRocketMq implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the name server address for clients.
-   */
+  /** Returns the name server address for clients. */
   public String nameServer() {
     return "127.0.0.1:" + nameServerPort;
   }
 
-  /**
-   * Returns the process id of a broker.
-   */
+  /** Returns the process id of a broker. */
   public long pid(String broker) {
     return child(broker).process().pid();
   }
 
-  /**
-   * Kills a broker with SIGKILL and waits for the process to exit.
-   */
+  /** Kills a broker with SIGKILL and waits for the process to exit. */
   public void kill(String broker) {
     try {
       end(child(broker));
@@ -178,7 +174,7 @@ public final class DevRocketMq implements AutoCloseable {
    * Restarts a killed broker with the same files and port, and waits until it accepts connections.
    */
   public void restart(String broker) {
-    Child old = child(broker);
+    ChildProcess old = child(broker);
     try {
       launch(broker, old.command(), old.port());
     } catch (IOException e) {
@@ -189,12 +185,12 @@ public final class DevRocketMq implements AutoCloseable {
     }
   }
 
-  private Child child(String broker) {
-    Child child = children.get(broker);
-    if (child == null) {
+  private ChildProcess child(String broker) {
+    ChildProcess childProcess = children.get(broker);
+    if (childProcess == null) {
       throw new IllegalArgumentException(broker + " is not one of " + children.keySet());
     }
-    return child;
+    return childProcess;
   }
 
   private void startNameServer() throws IOException, InterruptedException {
@@ -208,8 +204,8 @@ public final class DevRocketMq implements AutoCloseable {
       throws IOException, InterruptedException {
     int port = freePort();
     Path store = home.resolve("store-" + name);
-    Map<String, String> all = new LinkedHashMap<>(SMALL);
-    all.putAll(STAYS_REGISTERED);
+    Map<String, String> all = new LinkedHashMap<>(SMALL_BROKER_SETTINGS);
+    all.putAll(REGISTRATION_SETTINGS);
     all.put("listenPort", Integer.toString(port));
     all.put("haListenPort", Integer.toString(freePort()));
     all.put("brokerIP1", "127.0.0.1");
@@ -238,7 +234,7 @@ public final class DevRocketMq implements AutoCloseable {
     }
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(ACCESS);
+    command.addAll(MODULE_ACCESS_OPTIONS);
     properties.forEach((key, value) -> command.add("-D" + key + "=" + value));
     command.addAll(
         List.of(
@@ -264,12 +260,12 @@ public final class DevRocketMq implements AutoCloseable {
             .redirectOutput(Redirect.appendTo(home.resolve(name + ".log").toFile()))
             .directory(home.toFile())
             .start();
-    children.put(name, new Child(process, command, port));
+    children.put(name, new ChildProcess(process, command, port));
     awaitPort(process, port);
   }
 
   private void awaitPort(Process process, int port) throws InterruptedException {
-    long deadline = System.nanoTime() + START_DEADLINE.toNanos();
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     while (!accepts(port)) {
       if (process.waitFor(50, TimeUnit.MILLISECONDS) || System.nanoTime() > deadline) {
         throw new IllegalStateException("RocketMQ did not start; its logs are in " + home);
@@ -287,9 +283,9 @@ public final class DevRocketMq implements AutoCloseable {
     }
   }
 
-  private static void end(Child child) throws InterruptedException {
-    child.process().destroyForcibly();
-    child.process().waitFor(STOP_DEADLINE.toSeconds(), TimeUnit.SECONDS);
+  private static void end(ChildProcess childProcess) throws InterruptedException {
+    childProcess.process().destroyForcibly();
+    childProcess.process().waitFor(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   private static int freePort() {
@@ -300,14 +296,12 @@ public final class DevRocketMq implements AutoCloseable {
     }
   }
 
-  /**
-   * Kills the processes. Their data is not needed, so there is no graceful shutdown.
-   */
+  /** Kills the processes. Their data is not needed, so there is no graceful shutdown. */
   @Override
   public void close() {
     try {
-      for (Child child : children.sequencedValues().reversed()) {
-        end(child);
+      for (ChildProcess childProcess : children.sequencedValues().reversed()) {
+        end(childProcess);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -14,12 +14,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.ZipException;
 
-/**
- * Finds a Java runtime for servers, which need a newer version than client programs do.
- */
+/** Finds a Java runtime for servers, which need a newer version than client programs do. */
 final class ServerJava {
 
-  private static final int OLDEST = 25;
+  private static final int MIN_JAVA_VERSION = 25;
   private static final Pattern VERSION = Pattern.compile("JAVA_VERSION=\"(\\d+)");
 
   private static final List<String> VARIABLES =
@@ -28,13 +26,15 @@ final class ServerJava {
   private ServerJava() {}
 
   /**
-   * Returns the {@code java} executable: that of this process if it is new enough, otherwise that of a JDK in one of the usual locations.
+   * Returns the {@code java} executable: that of this process if it is new enough, otherwise that
+   * of a JDK in one of the usual locations.
+   *
    * @throws IllegalStateException if there is none; the message gives the remedy
    */
   static String program() {
     Path own = Path.of(System.getProperty("java.home"));
     Path home =
-        Runtime.version().feature() >= OLDEST
+        Runtime.version().feature() >= MIN_JAVA_VERSION
             ? own
             : homes().stream()
                 .filter(ServerJava::isNewEnough)
@@ -44,7 +44,8 @@ final class ServerJava {
                         ("The server needs Java %s or newer, this is %s in %s. Install a JDK "
                                 + "%s (for example Eclipse Temurin), or name its folder in the "
                                 + "environment variable MQ_JAVA_HOME.")
-                            .formatted(OLDEST, Runtime.version(), own, OLDEST)));
+                            .formatted(
+                                MIN_JAVA_VERSION, Runtime.version(), own, MIN_JAVA_VERSION)));
     return home.resolve("bin").resolve("java").toString();
   }
 
@@ -84,9 +85,7 @@ final class ServerJava {
     return homes;
   }
 
-  /**
-   * Checks the JDK's {@code release} file, without starting a process.
-   */
+  /** Checks the JDK's {@code release} file, without starting a process. */
   private static boolean isNewEnough(Path home) {
     Path release = home.resolve("release");
     if (!Files.isReadable(release) || !Files.isExecutable(home.resolve("bin/java"))) {
@@ -94,15 +93,13 @@ final class ServerJava {
     }
     try {
       Matcher version = VERSION.matcher(Files.readString(release));
-      return version.find() && Integer.parseInt(version.group(1)) >= OLDEST;
+      return version.find() && Integer.parseInt(version.group(1)) >= MIN_JAVA_VERSION;
     } catch (IOException unreadable) {
       return false;
     }
   }
 
-  /**
-   * Whether the server includes MQTT. Earlier versions do not, and reject MQTT settings.
-   */
+  /** Whether the server includes MQTT. Earlier versions do not, and reject MQTT settings. */
   static boolean hasMqtt(Path jar) {
     if (!Files.isRegularFile(jar)) {
       return false; // starting the server reports the error

@@ -11,40 +11,34 @@ interface ServerJvm {
    */
   Process process();
 
-  /**
-   * Whether the server is running; false after it has stopped for any reason.
-   */
-  boolean serves();
+  /** Whether the server is running; false after it has stopped for any reason. */
+  boolean isServerRunning();
 
   /**
    * Sends the server a test control command and waits for the response.
+   *
    * @throws IllegalStateException if the server rejects the command or has stopped
    */
-  List<String> order(List<String> words);
+  List<String> sendCommand(List<String> words);
 
-  /**
-   * Whether the server stops by itself within the given time.
-   */
+  /** Whether the server stops by itself within the given time. */
   boolean endsWithin(Duration time);
 
   /**
    * Stops the server gracefully.
+   *
    * @throws IllegalStateException if the timeout expires
    */
-  void stop(Duration patience);
+  void stop(Duration timeout);
 
   /**
    * Stops the server and then the JVM gracefully, because the JVM may write files when it exits.
    */
-  void end(Duration patience);
+  void end(Duration timeout);
 
-  /**
-   * Stops a server that is no longer needed, in the fastest way.
-   */
+  /** Stops a server that is no longer needed, in the fastest way. */
   void release();
 
-  /**
-   * Kills the JVM with SIGKILL and waits for the process to exit.
-   */
+  /** Kills the JVM with SIGKILL and waits for the process to exit. */
   void kill();
 }

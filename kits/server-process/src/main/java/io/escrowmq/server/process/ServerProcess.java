@@ -23,26 +23,26 @@ import java.util.regex.Pattern;
  */
 public final class ServerProcess implements AutoCloseable {
 
-  private static final Duration START_DEADLINE = Duration.ofMinutes(3);
-  private static final Duration STOP_DEADLINE = Duration.ofMinutes(2);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
 
   /**
-   * A JVM that was told to create its class cache does so on exit, which takes minutes if other builds run in parallel.
+   * A JVM that was told to create its class cache does so on exit, which takes minutes if other
+   * builds run in parallel.
    */
-  private static final Duration END_DEADLINE = Duration.ofMinutes(4);
+  private static final Duration EXIT_TIMEOUT = Duration.ofMinutes(4);
 
-  private static final Duration LOOK = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
   private static final int LOG_TAIL_LINES = 40;
   private static final int LOWEST_PORT = 10_000;
   private static final int HIGHEST_PORT = 32_000;
 
-  /**
-   * The server's message when a port is in use; see {@code StartFailure}.
-   */
+  /** The server's message when a port is in use; see {@code StartFailure}. */
   private static final String PORT_TAKEN = "A port is taken";
 
   /**
-   * Minimizes the memory touched at startup: a small young generation and a small commitlog ring save a sixth of the startup time. A setting from the caller overrides the property.
+   * Minimizes the memory touched at startup: a small young generation and a small commitlog ring
+   * save a sixth of the startup time. A setting from the caller overrides the property.
    */
   private static final List<String> QUICK_JVM =
       List.of(
@@ -54,9 +54,7 @@ public final class ServerProcess implements AutoCloseable {
           "-XX:SoftRefLRUPolicyMSPerMB=10",
           "-Descrowmq.storage.commitlog.ring-bytes=8MB");
 
-  /**
-   * Starts a server in a JVM, given the log file and the arguments.
-   */
+  /** Starts a server in a JVM, given the log file and the arguments. */
   private interface Launcher {
     ServerJvm launch(Path log, List<String> arguments);
   }
@@ -92,7 +90,9 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * Returns a free port outside the ephemeral range. With an ephemeral port, a client that reconnects to a stopped server may be assigned that port for its own end. The client then connects to itself, and occupies the port until it exits.
+   * Returns a free port outside the ephemeral range. With an ephemeral port, a client that
+   * reconnects to a stopped server may be assigned that port for its own end. The client then
+   * connects to itself, and occupies the port until it exits.
    */
   static int freePort() {
     int port = ThreadLocalRandom.current().nextInt(LOWEST_PORT, HIGHEST_PORT);
@@ -112,6 +112,7 @@ public final class ServerProcess implements AutoCloseable {
 
   /**
    * Returns the jar under test, named by the system property {@code escrowmq.server.jar}.
+   *
    * @throws IllegalStateException if the jar does not exist
    */
   public static Path jar() {
@@ -126,7 +127,9 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * Returns a new data directory for a server, under {@code target/servers}. The server's log is written beside it.
+   * Returns a new data directory for a server, under {@code target/servers}. The server's log is
+   * written beside it.
+   *
    * @param purpose the prefix of the parent directory's name
    */
   public static Path newFolder(String purpose) {
@@ -140,6 +143,7 @@ public final class ServerProcess implements AutoCloseable {
 
   /**
    * Starts the {@link #jar} under test as {@link #startQuickly} does.
+   *
    * @param settings further arguments such as {@code --escrowmq.topics.auto-create=true}
    */
   public static ServerProcess start(Path dataDir, String... settings) {
@@ -147,16 +151,19 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * Starts a jar in a small JVM tuned for startup time rather than throughput, and waits until the server accepts messages. The JVM of a previously stopped server is reused, unless a caller has accessed its process, for example for the process id.
+   * Starts a jar in a small JVM tuned for startup time rather than throughput, and waits until the
+   * server accepts messages. The JVM of a previously stopped server is reused, unless a caller has
+   * accessed its process, for example for the process id.
    */
   public static ServerProcess startQuickly(Path jar, Path dataDir, List<String> settings) {
     return startWarm(jar, dataDir, quickOptions(jar), settings, false);
   }
 
   /**
-   * Like {@link #startQuickly}, but the server also accepts test control commands; see {@link #order}.
+   * Like {@link #startQuickly}, but the server also accepts test control commands; see {@link
+   * #sendCommand}.
    */
-  public static ServerProcess startRuled(Path jar, Path dataDir, List<String> settings) {
+  public static ServerProcess startControlled(Path jar, Path dataDir, List<String> settings) {
     return startWarm(jar, dataDir, quickOptions(jar), settings, true);
   }
 
@@ -166,25 +173,21 @@ public final class ServerProcess implements AutoCloseable {
     return options;
   }
 
-  /**
-   * Starts a server, reusing an idle JVM with these options if there is one.
-   */
+  /** Starts a server, reusing an idle JVM with these options if there is one. */
   static ServerProcess startWarm(
-      Path jar, Path dataDir, List<String> jvmOptions, List<String> settings, boolean ruled) {
+      Path jar, Path dataDir, List<String> jvmOptions, List<String> settings, boolean controlled) {
     List<String> java = command(ServerJava.program(), jvmOptions);
     ServerProcess server =
         new ServerProcess(
             jar,
-            (log, arguments) -> WarmJvm.start(java, jar, log, arguments, ruled),
+            (log, arguments) -> ReusableServerJvm.start(java, jar, log, arguments, controlled),
             dataDir,
             settings);
     server.awaitReady();
     return server;
   }
 
-  /**
-   * Starts a jar with the given JVM options, and waits until the server accepts messages.
-   */
+  /** Starts a jar with the given JVM options, and waits until the server accepts messages. */
   public static ServerProcess start(
       Path jar, Path dataDir, List<String> jvmOptions, List<String> settings) {
     ServerProcess server =
@@ -194,7 +197,8 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * Starts a jar with the given {@code java} command and JVM options, without waiting. Servers that wait for each other must all be launched first, and then {@link #awaitReady awaited}.
+   * Starts a jar with the given {@code java} command and JVM options, without waiting. Servers that
+   * wait for each other must all be launched first, and then {@link #awaitReady awaited}.
    */
   public static ServerProcess launch(
       Path java, Path jar, Path dataDir, List<String> jvmOptions, List<String> settings) {
@@ -205,7 +209,7 @@ public final class ServerProcess implements AutoCloseable {
         (log, arguments) -> {
           List<String> command = new ArrayList<>(program);
           command.addAll(arguments);
-          return OwnJvm.start(command, log);
+          return DedicatedServerJvm.start(command, log);
         },
         dataDir,
         settings);
@@ -213,6 +217,7 @@ public final class ServerProcess implements AutoCloseable {
 
   /**
    * Waits until the server first accepts messages.
+   *
    * @throws IllegalStateException if the server exits or the timeout expires
    */
   public void awaitReady() {
@@ -220,7 +225,8 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * Restarts the server with the same directory and ports, after {@link #kill()} or {@link #stop()}. Retries if another process has taken one of the ports.
+   * Restarts the server with the same directory and ports, after {@link #kill()} or {@link
+   * #stop()}. Retries if another process has taken one of the ports.
    */
   public void restart() {
     jvm = launch();
@@ -228,16 +234,17 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * Waits until the server is ready. Whenever a port is in use, runs the action and starts the server again.
+   * Waits until the server is ready. Whenever a port is in use, runs the action and starts the
+   * server again.
    */
   private void awaitReadyOr(Runnable ifTaken) {
-    long deadline = System.nanoTime() + START_DEADLINE.toNanos();
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     while (true) {
       try {
         readEndpoints();
         return;
       } catch (IllegalStateException e) {
-        boolean taken = !jvm.serves() && logTail().contains(PORT_TAKEN);
+        boolean taken = !jvm.isServerRunning() && logTail().contains(PORT_TAKEN);
         if (!taken || System.nanoTime() > deadline) {
           throw e;
         }
@@ -247,27 +254,21 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
-  /**
-   * Restarts the server with different settings, which also apply to later restarts.
-   */
+  /** Restarts the server with different settings, which also apply to later restarts. */
   public void restart(List<String> otherSettings) {
     settings = List.copyOf(otherSettings);
     restart();
   }
 
-  /**
-   * Kills the server with SIGKILL and waits for the process to exit.
-   */
+  /** Kills the server with SIGKILL and waits for the process to exit. */
   public void kill() {
     jvm.kill();
   }
 
-  /**
-   * Stops the server gracefully, as SIGTERM does, and waits until it has stopped.
-   */
+  /** Stops the server gracefully, as SIGTERM does, and waits until it has stopped. */
   public void stop() {
     try {
-      jvm.stop(STOP_DEADLINE);
+      jvm.stop(STOP_TIMEOUT);
     } catch (IllegalStateException e) {
       throw new IllegalStateException(e.getMessage() + ":\n" + logTail(), e);
     }
@@ -275,24 +276,26 @@ public final class ServerProcess implements AutoCloseable {
 
   /**
    * Suspends the process with SIGSTOP. Its connections stay open.
+   *
    * @throws IllegalStateException if the server has already stopped
    */
   public void pause() {
     requireAlive();
-    Signals.pause(jvm.process().pid());
+    ProcessSignals.pause(jvm.process().pid());
   }
 
   /**
    * Resumes the process with SIGCONT.
+   *
    * @throws IllegalStateException if the server has already stopped
    */
   public void resume() {
     requireAlive();
-    Signals.resume(jvm.process().pid());
+    ProcessSignals.resume(jvm.process().pid());
   }
 
   private void requireAlive() {
-    if (!jvm.serves()) {
+    if (!jvm.isServerRunning()) {
       throw new IllegalStateException("the server has ended by itself:\n" + logTail());
     }
   }
@@ -301,11 +304,9 @@ public final class ServerProcess implements AutoCloseable {
     return jvm.process().pid();
   }
 
-  /**
-   * Whether the server is still running.
-   */
+  /** Whether the server is still running. */
   public boolean isAlive() {
-    return jvm.serves();
+    return jvm.isServerRunning();
   }
 
   public int exitCode() {
@@ -316,29 +317,24 @@ public final class ServerProcess implements AutoCloseable {
     return jvm.process().info().totalCpuDuration().orElse(Duration.ZERO);
   }
 
-  /**
-   * Returns the name server address for clients.
-   */
+  /** Returns the name server address for clients. */
   public String nameServer() {
     return "127.0.0.1:" + ports.nameServer();
   }
 
-  /**
-   * Returns the broker's remoting address.
-   */
+  /** Returns the broker's remoting address. */
   public String remoting() {
     return "127.0.0.1:" + ports.remoting();
   }
 
-  /**
-   * Returns the address for gRPC clients.
-   */
+  /** Returns the address for gRPC clients. */
   public String grpc() {
     return "127.0.0.1:" + ports.grpc();
   }
 
   /**
    * Returns the address of a listener that the server reported at startup.
+   *
    * @param role for example {@code httpMessages}
    */
   public String endpoint(String role) {
@@ -355,15 +351,19 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * Sends a test control command to a server started with {@link #startRuled}: to advance the clock, inject request failures or report held messages. The server's class {@code TestServers} describes the commands.
+   * Sends a test control command to a server started with {@link #startControlled}: to advance the
+   * clock, inject request failures or report held messages. The server's class {@code TestServers}
+   * describes the commands.
+   *
    * @return the lines of the response
    */
-  public List<String> order(String... words) {
-    return jvm.order(List.of(words));
+  public List<String> sendCommand(String... words) {
+    return jvm.sendCommand(List.of(words));
   }
 
   /**
-   * Returns the body of the health endpoint regardless of status, or the reason why the request failed.
+   * Returns the body of the health endpoint regardless of status, or the reason why the request
+   * failed.
    */
   public String health() {
     return get("/actuator/health");
@@ -373,13 +373,11 @@ public final class ServerProcess implements AutoCloseable {
    * Returns the body of a GET response regardless of status, or the reason why the request failed.
    */
   public String get(String path) {
-    return ask("GET", path, "");
+    return request("GET", path, "");
   }
 
-  /**
-   * Sends a request with a JSON body, and returns the response as {@link #get} does.
-   */
-  public String ask(String method, String path, String json) {
+  /** Sends a request with a JSON body, and returns the response as {@link #get} does. */
+  public String request(String method, String path, String json) {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(http() + path))
             .timeout(Duration.ofSeconds(20))
@@ -396,9 +394,7 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the file with all of the server's output.
-   */
+  /** Returns the file with all of the server's output. */
   public Path log() {
     return log;
   }
@@ -418,11 +414,9 @@ public final class ServerProcess implements AutoCloseable {
     jvm.release();
   }
 
-  /**
-   * Stops the server and its JVM gracefully.
-   */
+  /** Stops the server and its JVM gracefully. */
   void end() {
-    jvm.end(END_DEADLINE);
+    jvm.end(EXIT_TIMEOUT);
   }
 
   private ServerJvm launch() {
@@ -467,15 +461,15 @@ public final class ServerProcess implements AutoCloseable {
    * Waits for the endpoints file, which the server writes when it is ready, and reads the ports.
    */
   private void readEndpoints() {
-    long deadline = System.nanoTime() + START_DEADLINE.toNanos();
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     try {
       while (!Files.exists(endpoints())) {
-        if (jvm.endsWithin(LOOK)) {
+        if (jvm.endsWithin(POLL_INTERVAL)) {
           throw new IllegalStateException("the server ended at its start:\n" + logTail());
         }
         if (System.nanoTime() > deadline) {
           throw new IllegalStateException(
-              "the server was not ready within " + START_DEADLINE + ":\n" + logTail());
+              "the server was not ready within " + START_TIMEOUT + ":\n" + logTail());
         }
       }
       String json = Files.readString(endpoints());

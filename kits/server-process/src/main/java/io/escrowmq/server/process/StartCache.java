@@ -15,14 +15,17 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The class cache (JEP 483) of test servers, stored beside their jar. It halves the startup time, and tests start and kill hundreds of servers. The first test after a build creates the cache with a server that only runs a warm-up; other processes wait for it.
+ * The class cache (JEP 483) of test servers, stored beside their jar. It halves the startup time,
+ * and tests start and kill hundreds of servers. The first test after a build creates the cache with
+ * a server that only runs a warm-up; other processes wait for it.
  */
 final class StartCache {
 
   private StartCache() {}
 
   /**
-   * Returns the JVM option that enables the cache for a JVM with these options, and creates the cache if necessary.
+   * Returns the JVM option that enables the cache for a JVM with these options, and creates the
+   * cache if necessary.
    */
   static synchronized String option(Path jar, List<String> jvmOptions) {
     Path cache = jar.resolveSibling("start-of-tests.aot");
@@ -55,10 +58,11 @@ final class StartCache {
     options.add("-XX:AOTCacheOutput=" + made);
     ServerProcess server =
         ServerProcess.startWarm(jar, scratch.resolve("data"), options, List.of(), false);
-    server.order("rehearse");
+    server.sendCommand("rehearse");
     server.end();
     if (!Files.exists(made)) {
-      throw new IOException("the JVM wrote no class cache when the server exited:\n" + server.logTail());
+      throw new IOException(
+          "the JVM wrote no class cache when the server exited:\n" + server.logTail());
     }
     Files.move(made, cache, StandardCopyOption.REPLACE_EXISTING);
     try (Stream<Path> files = Files.walk(scratch)) {

@@ -16,16 +16,15 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * A certificate authority and server certificates signed by it, created as PEM files with the JDK's keytool (18 or newer). Not thread-safe.
+ * A certificate authority and server certificates signed by it, created as PEM files with the JDK's
+ * keytool (18 or newer). Not thread-safe.
  */
 public final class TestCertificates {
   private static final String PASSWORD = "only-for-tests";
 
   private final Path folder;
 
-  /**
-   * Creates a certificate authority. All files are written to the given directory.
-   */
+  /** Creates a certificate authority. All files are written to the given directory. */
   public TestCertificates(Path folder)
       throws IOException, InterruptedException, GeneralSecurityException {
     this.folder = folder;
@@ -33,16 +32,12 @@ public final class TestCertificates {
     write(authority(), "CERTIFICATE", keys().getCertificate("ca").getEncoded());
   }
 
-  /**
-   * Returns the authority's certificate, which clients trust.
-   */
+  /** Returns the authority's certificate, which clients trust. */
   public Path authority() {
     return folder.resolve("ca.pem");
   }
 
-  /**
-   * Returns the certificate file to configure on the server.
-   */
+  /** Returns the certificate file to configure on the server. */
   public Path certificate() {
     return folder.resolve("server.pem");
   }
@@ -52,13 +47,16 @@ public final class TestCertificates {
   }
 
   /**
-   * Creates a certificate for this machine and replaces the server's files: first the key, then the certificate.
+   * Creates a certificate for this machine and replaces the server's files: first the key, then the
+   * certificate.
+   *
    * @param name the common name, which must not be reused
-   * @param life keytool options for a validity period that does not start today: {@code -startdate}, {@code -validity}
+   * @param validityOptions keytool options for a validity period that does not start today: {@code
+   *     -startdate}, {@code -validity}
    */
-  public X509Certificate install(String name, String... life)
+  public X509Certificate install(String name, String... validityOptions)
       throws IOException, InterruptedException, GeneralSecurityException {
-    List<String> options = new ArrayList<>(List.of(life));
+    List<String> options = new ArrayList<>(List.of(validityOptions));
     options.addAll(List.of("-signer", "ca", "-ext", "san=ip:127.0.0.1,dns:localhost"));
     makeKey(name, "CN=" + name, options.toArray(new String[0]));
     KeyStore keys = keys();
@@ -67,9 +65,7 @@ public final class TestCertificates {
     return certificateIn(certificate());
   }
 
-  /**
-   * Returns the first certificate in a PEM file.
-   */
+  /** Returns the first certificate in a PEM file. */
   public static X509Certificate certificateIn(Path file)
       throws IOException, GeneralSecurityException {
     try (InputStream in = Files.newInputStream(file)) {
@@ -85,15 +81,13 @@ public final class TestCertificates {
     return folder.resolve("keys.p12");
   }
 
-  /**
-   * Replaces the file by a move, so that a server reads either the old or the new content.
-   */
-  private void write(Path file, String what, byte[] content) throws IOException {
+  /** Replaces the file by a move, so that a server reads either the old or the new content. */
+  private void write(Path file, String label, byte[] content) throws IOException {
     String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
     Path written = folder.resolve("written.pem");
     Files.writeString(
         written,
-        "-----BEGIN " + what + "-----\n" + text + "\n-----END " + what + "-----\n",
+        "-----BEGIN " + label + "-----\n" + text + "\n-----END " + label + "-----\n",
         US_ASCII);
     Files.move(written, file, StandardCopyOption.REPLACE_EXISTING);
   }

@@ -63,16 +63,12 @@ public final class JsonObject {
     return members.get(name) != null;
   }
 
-  /**
-   * Returns a string member that must be present and not empty.
-   */
+  /** Returns a string member that must be present and not empty. */
   public String text(String name) {
     return optionalText(name).filter(it -> !it.isEmpty()).orElseThrow(() -> missing(name));
   }
 
-  /**
-   * Returns a string member, or the default if absent.
-   */
+  /** Returns a string member, or the default if absent. */
   public String textOr(String name, String absent) {
     return optionalText(name).orElse(absent);
   }
@@ -81,16 +77,12 @@ public final class JsonObject {
     return find(name).map(value -> asText(name, value));
   }
 
-  /**
-   * Returns an optional string, or an integer as a string.
-   */
+  /** Returns an optional string, or an integer as a string. */
   public Optional<String> textOrNumber(String name) {
     return find(name).map(value -> isInteger(value) ? value.toString() : asText(name, value));
   }
 
-  /**
-   * Returns an integer within an inclusive range.
-   */
+  /** Returns an integer within an inclusive range. */
   public long number(String name, long absent, long min, long max) {
     return find(name).map(value -> asNumber(name, value, min, max)).orElse(absent);
   }
@@ -100,23 +92,17 @@ public final class JsonObject {
     return number(name, absent, Long.MIN_VALUE, Long.MAX_VALUE);
   }
 
-  /**
-   * Returns a 32-bit integer member, or the default if absent.
-   */
+  /** Returns a 32-bit integer member, or the default if absent. */
   public int intOr(String name, int absent) {
     return (int) number(name, absent, Integer.MIN_VALUE, Integer.MAX_VALUE);
   }
 
-  /**
-   * Returns a boolean member, or false if absent.
-   */
+  /** Returns a boolean member, or false if absent. */
   public boolean flag(String name) {
     return flagOr(name, false);
   }
 
-  /**
-   * Returns a boolean member, or the default if absent.
-   */
+  /** Returns a boolean member, or the default if absent. */
   public boolean flagOr(String name, boolean absent) {
     return switch (find(name).orElse(absent)) {
       case Boolean bool -> bool;
@@ -136,32 +122,24 @@ public final class JsonObject {
     return texts;
   }
 
-  /**
-   * Returns an object member, or null if absent.
-   */
+  /** Returns an object member, or null if absent. */
   public @Nullable JsonObject objectOrNull(String name) {
     return find(name).map(value -> asObject(name, value)).orElse(null);
   }
 
-  /**
-   * Returns the objects of an array member; empty if absent.
-   */
+  /** Returns the objects of an array member; empty if absent. */
   public List<JsonObject> objects(String name) {
     return list(name).stream().map(value -> asObject(name, value)).toList();
   }
 
-  /**
-   * Returns an array of strings or a single string as a list; empty if the field is absent.
-   */
+  /** Returns an array of strings or a single string as a list; empty if the field is absent. */
   public List<String> texts(String name) {
     return find(name).orElse(null) instanceof String single
         ? List.of(single)
         : list(name).stream().map(value -> asText(name, value)).toList();
   }
 
-  /**
-   * Returns the numbers of an array member; empty if absent.
-   */
+  /** Returns the numbers of an array member; empty if absent. */
   public List<Long> numbers(String name) {
     return list(name).stream()
         .map(value -> asNumber(name, value, Long.MIN_VALUE, Long.MAX_VALUE))
@@ -175,7 +153,8 @@ public final class JsonObject {
       String name = member.toString();
       if (!read.contains(name)) {
         String shown = name.substring(0, Math.min(name.length(), MAX_SHOWN_NAME_LENGTH));
-        String candidates = Spelling.nearest(shown, read).orElseGet(() -> String.join(", ", read));
+        String candidates =
+            SpellingSuggestions.nearest(shown, read).orElseGet(() -> String.join(", ", read));
         throw errors.create(
             ErrorKind.STRUCTURE,
             "%s has the unknown member '%s'; expected: %s"

@@ -7,7 +7,12 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Collects changes in RocksDB's serialized write batch format, so that a group crosses JNI once instead of once per row. Not thread-safe. <p>The format (RocksDB, {@code write_batch.cc}): sequence (8 bytes, zero), count (4 bytes, little endian), then per record a tag, the column family, the key, for a put the value, and for a range its end; numbers and lengths are little-endian base-128.
+ * Collects changes in RocksDB's serialized write batch format, so that a group crosses JNI once
+ * instead of once per row. Not thread-safe.
+ *
+ * <p>The format (RocksDB, {@code write_batch.cc}): sequence (8 bytes, zero), count (4 bytes, little
+ * endian), then per record a tag, the column family, the key, for a put the value, and for a range
+ * its end; numbers and lengths are little-endian base-128.
  */
 public final class BatchBuffer {
 
@@ -22,10 +27,8 @@ public final class BatchBuffer {
   private static final int RECORD_OVERHEAD = 1 + 3 * MAX_VARINT_BYTES;
   private static final int INITIAL_BYTES = 64 << 10;
 
-  /**
-   * A buffer that has grown beyond this size is not reused.
-   */
-  private static final int KEPT_BYTES = 16 << 20;
+  /** A buffer that has grown beyond this size is not reused. */
+  private static final int MAX_RETAINED_BYTES = 16 << 20;
 
   private byte[] bytes = new byte[INITIAL_BYTES];
   private int size = HEADER_BYTES;
@@ -42,9 +45,7 @@ public final class BatchBuffer {
     begin(PUT, family, key, 0);
   }
 
-  /**
-   * Puts a row and returns a view of its value in the buffer, valid until the next call.
-   */
+  /** Puts a row and returns a view of its value in the buffer, valid until the next call. */
   public ByteBuffer put(int family, byte[] key, ByteBuffer value) {
     int length = value.remaining();
     begin(PUT, family, key, length);
@@ -68,27 +69,21 @@ public final class BatchBuffer {
     count++;
   }
 
-  /**
-   * Returns whether nothing was collected since the last {@link #take()}.
-   */
+  /** Returns whether nothing was collected since the last {@link #take()}. */
   public boolean isEmpty() {
     return count == 0;
   }
 
-  /**
-   * Returns the current size of the serialized batch.
-   */
+  /** Returns the current size of the serialized batch. */
   public int sizeBytes() {
     return size;
   }
 
-  /**
-   * Returns the serialized batch and resets the buffer.
-   */
+  /** Returns the serialized batch and resets the buffer. */
   public byte[] take() {
     INT.set(bytes, COUNT_AT, count);
     byte[] taken = Arrays.copyOf(bytes, size);
-    if (bytes.length > KEPT_BYTES) {
+    if (bytes.length > MAX_RETAINED_BYTES) {
       bytes = new byte[INITIAL_BYTES];
     }
     size = HEADER_BYTES;

@@ -7,14 +7,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/**
- * A sample of how full a store's file system is. The total size is 0 before the first sample.
- */
+/** A sample of how full a store's file system is. The total size is 0 before the first sample. */
 public record DiskUse(Path directory, long usableBytes, long totalBytes) {
 
-  /**
-   * Returns the value before the first sample, which counts as an empty disk.
-   */
+  /** Returns the value before the first sample, which counts as an empty disk. */
   public static DiskUse unknown(Path directory) {
     return new DiskUse(directory, Long.MAX_VALUE, 0);
   }
@@ -27,19 +23,18 @@ public record DiskUse(Path directory, long usableBytes, long totalBytes) {
     return totalBytes <= 0 ? 0 : (int) (100 - 100.0 * usableBytes / totalBytes);
   }
 
-  /**
-   * Returns the error for a write that is rejected because disk use has reached the limit.
-   */
+  /** Returns the error for a write that is rejected because disk use has reached the limit. */
   public StorageException atLimit(int limitPercent) {
     return full("is " + percent() + " % full, the limit is " + limitPercent + " %");
   }
 
-  public StorageException full(String what) {
-    return new StorageException.Full("the file system of " + directory + " " + what);
+  public StorageException full(String problem) {
+    return new StorageException.Full("the file system of " + directory + " " + problem);
   }
 
   /**
-   * Returns the health of an open store on this file system, given its permanent write failure and its reason for rejecting messages, if any, and whether old messages expire early.
+   * Returns the health of an open store on this file system, given its permanent write failure and
+   * its reason for rejecting messages, if any, and whether old messages expire early.
    */
   public StorageHealth health(
       Optional<StorageException> failure, Optional<StorageException> refusal, boolean high) {
@@ -53,7 +48,9 @@ public record DiskUse(Path directory, long usableBytes, long totalBytes) {
         ? new StorageHealth(
             StorageHealth.State.DEGRADED,
             "the file system is " + percent() + " % full",
-            "Free disk space, let slow consumers catch up, or shorten the retention. The" + " oldest messages are deleted early; unread ones only if you have configured" + " that.")
+            "Free disk space, let slow consumers catch up, or shorten the retention. The"
+                + " oldest messages are deleted early; unread ones only if you have configured"
+                + " that.")
         : StorageHealth.UP;
   }
 

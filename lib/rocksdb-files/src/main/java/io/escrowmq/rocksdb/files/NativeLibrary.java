@@ -14,7 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads RocksDB's native library, once per process. RocksDB would extract it to the temporary directory and delete it at exit, so every killed server would leave 17 MB behind. This class deletes the file as soon as it is loaded.
+ * Loads RocksDB's native library, once per process. RocksDB would extract it to the temporary
+ * directory and delete it at exit, so every killed server would leave 17 MB behind. This class
+ * deletes the file as soon as it is loaded.
  */
 public final class NativeLibrary {
 
@@ -23,25 +25,24 @@ public final class NativeLibrary {
   private NativeLibrary() {}
 
   /**
-   * Loads the library from a directory that only this account can read. Throws {@code Unavailable} if no directory works.
+   * Loads the library from a directory that only this account can read. Throws {@code Unavailable}
+   * if no directory works.
    */
   public static void load() {
     load(NativeParts.folders());
   }
 
-  /**
-   * Tries the directories in order.
-   */
-  static void load(List<Path> places) {
+  /** Tries the directories in order. */
+  static void load(List<Path> directories) {
     List<String> refusals = new ArrayList<>();
-    for (Path place : places) {
+    for (Path directory : directories) {
       try {
-        loadFrom(place);
+        loadFrom(directory);
         return;
       } catch (IOException e) {
-        refusals.add(place + " cannot be written (" + e + ")");
+        refusals.add(directory + " cannot be written (" + e + ")");
       } catch (UnsatisfiedLinkError e) {
-        refusals.add("no program runs from " + mount(place) + " (" + e.getMessage() + ")");
+        refusals.add("no program runs from " + mount(directory) + " (" + e.getMessage() + ")");
       }
       LOG.debug("{}", refusals.getLast());
     }
@@ -51,8 +52,8 @@ public final class NativeLibrary {
             + " -Djava.io.tmpdir=DIR (MQ_JAVA_OPTS).");
   }
 
-  private static void loadFrom(Path place) throws IOException {
-    Path folder = Files.createTempDirectory(place, "escrowmq-rocksdb-");
+  private static void loadFrom(Path directory) throws IOException {
+    Path folder = Files.createTempDirectory(directory, "escrowmq-rocksdb-");
     try {
       NativeLibraryLoader.getInstance().loadLibrary(folder.toString());
     } finally {
@@ -60,20 +61,16 @@ public final class NativeLibrary {
     }
   }
 
-  /**
-   * Describes the directory with its file system, which an operator may have to remount.
-   */
-  private static String mount(Path place) {
+  /** Describes the directory with its file system, which an operator may have to remount. */
+  private static String mount(Path directory) {
     try {
-      return place + ", mounted as " + Files.getFileStore(place);
+      return directory + ", mounted as " + Files.getFileStore(directory);
     } catch (IOException e) {
-      return place.toString();
+      return directory.toString();
     }
   }
 
-  /**
-   * A loaded library does not need its file. A file that cannot be deleted is left in place.
-   */
+  /** A loaded library does not need its file. A file that cannot be deleted is left in place. */
   private static void clear(Path folder) throws IOException {
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.toList()) {

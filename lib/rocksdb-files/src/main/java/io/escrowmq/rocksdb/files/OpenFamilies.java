@@ -17,7 +17,10 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
- * The column families of an open database. All access happens within {@link #enter()}: {@link #close} waits for current accesses and rejects later ones, which would crash the native library. Thread-safe.
+ * The column families of an open database. All access happens within {@link #enter()}: {@link
+ * #close} waits for current accesses and rejects later ones, which would crash the native library.
+ * Thread-safe.
+ *
  * @param <F> the enum of the families that every such database has
  */
 public final class OpenFamilies<F extends Enum<F>> {
@@ -27,20 +30,19 @@ public final class OpenFamilies<F extends Enum<F>> {
   private final BiFunction<String, RocksDBException, StorageException> failure;
   private final Map<F, ColumnFamilyHandle> handles;
   private final Map<F, Integer> numbers;
-  private final ReentrantReadWriteLock gate = new ReentrantReadWriteLock();
-  private final Visit visit = gate.readLock()::unlock;
+  private final ReentrantReadWriteLock closeLock = new ReentrantReadWriteLock();
+  private final Access access = closeLock.readLock()::unlock;
   private boolean closed;
 
-  /**
-   * An access to the database, which lasts until it is closed.
-   */
-  public interface Visit extends AutoCloseable {
+  /** An access to the database, which lasts until it is closed. */
+  public interface Access extends AutoCloseable {
     @Override
     void close();
   }
 
   /**
-   * Wraps the families of a newly opened database. Their handles come first, in the order of the enum constants. {@code failure} converts an error, given the name of the operation.
+   * Wraps the families of a newly opened database. Their handles come first, in the order of the
+   * enum constants. {@code failure} converts an error, given the name of the operation.
    */
   public OpenFamilies(
       RocksDB database,
@@ -60,23 +62,19 @@ public final class OpenFamilies<F extends Enum<F>> {
     }
   }
 
-  /**
-   * Starts an access to the database; throws {@code Closed} if the database is closed.
-   */
-  public Visit enter() {
-    gate.readLock().lock();
+  /** Starts an access to the database; throws {@code Closed} if the database is closed. */
+  public Access enter() {
+    closeLock.readLock().lock();
     if (closed) {
-      gate.readLock().unlock();
+      closeLock.readLock().unlock();
       throw new StorageException.Closed();
     }
-    return visit;
+    return access;
   }
 
-  /**
-   * Returns the number of reads and writes in progress.
-   */
-  public int visits() {
-    return gate.getReadLockCount();
+  /** Returns the number of reads and writes in progress. */
+  public int activeAccesses() {
+    return closeLock.getReadLockCount();
   }
 
   public List<ColumnFamilyHandle> all() {
@@ -87,38 +85,32 @@ public final class OpenFamilies<F extends Enum<F>> {
     return requireNonNull(handles.get(family));
   }
 
-  /**
-   * Returns the id of a family in a write batch.
-   */
+  /** Returns the id of a family in a write batch. */
   public int number(F family) {
     return requireNonNull(numbers.get(family));
   }
 
-  /**
-   * Returns the value, or null if there is none.
-   */
+  /** Returns the value, or null if there is none. */
   public byte @Nullable [] get(F family, byte[] key) {
     return get(handle(family), reading, key);
   }
 
   public byte @Nullable [] get(ColumnFamilyHandle family, ReadOptions options, byte[] key) {
-    try (Visit _ = enter()) {
+    try (Access _ = enter()) {
       return database.get(family, options, key);
     } catch (RocksDBException e) {
       throw failure.apply("reading", e);
     }
   }
 
-  /**
-   * Visits rows in key order, starting at the given key.
-   */
+  /** Visits rows in key order, starting at the given key. */
   public void scan(F family, byte[] from, RowVisitor visitor) {
     scan(handle(family), reading, from, visitor);
   }
 
   public void scan(
       ColumnFamilyHandle family, ReadOptions options, byte[] from, RowVisitor visitor) {
-    try (Visit _ = enter();
+    try (Access _ = enter();
         RocksIterator rows = database.newIterator(family, options)) {
       for (rows.seek(from); rows.isValid(); rows.next()) {
         if (!visitor.row(rows.key(), rows.value())) {
@@ -132,10 +124,11 @@ public final class OpenFamilies<F extends Enum<F>> {
   }
 
   /**
-   * Waits for reads in progress, runs the final action on the database, and closes the families and then the database. Idempotent.
+   * Waits for reads in progress, runs the final action on the database, and closes the families and
+   * then the database. Idempotent.
    */
   public void close(Runnable before, Runnable after) {
-    gate.writeLock().lock();
+    closeLock.writeLock().lock();
     try {
       if (!closed) {
         before.run();
@@ -144,7 +137,7 @@ public final class OpenFamilies<F extends Enum<F>> {
         after.run();
       }
     } finally {
-      gate.writeLock().unlock();
+      closeLock.writeLock().unlock();
     }
   }
 }

@@ -1,5 +1,7 @@
 /**
- * Support code that both RocksDB-based engines share: loading the native library, repairing damage that RocksDB cannot read, and batching many changes into one call. Start with {@link io.escrowmq.rocksdb.files.EndlessRecords}.
+ * Support code that both RocksDB-based engines share: loading the native library, repairing damage
+ * that RocksDB cannot read, and batching many changes into one call. Start with {@link
+ * io.escrowmq.rocksdb.files.RecycledRecordRepair}.
  */
 @NullMarked
 package io.escrowmq.rocksdb.files;

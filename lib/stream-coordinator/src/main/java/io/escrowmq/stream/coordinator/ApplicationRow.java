@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * An application, as each of its brokers stores it.
+ *
  * @param plan the plan of the instance that started last
  * @param retired the steps of earlier plans whose state still exists
  * @param formerInputs the topics that earlier plans read, from which state may have been derived
@@ -27,64 +28,68 @@ public record ApplicationRow(
     List<String> formerInputs,
     boolean resetting) {
   private static final int VERSION = 1;
-  private static final int MOST_BYTES = 256 << 10;
+  private static final int MAX_BYTES = 256 << 10;
 
-  /**
-   * No client can create or send to a topic whose name contains this separator.
-   */
+  /** No client can create or send to a topic whose name contains this separator. */
   private static final String SEPARATOR = ":";
 
   /**
    * Returns the row to store when an instance starts.
+   *
    * @param stored the existing row, which is returned unchanged if it has a different layout
    * @throws StreamRefusal if the plan is incompatible with the stored row
    */
   public static ApplicationRow opened(
-      String name, Optional<ApplicationRow> stored, Open.Definition wanted) {
-    check(name, wanted);
+      String name, Optional<ApplicationRow> stored, Open.Definition definition) {
+    check(name, definition);
     ApplicationRow row =
         stored
-            .map(it -> it.following(wanted))
+            .map(it -> it.updatedWith(definition))
             .orElseGet(() ->
                 new ApplicationRow(
-                    name, wanted.layout(), wanted.plan(), List.of(), List.of(), false));
-    if (row.bytes().length > MOST_BYTES) {
+                    name, definition.layout(), definition.plan(), List.of(), List.of(), false));
+    if (row.bytes().length > MAX_BYTES) {
       throw new StreamRefusal(
-          "the topology of " + name + " takes more than 256 KiB to describe", "Split the topology.");
+          "the topology of " + name + " takes more than 256 KiB to describe",
+          "Split the topology.");
     }
     return row;
   }
 
-  private static void check(String name, Open.Definition wanted) {
-    Plan plan = wanted.plan();
+  private static void check(String name, Open.Definition definition) {
+    Plan plan = definition.plan();
     boolean named =
         Stream.concat(Stream.of(name), plan.steps().stream().map(Plan.Step::name))
             .allMatch(Plan.NAME.asMatchPredicate());
     if (!named
-        || !wanted.layout().id().matches("[0-9a-f]{8}")
-        || wanted.layout().homes().isEmpty()) {
+        || !definition.layout().id().matches("[0-9a-f]{8}")
+        || definition.layout().homes().isEmpty()) {
       throw new StreamRefusal(
           "the application or one of its steps has an invalid name or layout",
           "Use 1 to 48 letters, digits, - and _.");
     }
-    int most = Math.max(plan.steps().size(), Math.max(plan.inputs().size(), plan.outputs().size()));
-    if (most > Plan.MOST) {
+    int largestCount =
+        Math.max(plan.steps().size(), Math.max(plan.inputs().size(), plan.outputs().size()));
+    if (largestCount > Plan.MAX_ELEMENTS) {
       throw new StreamRefusal(
-          "a topology has at most " + Plan.MOST + " inputs, outputs and named steps", "Split the topology.");
+          "a topology has at most " + Plan.MAX_ELEMENTS + " inputs, outputs and named steps",
+          "Split the topology.");
     }
   }
 
-  private ApplicationRow following(Open.Definition wanted) {
+  private ApplicationRow updatedWith(Open.Definition definition) {
     requireUsable();
-    if (!wanted.layout().id().equals(layout.id())) {
+    if (!definition.layout().id().equals(layout.id())) {
       return this;
     }
-    Plan next = wanted.plan();
+    Plan next = definition.plan();
     if (next.inputs().stream().noneMatch(it -> !it.startsWith("%") && plan.inputs().contains(it))) {
       throw new StreamRefusal(
-          ("application %s reads %s, and this topology reads none of them: it may be a" + " different application")
+          ("application %s reads %s, and this topology reads none of them: it may be a"
+                  + " different application")
               .formatted(name, plan.inputs()),
-          "Give this application its own name, or reset the former one: ./mq streams reset " + name);
+          "Give this application its own name, or reset the former one: ./mq streams reset "
+              + name);
     }
     Map<String, Plan.Step> former = new LinkedHashMap<>();
     everyStep().forEach(step -> former.put(step.name(), step));
@@ -94,18 +99,17 @@ public record ApplicationRow(
         throw new StreamRefusal(
             "step %s of application %s has the state of '%s', and this topology makes it '%s'"
                 .formatted(step.name(), name, before.meaning(), step.meaning()),
-            "Give the step a new name, so that it starts with empty state, or reset the" + " application: ./mq streams reset "
+            "Give the step a new name, so that it starts with empty state, or reset the"
+                + " application: ./mq streams reset "
                 + name);
       }
     }
-    Layout known = wanted.layout().complete() ? layout.completed() : layout;
+    Layout known = definition.layout().complete() ? layout.completed() : layout;
     List<String> dropped = everyInput().stream().filter(it -> !next.inputs().contains(it)).toList();
     return new ApplicationRow(name, known, next, List.copyOf(former.values()), dropped, false);
   }
 
-  /**
-   * Rejects an application whose reset has not finished.
-   */
+  /** Rejects an application whose reset has not finished. */
   public void requireUsable() {
     if (resetting) {
       throw new StreamRefusal(
@@ -118,23 +122,21 @@ public record ApplicationRow(
     return new ApplicationRow(name, layout, plan, retired, formerInputs, true);
   }
 
-  /**
-   * Returns all topics from which the application's state may have been derived.
-   */
+  /** Returns all topics from which the application's state may have been derived. */
   public List<String> everyInput() {
     return Stream.concat(plan.inputs().stream(), formerInputs.stream()).toList();
   }
 
-  /**
-   * Returns the steps of the plan and the retired steps.
-   */
+  /** Returns the steps of the plan and the retired steps. */
   public List<Plan.Step> everyStep() {
     return Stream.concat(plan.steps().stream(), retired.stream()).toList();
   }
 
   /**
    * Returns the tasks of a broker, sorted.
-   * @param queues returns a topic's number of queues on that broker, or 0 if the topic does not exist
+   *
+   * @param queues returns a topic's number of queues on that broker, or 0 if the topic does not
+   *     exist
    */
   public List<TaskName> tasks(String broker, ToIntFunction<String> queues) {
     List<TaskName> tasks = new ArrayList<>();
@@ -158,15 +160,14 @@ public record ApplicationRow(
   }
 
   /**
-   * Returns the internal topic for a step's repartitioned events, which has one queue per partition.
+   * Returns the internal topic for a step's repartitioned events, which has one queue per
+   * partition.
    */
   public String handOverTopic(String step) {
     return String.join(SEPARATOR, name, step, layout.id());
   }
 
-  /**
-   * Serializes the row for storage.
-   */
+  /** Serializes the row for storage. */
   public byte[] bytes() {
     ByteWriter out = new ByteWriter(1024).number(VERSION).text(name);
     layout.write(out);
@@ -174,9 +175,7 @@ public record ApplicationRow(
     return out.list(retired, Plan.Step::write).texts(formerInputs).flag(resetting).toArray();
   }
 
-  /**
-   * Deserializes a stored row.
-   */
+  /** Deserializes a stored row. */
   public static ApplicationRow of(byte[] bytes) {
     ByteReader in = new ByteReader(bytes).version(VERSION);
     return new ApplicationRow(

@@ -5,9 +5,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * The rules that decide whether a commit is applied. Stateless.
- */
+/** The rules that decide whether a commit is applied. Stateless. */
 public final class CommitRules {
   private static final String USE_THE_LIBRARY =
       "Use a release of escrowmq-streams that is compatible with the server.";
@@ -15,20 +13,22 @@ public final class CommitRules {
   private CommitRules() {}
 
   /**
-   * Compares a commit with the stored task rows. The epoch fences an instance that was paused while its task moved, and the commit number prevents a duplicate request from being applied twice.
+   * Compares a commit with the stored task rows. The epoch fences an instance that was paused while
+   * its task moved, and the commit number prevents a duplicate request from being applied twice.
+   *
    * @param stored the rows of the commit's tasks; the result is valid only while they are unchanged
    */
   public static Commit.Verdict judge(Commit commit, Map<TaskName, TaskRow> stored) {
     boolean follows = true;
     boolean repeats = true;
     for (Commit.Task task : commit.tasks()) {
-      TaskRow told = task.row();
-      TaskRow known = stored.get(told.name());
-      if (known == null || known.epoch() != told.epoch()) {
+      TaskRow proposed = task.row();
+      TaskRow known = stored.get(proposed.name());
+      if (known == null || known.epoch() != proposed.epoch()) {
         return Commit.Verdict.FENCED;
       }
-      follows &= told.commit() == known.commit() + 1;
-      repeats &= told.commit() == known.commit();
+      follows &= proposed.commit() == known.commit() + 1;
+      repeats &= proposed.commit() == known.commit();
     }
     if (follows) {
       return Commit.Verdict.APPLIED;
@@ -37,16 +37,18 @@ public final class CommitRules {
   }
 
   /**
-   * Rejects a commit that is too large, or that writes outside the application's own state and outputs.
+   * Rejects a commit that is too large, or that writes outside the application's own state and
+   * outputs.
+   *
    * @throws StreamRefusal with the reason
    */
-  public static void check(Commit commit, ApplicationRow application, int mostChanges) {
+  public static void check(Commit commit, ApplicationRow application, int maxChanges) {
     if (commit.tasks().isEmpty()
         || commit.tasks().stream().map(it -> it.row().name()).distinct().count()
             < commit.tasks().size()) {
       throw new StreamRefusal("a commit names at least one task, and each once", USE_THE_LIBRARY);
     }
-    within("a commit has %s messages and rows", commit.changes(), mostChanges);
+    requireWithin("a commit has %s messages and rows", commit.changes(), maxChanges);
     long bytes = 0;
     for (Commit.Task task : commit.tasks()) {
       bytes += checked(task);
@@ -67,19 +69,17 @@ public final class CommitRules {
       bytes += output.body().length + output.key().length() + StreamLimits.MESSAGE_BYTES;
     }
     bytes += commit.letters().stream().mapToLong(it -> it.body().length).sum();
-    within("a commit has %s bytes", bytes, StreamLimits.COMMIT_BYTES);
+    requireWithin("a commit has %s bytes", bytes, StreamLimits.COMMIT_BYTES);
   }
 
   private static boolean isPartition(int number, ApplicationRow application) {
     return number >= 0 && number < application.layout().partitions();
   }
 
-  /**
-   * Validates a task's changes and returns their size in bytes.
-   */
+  /** Validates a task's changes and returns their size in bytes. */
   private static long checked(Commit.Task task) {
     TaskName name = task.row().name();
-    within("the row of a task has %s bytes", task.row().bytes().length, TaskRow.MOST_BYTES);
+    requireWithin("the row of a task has %s bytes", task.row().bytes().length, TaskRow.MAX_BYTES);
     long bytes = 0;
     Set<ByteBuffer> keys = new HashSet<>(2 * task.changes().size());
     for (Commit.Change change : task.changes()) {
@@ -90,14 +90,14 @@ public final class CommitRules {
         throw new StreamRefusal(
             "task " + name + " changes state that is not its own, or a row twice", USE_THE_LIBRARY);
       }
-      within("a key of state has %s bytes", key.length, StreamLimits.ROW_KEY_BYTES);
-      within("a row of state has %s bytes", change.value().length, StreamLimits.VALUE_BYTES);
+      requireWithin("a key of state has %s bytes", key.length, StreamLimits.ROW_KEY_BYTES);
+      requireWithin("a row of state has %s bytes", change.value().length, StreamLimits.VALUE_BYTES);
       bytes += key.length + change.value().length;
     }
     return bytes;
   }
 
-  private static void within(String what, long size, long limit) {
+  private static void requireWithin(String what, long size, long limit) {
     if (size > limit) {
       throw new StreamRefusal(
           what.formatted(size) + ", and the limit is " + limit, USE_THE_LIBRARY);

@@ -6,17 +6,18 @@ import java.util.List;
 
 /**
  * The placement of an application's partitions, fixed at its first start.
- * @param id 8 hexadecimal digits that distinguish the application from an earlier application of the same name that was reset
+ *
+ * @param id 8 hexadecimal digits that distinguish the application from an earlier application of
+ *     the same name that was reset
  * @param homes the names of the brokers, to which partitions are assigned round-robin
- * @param complete true once all those brokers have stored the layout; a broker that lacks it afterwards has lost data
+ * @param complete true once all those brokers have stored the layout; a broker that lacks it
+ *     afterwards has lost data
  */
 public record Layout(String id, List<String> homes, int partitions, boolean complete) {
-  /**
-   * The partition count of every application that this release starts.
-   */
+  /** The partition count of every application that this release starts. */
   public static final int PARTITIONS = 32;
 
-  static final int MOST_PARTITIONS = 256;
+  static final int MAX_PARTITIONS = 256;
 
   public String homeOf(int partition) {
     return homes.get(partition % homes.size());
@@ -31,6 +32,6 @@ public record Layout(String id, List<String> homes, int partitions, boolean comp
   }
 
   static Layout read(ByteReader in) {
-    return new Layout(in.text(), in.texts(), in.between(1, MOST_PARTITIONS), in.flag());
+    return new Layout(in.text(), in.texts(), in.between(1, MAX_PARTITIONS), in.flag());
   }
 }

@@ -5,7 +5,8 @@ import io.escrowmq.codec.ByteWriter;
 import java.util.List;
 
 /**
- * Consecutive events of a queue in their wire encoding, because a backlog of objects would burden the garbage collector. Immutable.
+ * Consecutive events of a queue in their wire encoding, because a backlog of objects would burden
+ * the garbage collector. Immutable.
  */
 public final class PackedEvents {
 
@@ -13,9 +14,7 @@ public final class PackedEvents {
 
   private final byte[] bytes;
 
-  /**
-   * The end position of each event.
-   */
+  /** The end position of each event. */
   private final int[] ends;
 
   /** Packs events one by one. Not thread-safe. */
@@ -24,9 +23,7 @@ public final class PackedEvents {
     private final int[] ends;
     private int count;
 
-    /**
-     * Creates a packer for exactly the given number of events.
-     */
+    /** Creates a packer for exactly the given number of events. */
     public Packer(int events, int expectedBytes) {
       out = new ByteWriter(expectedBytes);
       ends = new int[events];
@@ -53,9 +50,7 @@ public final class PackedEvents {
     return packer.pack();
   }
 
-  /**
-   * Concatenates the events of all parts.
-   */
+  /** Concatenates the events of all parts. */
   public static PackedEvents join(List<PackedEvents> parts) {
     if (parts.size() == 1) {
       return parts.get(0);
@@ -85,17 +80,13 @@ public final class PackedEvents {
     return bytes.length + Integer.BYTES * ends.length;
   }
 
-  /**
-   * Decodes an event. Each call creates a new object.
-   */
+  /** Decodes an event. Each call creates a new object. */
   public ReadEvents.Event get(int index) {
     int from = index == 0 ? 0 : ends[index - 1];
     return ReadEvents.Event.read(new ByteReader(bytes, from, ends[index]));
   }
 
-  /**
-   * Writes the length of each event, then the bytes of all events.
-   */
+  /** Writes the length of each event, then the bytes of all events. */
   void write(ByteWriter out) {
     out.number(ends.length);
     for (int i = 0; i < ends.length; i++) {
@@ -105,7 +96,7 @@ public final class PackedEvents {
   }
 
   static PackedEvents read(ByteReader in) {
-    int[] ends = new int[in.between(0, Math.min(in.remaining(), ReadEvents.MOST_EVENTS))];
+    int[] ends = new int[in.between(0, Math.min(in.remaining(), ReadEvents.MAX_EVENTS))];
     int end = 0;
     for (int i = 0; i < ends.length; i++) {
       end += in.between(1, in.remaining() - end);

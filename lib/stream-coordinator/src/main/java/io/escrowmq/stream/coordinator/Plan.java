@@ -8,7 +8,9 @@ import java.util.zip.CRC32;
 
 /**
  * The information about a topology that a broker needs.
- * @param inputs the topics that the topology reads, including its retry topic if it produces dead letters
+ *
+ * @param inputs the topics that the topology reads, including its retry topic if it produces dead
+ *     letters
  * @param outputs the topics to which it sends
  * @param steps the named steps
  * @param description a human-readable description
@@ -20,19 +22,22 @@ public record Plan(
     List<Step> steps,
     String description,
     String drawing) {
-  /**
-   * The maximum number of inputs, of outputs, and of steps.
-   */
-  public static final int MOST = 100;
+  /** The maximum number of inputs, of outputs, and of steps. */
+  public static final int MAX_ELEMENTS = 100;
 
   /**
-   * The pattern for the names of applications and steps.
+   * @deprecated Use {@link #MAX_ELEMENTS}.
    */
+  @Deprecated public static final int MOST = MAX_ELEMENTS;
+
+  /** The pattern for the names of applications and steps. */
   public static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,48}");
 
   /**
    * A named step.
-   * @param meaning the state signature, which describes how the step's state is interpreted and must never change
+   *
+   * @param meaning the state signature, which describes how the step's state is interpreted and
+   *     must never change
    * @param handsOver whether the step sends events to the partitions of their keys
    */
   public record Step(String name, String meaning, boolean handsOver) {
@@ -45,16 +50,12 @@ public record Plan(
     }
   }
 
-  /**
-   * Returns the names of the repartition steps.
-   */
+  /** Returns the names of the repartition steps. */
   public List<String> handOvers() {
     return steps.stream().filter(Step::handsOver).map(Step::name).toList();
   }
 
-  /**
-   * Returns a checksum that is the same for equal plans.
-   */
+  /** Returns a checksum that is the same for equal plans. */
   public long version() {
     ByteWriter out = new ByteWriter(1024);
     write(out);

@@ -6,6 +6,7 @@ import java.util.List;
 
 /**
  * A request to read queues of one broker.
+ *
  * @param id the id of the {@link Layout}
  * @param waitMs how long to wait while there are no events and the revision is unchanged
  * @param revision the last revision that the broker reported
@@ -18,20 +19,27 @@ public record ReadEvents(
     long revision,
     boolean withTasks,
     List<Cursor> cursors) {
-  /**
-   * Once a response has reached this size, no further message is added.
-   */
-  public static final int MOST_BYTES = 10 << 20;
+  /** Once a response has reached this size, no further message is added. */
+  public static final int MAX_BYTES = 10 << 20;
 
   /**
-   * The maximum number of messages in a response.
+   * @deprecated Use {@link #MAX_BYTES}.
    */
-  public static final int MOST_EVENTS = 65_536;
+  @Deprecated public static final int MOST_BYTES = MAX_BYTES;
 
-  private static final int MOST_WAIT_MS = 10_000;
+  /** The maximum number of messages in a response. */
+  public static final int MAX_EVENTS = 65_536;
+
+  /**
+   * @deprecated Use {@link #MAX_EVENTS}.
+   */
+  @Deprecated public static final int MOST_EVENTS = MAX_EVENTS;
+
+  private static final int MAX_WAIT_MS = 10_000;
 
   /**
    * A position in a queue.
+   *
    * @param name a topic, or a repartition step
    * @param committed the task's committed offset, used only for lag and retention
    * @param mostEvents the maximum number of events; 0 requests only the bounds
@@ -58,9 +66,11 @@ public record ReadEvents(
 
   /**
    * The fields of a message that a stream needs.
+   *
    * @param systemFlag indicates whether the body is compressed
    * @param key the ordering key, or empty if there is none
-   * @param route for a message in a retry topic, its original topic or a {@link Commit.Letter#route}
+   * @param route for a message in a retry topic, its original topic or a {@link
+   *     Commit.Letter#route}
    */
   @SuppressWarnings("ArrayRecordComponent")
   public record Event(
@@ -79,22 +89,28 @@ public record ReadEvents(
 
   /**
    * The result for one cursor.
+   *
    * @param first the lowest offset that the queue still has
-   * @param end the queue's next offset, read after the tasks' progress, so that everything they had committed lies before it
+   * @param end the queue's next offset, read after the tasks' progress, so that everything they had
+   *     committed lies before it
    * @param events consecutive events, starting at the cursor
    */
   public record Page(long first, long end, PackedEvents events) {}
 
   /**
    * The committed progress of a task.
-   * @param end the next offset of the queue that the task reads, read after the clock; 0 for a partition
+   *
+   * @param end the next offset of the queue that the task reads, read after the clock; 0 for a
+   *     partition
    */
   public record Standing(TaskName name, TaskRow.Progress progress, long end) {}
 
   /**
    * The response.
+   *
    * @param nowMs the broker's clock, read after the events and before the tasks
-   * @param servingSinceMs the time before which no client could send, so that earlier time does not count as idle
+   * @param servingSinceMs the time before which no client could send, so that earlier time does not
+   *     count as idle
    * @param pages one page per cursor
    */
   public record Answer(
@@ -141,7 +157,7 @@ public record ReadEvents(
     return new ReadEvents(
         in.text(),
         in.text(),
-        in.between(0, MOST_WAIT_MS),
+        in.between(0, MAX_WAIT_MS),
         in.number(),
         in.flag(),
         in.list(Cursor::read));

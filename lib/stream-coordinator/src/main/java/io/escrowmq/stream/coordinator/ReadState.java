@@ -6,33 +6,48 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A request to read rows of an application's state on one broker. The first byte of a key is its partition.
+ * A request to read rows of an application's state on one broker. The first byte of a key is its
+ * partition.
+ *
  * @param id the id of the {@link Layout}
  * @param owned the partitions as their owner last committed them; empty for a read-only query
  */
 public record ReadState(String application, String id, List<Take.Held> owned, List<Range> ranges) {
-  /**
-   * The maximum number of ranges in a request.
-   */
-  public static final int MOST_RANGES = 4_096;
+  /** The maximum number of ranges in a request. */
+  public static final int MAX_RANGES = 4_096;
 
   /**
-   * The maximum number of rows in a range.
+   * @deprecated Use {@link #MAX_RANGES}.
    */
-  public static final int MOST_ROWS = 4_096;
+  @Deprecated public static final int MOST_RANGES = MAX_RANGES;
+
+  /** The maximum number of rows in a range. */
+  public static final int MAX_ROWS = 4_096;
 
   /**
-   * Once a response has reached this size, no further row is added.
+   * @deprecated Use {@link #MAX_ROWS}.
    */
-  public static final int MOST_BYTES = 6 << 20;
+  @Deprecated public static final int MOST_ROWS = MAX_ROWS;
+
+  /** Once a response has reached this size, no further row is added. */
+  public static final int MAX_BYTES = 6 << 20;
 
   /**
-   * The maximum number of rows in a response.
+   * @deprecated Use {@link #MAX_BYTES}.
    */
-  public static final int MOST_ANSWERED = 65_536;
+  @Deprecated public static final int MOST_BYTES = MAX_BYTES;
+
+  /** The maximum number of rows in a response. */
+  public static final int MAX_RESPONSE_ROWS = 65_536;
+
+  /**
+   * @deprecated Use {@link #MAX_RESPONSE_ROWS}.
+   */
+  @Deprecated public static final int MOST_ANSWERED = MAX_RESPONSE_ROWS;
 
   /**
    * The rows whose keys begin with a prefix, in key order.
+   *
    * @param after the key after which to start; empty to start at the first row
    * @param most the maximum number of rows; 0 for only the row whose key equals the prefix
    */
@@ -53,13 +68,16 @@ public record ReadState(String application, String id, List<Take.Held> owned, Li
 
   /**
    * The result for one range.
+   *
    * @param more whether more rows may follow, in which case the page has at least one row
    */
   public record Page(List<Row> rows, boolean more) {}
 
   /**
    * The response.
-   * @param pages the pages of the first ranges, at least one; the remaining ranges must be requested again. Empty if a partition no longer matches its owner's view
+   *
+   * @param pages the pages of the first ranges, at least one; the remaining ranges must be
+   *     requested again. Empty if a partition no longer matches its owner's view
    */
   public record Answer(List<Page> pages) {
 
@@ -82,7 +100,9 @@ public record ReadState(String application, String id, List<Take.Held> owned, Li
   }
 
   /**
-   * Whether no other instance has written the partitions, and the broker has everything that their owner has committed.
+   * Whether no other instance has written the partitions, and the broker has everything that their
+   * owner has committed.
+   *
    * @param stored the rows of the partitions' tasks, read after the state
    */
   public boolean isOwned(Map<TaskName, TaskRow> stored) {
@@ -107,6 +127,6 @@ public record ReadState(String application, String id, List<Take.Held> owned, Li
         in.text(),
         in.text(),
         in.list(Take.Held::read),
-        in.list(it -> new Range(it.bytes(), it.bytes(), it.between(0, MOST_ROWS))));
+        in.list(it -> new Range(it.bytes(), it.bytes(), it.between(0, MAX_ROWS))));
   }
 }

@@ -2,6 +2,7 @@ package io.escrowmq.stream.coordinator;
 
 /**
  * The resources that one application may use on one broker.
+ *
  * @param stateBytes the maximum size of the keys and values of its state
  * @param stateRows the maximum number of state rows, including timers
  * @param applications the maximum number of applications on a broker
@@ -9,44 +10,37 @@ package io.escrowmq.stream.coordinator;
 public record StreamLimits(long stateBytes, long stateRows, int applications) {
   public static final StreamLimits DEFAULT = new StreamLimits(2L << 30, 20_000_000, 100);
 
-  /**
-   * The maximum number of changes in one commit: messages, state rows, and two for each task.
-   */
+  /** The maximum number of changes in one commit: messages, state rows, and two for each task. */
   public static final int COMMIT_CHANGES = 4_000;
 
   /**
-   * The same limit for a store that accepts large batches, which let a commit merge more changes of a key.
+   * The same limit for a store that accepts large batches, which let a commit merge more changes of
+   * a key.
    */
   public static final int LARGE_COMMIT_CHANGES = 32_000;
 
   /**
-   * The size that a message counts for in addition to its body and key, covering the data that the broker adds.
+   * The size that a message counts for in addition to its body and key, covering the data that the
+   * broker adds.
    */
   public static final int MESSAGE_BYTES = 384;
 
-  /**
-   * The maximum size of the bodies, keys and values in one commit.
-   */
+  /** The maximum size of the bodies, keys and values in one commit. */
   public static final int COMMIT_BYTES = 8 << 20;
 
-  /**
-   * The maximum size of a state row's value.
-   */
+  /** The maximum size of a state row's value. */
   public static final int VALUE_BYTES = 256 << 10;
 
   /**
-   * The maximum size of a state row's key: the application's key plus the parts that the library adds.
+   * The maximum size of a state row's key: the application's key plus the parts that the library
+   * adds.
    */
   public static final int ROW_KEY_BYTES = 900;
 
-  /**
-   * The maximum number of queues of all inputs on one broker.
-   */
+  /** The maximum number of queues of all inputs on one broker. */
   public static final int SOURCE_TASKS = 1_024;
 
-  /**
-   * The maximum number of instances of one application.
-   */
+  /** The maximum number of instances of one application. */
   public static final int MEMBERS = 1_024;
 
   public StreamLimits {
@@ -57,18 +51,20 @@ public record StreamLimits(long stateBytes, long stateRows, int applications) {
 
   /**
    * Rejects growth of the state beyond a limit. Shrinking is always allowed.
+   *
    * @param now the current size of the state of all the application's tasks on the broker
    */
   public void check(String application, StateSize now, StateSize growth) {
     if (growth.rows() > 0 && now.rows() + growth.rows() > stateRows) {
-      throw beyond(application, now.rows() + growth.rows() + " rows", stateRows, "rows");
+      throw limitExceeded(application, now.rows() + growth.rows() + " rows", stateRows, "rows");
     }
     if (growth.bytes() > 0 && now.bytes() + growth.bytes() > stateBytes) {
-      throw beyond(application, now.bytes() + growth.bytes() + " bytes", stateBytes, "size");
+      throw limitExceeded(application, now.bytes() + growth.bytes() + " bytes", stateBytes, "size");
     }
   }
 
-  private static StreamRefusal beyond(String application, String size, long limit, String setting) {
+  private static StreamRefusal limitExceeded(
+      String application, String size, long limit, String setting) {
     return new StreamRefusal(
         "the state of application %s would have %s on this broker, and the limit is %s"
             .formatted(application, size, limit),

@@ -1,8 +1,6 @@
 package io.escrowmq.stream.coordinator;
 
-/**
- * Thrown when a request violates a rule. Nothing was changed.
- */
+/** Thrown when a request violates a rule. Nothing was changed. */
 public final class StreamRefusal extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -10,11 +8,12 @@ public final class StreamRefusal extends RuntimeException {
 
   /**
    * Creates a refusal.
-   * @param what the problem, without a full stop
+   *
+   * @param problem the problem, without a full stop
    * @param remedy the action that resolves the problem
    */
-  public StreamRefusal(String what, String remedy) {
-    super(what);
+  public StreamRefusal(String problem, String remedy) {
+    super(problem);
     this.remedy = remedy;
   }
 

@@ -7,6 +7,7 @@ import java.util.Optional;
 
 /**
  * Everything that a broker stores about a task, apart from its state.
+ *
  * @param epoch increases with each new owner
  * @param commit the number of the task's last commit
  * @param size the size of the task's state, computed by the broker
@@ -28,31 +29,37 @@ public record TaskRow(
   public static final String SOURCE = "";
 
   /**
-   * The name of an additional watermark in topologies with tables: the arrival time up to which the task has read. It is not an event time.
+   * The name of an additional watermark in topologies with tables: the arrival time up to which the
+   * task has read. It is not an event time.
    */
   public static final String ARRIVAL = "(arrival)";
 
+  /** The maximum size of a row, in bytes. */
+  public static final int MAX_BYTES = 64 << 10;
+
   /**
-   * The maximum size of a row, in bytes.
+   * @deprecated Use {@link #MAX_BYTES}.
    */
-  public static final int MOST_BYTES = 64 << 10;
+  @Deprecated public static final int MOST_BYTES = MAX_BYTES;
 
   private static final int VERSION = 1;
 
   /**
    * The progress of a task.
-   * @param positions the next offset by input, {@link #SOURCE} or {@link #input}; 0 for an input that is not listed
-   * @param watermarks the watermarks in milliseconds since the epoch, by step name or {@link #SOURCE}
-   * @param activeMs the store time of the last event that supplied an event time, or the task's creation time
+   *
+   * @param positions the next offset by input, {@link #SOURCE} or {@link #input}; 0 for an input
+   *     that is not listed
+   * @param watermarks the watermarks in milliseconds since the epoch, by step name or {@link
+   *     #SOURCE}
+   * @param activeMs the store time of the last event that supplied an event time, or the task's
+   *     creation time
    */
   public record Progress(Map<String, Long> positions, Map<String, Long> watermarks, long activeMs) {
     public long position(String input) {
       return positions.getOrDefault(input, 0L);
     }
 
-    /**
-     * Returns the lowest event-time watermark, or empty if there is none.
-     */
+    /** Returns the lowest event-time watermark, or empty if there is none. */
     public Optional<Long> lowestWatermarkMs() {
       return watermarks.entrySet().stream()
           .filter(it -> !it.getKey().equals(ARRIVAL))
@@ -71,6 +78,7 @@ public record TaskRow(
 
   /**
    * The counts since the application's first start.
+   *
    * @param events the processed events, including late and failed events
    * @param failed the events that were skipped or became dead letters
    */
@@ -78,21 +86,21 @@ public record TaskRow(
 
   /**
    * The reason why a task is parked.
+   *
    * @param step the step that failed
    * @param origin the message that caused the event, the timer, or the gap in a queue
    * @param atMs when the task was parked, by the clock of the instance
    */
   public record Stop(String step, String origin, String cause, long atMs) {}
 
-  /**
-   * Returns the name of a partition's position in a step's repartition queue on a broker.
-   */
+  /** Returns the name of a partition's position in a step's repartition queue on a broker. */
   public static String input(String step, String broker) {
     return step + "/" + broker;
   }
 
   /**
    * Returns the row of a new task.
+   *
    * @param position the offset at which the task starts to read a topic
    */
   public static TaskRow first(TaskName name, long position, long nowMs) {
@@ -102,15 +110,14 @@ public record TaskRow(
         name, 0, 0, progress, new Counts(0, 0, 0), StateSize.NONE, Optional.empty(), "");
   }
 
-  /**
-   * Returns the row for a new owner, which fences any further commit of the former owner.
-   */
+  /** Returns the row for a new owner, which fences any further commit of the former owner. */
   public TaskRow takenOver() {
     return new TaskRow(name, epoch + 1, commit, progress, counts, size, stop, skip);
   }
 
   /**
-   * Returns the row with the task no longer parked. The task must be acquired again, and then retries or skips the event.
+   * Returns the row with the task no longer parked. The task must be acquired again, and then
+   * retries or skips the event.
    */
   public TaskRow resumed(boolean skipping) {
     String origin = stop.filter(it -> skipping).map(Stop::origin).orElse("");
@@ -121,18 +128,14 @@ public record TaskRow(
     return new TaskRow(name, epoch, commit, progress, counts, changed, stop, skip);
   }
 
-  /**
-   * Serializes the row for storage.
-   */
+  /** Serializes the row for storage. */
   public byte[] bytes() {
     ByteWriter out = new ByteWriter(128).number(VERSION);
     write(out);
     return out.toArray();
   }
 
-  /**
-   * Deserializes a stored row.
-   */
+  /** Deserializes a stored row. */
   public static TaskRow of(byte[] bytes) {
     return read(new ByteReader(bytes).version(VERSION));
   }

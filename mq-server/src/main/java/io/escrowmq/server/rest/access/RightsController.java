@@ -3,8 +3,8 @@ package io.escrowmq.server.rest.access;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
-import io.escrowmq.server.rest.Doors;
-import io.escrowmq.server.rest.Needs;
+import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.Action;
@@ -27,21 +27,21 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * The permissions of users, as access control lists.
- */
+/** The permissions of users, as access control lists. */
 @RestController
-@Needs(Role.LOOK)
-@AnsweredBy(AnsweredBy.Who.ANY_BROKER)
+@RequiresRole(Role.LOOK)
+@AnsweredBy(AnsweredBy.RouteTarget.ANY_BROKER)
 @RequestMapping("/api/v1/users/{name}/rights")
-record RightsController(Doors doors, RestCaller caller) {
+record RightsController(BrokerResolver doors, RestCaller caller) {
 
   /**
    * An entry of an access control list.
+   *
    * @param resource for example {@code Topic:orders*}
    * @param actions for example {@code Pub}
    * @param decision {@code ALLOW} if absent
-   * @param addresses the source addresses to which the entry applies; all addresses if absent or empty
+   * @param addresses the source addresses to which the entry applies; all addresses if absent or
+   *     empty
    */
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
   record Entry(
@@ -59,26 +59,26 @@ record RightsController(Doors doors, RestCaller caller) {
     }
 
     PolicyEntry parsed() {
-      List<Action> wanted = all("action", actions, Action::of);
-      if (wanted.isEmpty()) {
+      List<Action> requested = parseAll("action", actions, Action::of);
+      if (requested.isEmpty()) {
         throw ApiException.invalid(
             "The entry for " + resource + " has no actions", "Name one, for example Pub.");
       }
       return new PolicyEntry(
-          one("resource", String.valueOf(resource), ResourcePattern::parse),
-          wanted.stream().collect(Collectors.toSet()),
-          all("address", addresses, AddressRange::parse),
+          parseOne("resource", String.valueOf(resource), ResourcePattern::parse),
+          requested.stream().collect(Collectors.toSet()),
+          parseAll("address", addresses, AddressRange::parse),
           decision == null ? Decision.ALLOW : decision);
     }
 
-    private static <T> List<T> all(
+    private static <T> List<T> parseAll(
         String what, @Nullable List<String> texts, Function<String, Optional<T>> reader) {
       return texts == null
           ? List.of()
-          : texts.stream().map(text -> one(what, String.valueOf(text), reader)).toList();
+          : texts.stream().map(text -> parseOne(what, String.valueOf(text), reader)).toList();
     }
 
-    private static <T> T one(String what, String text, Function<String, Optional<T>> reader) {
+    private static <T> T parseOne(String what, String text, Function<String, Optional<T>> reader) {
       return reader
           .apply(text)
           .orElseThrow(() ->
@@ -91,7 +91,9 @@ record RightsController(Doors doors, RestCaller caller) {
 
   /**
    * The permissions of a user.
-   * @param defaults the entries that apply if no other entry matches, as RocketMQ's tools can set them; absent if there are none
+   *
+   * @param defaults the entries that apply if no other entry matches, as RocketMQ's tools can set
+   *     them; absent if there are none
    */
   record Rights(
       @Nullable List<Entry> entries,
@@ -104,14 +106,13 @@ record RightsController(Doors doors, RestCaller caller) {
     }
   }
 
-  /**
-   * The entries that a user is to have. If the defaults are absent, they stay unchanged.
-   */
+  /** The entries that a user is to have. If the defaults are absent, they stay unchanged. */
   record RightsWish(
       @Nullable List<Entry> entries, @Nullable List<Entry> defaults, @Nullable String reason) {}
 
   /**
    * Returns a user's permissions on topics, groups and the cluster.
+   *
    * @param name the user's name
    */
   @GetMapping
@@ -121,28 +122,29 @@ record RightsController(Doors doors, RestCaller caller) {
 
   /**
    * Replaces a user's permissions.
+   *
    * @param name the user's name
    */
   @PutMapping
-  @AnsweredBy(AnsweredBy.Who.EACH_BROKER)
-  @Needs(Role.ADMIN)
-  Rights put(@PathVariable String name, @RequestBody RightsWish wish) {
-    if (wish.entries() == null) {
+  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
+  @RequiresRole(Role.ADMIN)
+  Rights put(@PathVariable String name, @RequestBody RightsWish request) {
+    if (request.entries() == null) {
       throw ApiException.invalid(
           "The request has no 'entries'",
           "Send all entries that the user is to have; an empty list revokes all permissions.");
     }
-    caller.because(wish.reason());
+    caller.recordReason(request.reason());
     Acl before = current(name);
-    Acl wanted =
+    Acl requested =
         new Acl(
             name,
-            wish.entries().stream().map(Entry::parsed).toList(),
-            wish.defaults() == null
+            request.entries().stream().map(Entry::parsed).toList(),
+            request.defaults() == null
                 ? before.defaults()
-                : wish.defaults().stream().map(Entry::parsed).toList());
-    authority().acls().put(wanted);
-    return Rights.of(wanted);
+                : request.defaults().stream().map(Entry::parsed).toList());
+    authority().acls().put(requested);
+    return Rights.of(requested);
   }
 
   private Acl current(String name) {

@@ -3,10 +3,10 @@ package io.escrowmq.server.rest.access;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
-import io.escrowmq.server.rest.Doors;
-import io.escrowmq.server.rest.Needs;
+import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
-import io.escrowmq.server.sessions.Sessions;
+import io.escrowmq.server.sessions.LoginSessionStore;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
@@ -27,19 +27,18 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Manages users. Secrets are accepted but never returned.
- */
+/** Manages users. Secrets are accepted but never returned. */
 @RestController
-@Needs(Role.LOOK)
-@AnsweredBy(AnsweredBy.Who.ANY_BROKER)
+@RequiresRole(Role.LOOK)
+@AnsweredBy(AnsweredBy.RouteTarget.ANY_BROKER)
 @RequestMapping("/api/v1/users")
-record UserController(Doors doors, RestCaller caller, Sessions sessions) {
+record UserController(BrokerResolver doors, RestCaller caller, LoginSessionStore sessions) {
 
-  private static final int MOST = 500;
+  private static final int MAX_LIMIT = 500;
 
   /**
    * A user.
+   *
    * @param roles the assigned roles, without the roles that they imply
    */
   record UserView(String name, User.Type type, boolean enabled, Set<Role> roles) {
@@ -51,19 +50,19 @@ record UserController(Doors doors, RestCaller caller, Sessions sessions) {
 
   /**
    * A page of users, sorted by name.
+   *
    * @param total the number of matching users on all pages
    * @param nextCursor the cursor of the next page; absent on the last page
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record UserList(List<UserView> users, int total, @Nullable String nextCursor) {}
 
-  /**
-   * The filter for users. Without a limit, all users are returned on one page.
-   */
-  record Question(@Nullable Integer limit, @Nullable String cursor, @Nullable String search) {}
+  /** The filter for users. Without a limit, all users are returned on one page. */
+  record UserQuery(@Nullable Integer limit, @Nullable String cursor, @Nullable String search) {}
 
   /**
-   * The requested settings of a user. An absent setting stays unchanged, or gets its default for a new user.
+   * The requested settings of a user. An absent setting stays unchanged, or gets its default for a
+   * new user.
    */
   record UserWish(
       @Nullable String secret,
@@ -72,9 +71,7 @@ record UserController(Doors doors, RestCaller caller, Sessions sessions) {
       @Nullable Set<Role> roles,
       @Nullable String reason) {
 
-    /**
-     * Returns the user with these settings applied.
-     */
+    /** Returns the user with these settings applied. */
     User applied(User before) {
       return new User(
           before.name(),
@@ -84,42 +81,40 @@ record UserController(Doors doors, RestCaller caller, Sessions sessions) {
           roles == null ? before.roles() : roles);
     }
 
-    /**
-     * Omits the secret.
-     */
+    /** Omits the secret. */
     @Override
     public String toString() {
       return "UserWish[" + type + ", " + enabled + ", " + roles + "]";
     }
   }
 
-  /**
-   * Lists the users without their secrets, sorted by name.
-   */
+  /** Lists the users without their secrets, sorted by name. */
   @GetMapping
-  UserList list(Question question) {
-    int limit = question.limit() == null ? Integer.MAX_VALUE : question.limit();
-    if (limit < 1 || (question.limit() != null && limit > MOST)) {
-      throw ApiException.invalid("'limit' is " + limit, "Use 1 to " + MOST + ".");
+  UserList list(UserQuery query) {
+    int limit = query.limit() == null ? Integer.MAX_VALUE : query.limit();
+    if (limit < 1 || (query.limit() != null && limit > MAX_LIMIT)) {
+      throw ApiException.invalid("'limit' is " + limit, "Use 1 to " + MAX_LIMIT + ".");
     }
-    String part = question.search() == null ? "" : question.search().toLowerCase(Locale.ROOT);
-    String after = question.cursor() == null ? "" : question.cursor();
-    List<User> fitting =
+    String part = query.search() == null ? "" : query.search().toLowerCase(Locale.ROOT);
+    String after = query.cursor() == null ? "" : query.cursor();
+    List<User> matching =
         users().list().stream()
             .filter(user -> user.name().toLowerCase(Locale.ROOT).contains(part))
             .toList();
     List<UserView> page =
-        fitting.stream()
+        matching.stream()
             .filter(user -> user.name().compareTo(after) > 0)
             .limit(limit)
             .map(UserView::of)
             .toList();
-    boolean more = !page.isEmpty() && fitting.getLast().name().compareTo(page.getLast().name()) > 0;
-    return new UserList(page, fitting.size(), more ? page.getLast().name() : null);
+    boolean more =
+        !page.isEmpty() && matching.getLast().name().compareTo(page.getLast().name()) > 0;
+    return new UserList(page, matching.size(), more ? page.getLast().name() : null);
   }
 
   /**
    * Returns a user.
+   *
    * @param name the user's name
    */
   @GetMapping("/{name}")
@@ -129,39 +124,41 @@ record UserController(Doors doors, RestCaller caller, Sessions sessions) {
 
   /**
    * Creates or changes a user. Absent settings stay unchanged.
+   *
    * @param name the user's name
    */
   @PutMapping("/{name}")
-  @AnsweredBy(AnsweredBy.Who.EACH_BROKER)
-  @Needs(Role.ADMIN)
-  ResponseEntity<UserView> put(@PathVariable String name, @RequestBody UserWish wish) {
-    caller.because(wish.reason());
+  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
+  @RequiresRole(Role.ADMIN)
+  ResponseEntity<UserView> put(@PathVariable String name, @RequestBody UserWish request) {
+    caller.recordReason(request.reason());
     Optional<User> before = users().find(name);
-    User wanted =
-        wish.applied(
+    User updated =
+        request.applied(
             before.orElse(new User(name, new Secret(""), User.Type.NORMAL, User.Status.ENABLED)));
     if (before.isEmpty()) {
-      users().create(wanted);
+      users().create(updated);
     } else {
-      users().change(wanted);
+      users().change(updated);
     }
     boolean sameLogin =
-        before.filter(old -> old.secret().equals(wanted.secret())).isPresent()
-            && wanted.status() == User.Status.ENABLED;
+        before.filter(old -> old.secret().equals(updated.secret())).isPresent()
+            && updated.status() == User.Status.ENABLED;
     if (!sameLogin) {
       sessions.endAllOf(name);
     }
     return ResponseEntity.status(before.isPresent() ? HttpStatus.OK : HttpStatus.CREATED)
-        .body(UserView.of(wanted));
+        .body(UserView.of(updated));
   }
 
   /**
    * Deletes a user and the user's permissions.
+   *
    * @param name the user's name
    */
   @DeleteMapping("/{name}")
-  @AnsweredBy(AnsweredBy.Who.EACH_BROKER)
-  @Needs(Role.ADMIN)
+  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
+  @RequiresRole(Role.ADMIN)
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void delete(@PathVariable String name) {
     User _ = existing(users(), name);
@@ -173,9 +170,7 @@ record UserController(Doors doors, RestCaller caller, Sessions sessions) {
     return doors.current().authority().users();
   }
 
-  /**
-   * Returns the user with this name, or rejects the request if there is none.
-   */
+  /** Returns the user with this name, or rejects the request if there is none. */
   static User existing(Users users, String name) {
     return users
         .find(name)

@@ -13,56 +13,47 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A readable preview of the beginning of a message body. It is always plain text, never markup.
+ *
  * @param cut true if the body is longer than the preview
- * @param packed the compression that the body still has, for example {@code zstd}; absent if it is uncompressed
+ * @param packed the compression that the body still has, for example {@code zstd}; absent if it is
+ *     uncompressed
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record BodyPreview(Kind kind, String text, boolean cut, @Nullable String packed) {
 
-  /**
-   * The preview size in lists: enough to tell messages apart.
-   */
-  public static final int IN_LISTS = 512;
+  /** The preview size in lists: enough to tell messages apart. */
+  public static final int LIST_PREVIEW_BYTES = 512;
 
-  /**
-   * The preview size for a single message: enough to read a typical message.
-   */
-  public static final int ALONE = 16 * 1024;
+  /** The preview size for a single message: enough to read a typical message. */
+  public static final int SINGLE_PREVIEW_BYTES = 16 * 1024;
 
   private static final int BYTES_IN_LINE = 16;
-  private static final int MOST_IN_HEX = 1024;
+  private static final int MAX_HEX_BYTES = 1024;
 
-  /**
-   * The format of the preview's text.
-   */
+  /** The format of the preview's text. */
   public enum Kind {
-    /**
-     * JSON, formatted over several lines.
-     */
+    /** JSON, formatted over several lines. */
     JSON,
     TEXT,
-    /**
-     * Bytes as pairs of hexadecimal digits, 16 per line.
-     */
+    /** Bytes as pairs of hexadecimal digits, 16 per line. */
     HEX
   }
 
-  /**
-   * Returns a preview of at most the given number of bytes of the uncompressed body.
-   */
-  public static BodyPreview of(Message message, int mostBytes) {
-    PlainBody body = PlainBody.of(message, mostBytes);
+  /** Returns a preview of at most the given number of bytes of the uncompressed body. */
+  public static BodyPreview of(Message message, int maxBytes) {
+    PlainBody body = PlainBody.of(message, maxBytes);
     Optional<String> text = body.packed().isPresent() ? Optional.empty() : text(body);
     if (text.isEmpty()) {
       return hex(body);
     }
-    Optional<String> json = body.cut() ? Optional.empty() : JsonLayout.of(text.get());
+    Optional<String> json = body.cut() ? Optional.empty() : JsonPrettyPrinter.of(text.get());
     return new BodyPreview(
         json.isPresent() ? Kind.JSON : Kind.TEXT, json.orElse(text.get()), body.cut(), null);
   }
 
   /**
-   * Decodes the body as text. Returns empty if the body is not UTF-8 or contains control characters.
+   * Decodes the body as text. Returns empty if the body is not UTF-8 or contains control
+   * characters.
    */
   static Optional<String> text(PlainBody body) {
     CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
@@ -73,19 +64,19 @@ public record BodyPreview(Kind kind, String text, boolean cut, @Nullable String 
       return Optional.empty();
     }
     String found = text.flip().toString();
-    return found.chars().anyMatch(BodyPreview::isForMachines)
+    return found.chars().anyMatch(BodyPreview::isControlCharacter)
         ? Optional.empty()
         : Optional.of(found);
   }
 
-  private static boolean isForMachines(int character) {
+  private static boolean isControlCharacter(int character) {
     return character < ' ' && character != '\n' && character != '\r' && character != '\t';
   }
 
   private static BodyPreview hex(PlainBody body) {
     ByteBuffer bytes = body.bytes().duplicate();
-    boolean cut = body.cut() || bytes.remaining() > MOST_IN_HEX;
-    bytes.limit(bytes.position() + Math.min(bytes.remaining(), MOST_IN_HEX));
+    boolean cut = body.cut() || bytes.remaining() > MAX_HEX_BYTES;
+    bytes.limit(bytes.position() + Math.min(bytes.remaining(), MAX_HEX_BYTES));
     HexFormat format = HexFormat.ofDelimiter(" ");
     StringBuilder text = new StringBuilder();
     byte[] line = new byte[BYTES_IN_LINE];

@@ -2,10 +2,10 @@ package io.escrowmq.server.rest.decisions;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.server.rest.ApiException;
-import io.escrowmq.server.rest.DecisionByHand;
-import io.escrowmq.server.rest.Doors;
+import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.ManualDecision;
 import io.escrowmq.server.rest.MergedBy;
-import io.escrowmq.server.rest.Needs;
+import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.TransactionFilter;
 import io.escrowmq.spi.protocol.security.Role;
@@ -23,33 +23,31 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Decides several transactions manually. A preview finds the transactions and summarizes them. The decision then names the transactions that the preview found, so that no transaction is decided unseen.
+ * Decides several transactions manually. A preview finds the transactions and summarizes them. The
+ * decision then names the transactions that the preview found, so that no transaction is decided
+ * unseen.
  */
 @RestController
-@Needs(Role.SETTLE)
+@RequiresRole(Role.SETTLE)
 @RequestMapping("/api/v1/transactions/decisions")
-record DecisionsController(Doors doors, RestCaller caller) {
+record DecisionsController(BrokerResolver doors, RestCaller caller) {
 
-  /**
-   * The maximum number of transactions that one preview finds.
-   */
-  static final int MOST_FOUND = 10_000;
+  /** The maximum number of transactions that one preview finds. */
+  static final int MAX_PREVIEWED = 10_000;
 
-  /**
-   * The maximum number of transactions that one request decides.
-   */
-  static final int MOST_DECIDED = 1_000;
+  /** The maximum number of transactions that one request decides. */
+  static final int MAX_DECIDED = 1_000;
 
-  /**
-   * Shorter than the timeout of a server that forwards the request.
-   */
-  private static final Duration PATIENCE = Duration.ofSeconds(8);
+  /** Shorter than the timeout of a server that forwards the request. */
+  private static final Duration TIME_BUDGET = Duration.ofSeconds(8);
 
   private static final String REARM = "rearm";
 
   /**
    * The filter for transactions, as in the list of transactions.
-   * @param state {@code held}, {@code parked}, or both separated by a comma; parked transactions if absent
+   *
+   * @param state {@code held}, {@code parked}, or both separated by a comma; parked transactions if
+   *     absent
    * @param key a key of the transactions' messages
    * @param minAge the minimum time since the half message arrived, for example {@code 5m}
    * @param proposed true to select only transactions for which this decision has been proposed
@@ -68,7 +66,9 @@ record DecisionsController(Doors doors, RestCaller caller) {
   }
 
   /**
-   * A request to decide several transactions. A preview needs either {@code all} or {@code handles}; a decision needs {@code handles}.
+   * A request to decide several transactions. A preview needs either {@code all} or {@code
+   * handles}; a decision needs {@code handles}.
+   *
    * @param decision {@code commit}, {@code rollback}, or {@code rearm} to resume check-backs
    * @param handles up to 1000 transactions, or up to 10000 in a preview
    * @param preview true to list the affected transactions without changing anything
@@ -92,12 +92,15 @@ record DecisionsController(Doors doors, RestCaller caller) {
 
   /**
    * The result of a decision or of its preview.
-   * @param count in a preview, the number of undecided transactions; otherwise the number that are decided as requested, proposed or re-armed
+   *
+   * @param count in a preview, the number of undecided transactions; otherwise the number that are
+   *     decided as requested, proposed or re-armed
    * @param kinds in a preview, the counts by producer group, topic and state
    * @param handles in a preview, the transactions
    * @param repeated the part of {@code count} that already had this decision
    * @param proposed the part of {@code count} that waits for a second operator
-   * @param refused the transactions that were rejected, for example because they got the opposite decision in the meantime
+   * @param refused the transactions that were rejected, for example because they got the opposite
+   *     decision in the meantime
    * @param left the transactions that were not processed in time; send these again
    * @param complete false if there are more; continue with {@code left} or {@code nextCursor}
    */
@@ -115,41 +118,43 @@ record DecisionsController(Doors doors, RestCaller caller) {
       @Nullable String nextCursor) {}
 
   /**
-   * Decides several transactions manually, each independently of the others. With {@code preview}, reports the transactions that a filter finds.
+   * Decides several transactions manually, each independently of the others. With {@code preview},
+   * reports the transactions that a filter finds.
    */
   @PostMapping
   @MergedBy(DecisionsMerge.class)
-  Result decide(@RequestBody Wish wish) {
+  Result decide(@RequestBody Wish request) {
     TimeSource time = TimeSource.system();
-    long untilNanos = time.nanos() + PATIENCE.toNanos();
-    BooleanSupplier late = () -> time.nanos() - untilNanos > 0;
+    long untilNanos = time.nanos() + TIME_BUDGET.toNanos();
+    BooleanSupplier expired = () -> time.nanos() - untilNanos > 0;
     TransactionDesk desk = doors.current().operations().transactionDesk();
-    if (!wish.rearms()) {
-      var _ = DecisionByHand.decision(wish.decision());
+    if (!request.rearms()) {
+      var _ = ManualDecision.decision(request.decision());
     }
-    if (Boolean.TRUE.equals(wish.preview())) {
-      return preview(desk, wish, late);
+    if (Boolean.TRUE.equals(request.preview())) {
+      return preview(desk, request, expired);
     }
-    if (wish.all() != null) {
+    if (request.all() != null) {
       throw ApiException.invalid(
           "'all' requires 'preview': a decision must name its transactions",
           "Send the 'handles' that the preview gives.");
     }
-    List<String> handles = handles(wish, MOST_DECIDED);
-    DecisionByHand hand = DecisionByHand.of(desk, caller.operator(wish.operator()), wish.reason());
-    ManyDecisions many = new ManyDecisions(handles);
-    many.run(
+    List<String> handles = handles(request, MAX_DECIDED);
+    ManualDecision manual =
+        ManualDecision.of(desk, caller.operator(request.operator()), request.reason());
+    ManyDecisions bulk = new ManyDecisions(handles);
+    bulk.run(
         handle ->
-            wish.rearms()
-                ? hand.rearm(handle)
-                : hand.decide(handle, DecisionByHand.decision(wish.decision())),
-        late);
-    return many.result();
+            request.rearms()
+                ? manual.rearm(handle)
+                : manual.decide(handle, ManualDecision.decision(request.decision())),
+        expired);
+    return bulk.result();
   }
 
-  private static Result preview(TransactionDesk desk, Wish wish, BooleanSupplier late) {
-    All all = wish.all();
-    if ((all == null) == (wish.handles() == null)) {
+  private static Result preview(TransactionDesk desk, Wish request, BooleanSupplier expired) {
+    All all = request.all();
+    if ((all == null) == (request.handles() == null)) {
       throw ApiException.invalid(
           "A preview needs either 'all' or 'handles'",
           "For example"
@@ -157,16 +162,16 @@ record DecisionsController(Doors doors, RestCaller caller) {
     }
     FoundTransactions found =
         all == null
-            ? FoundTransactions.named(desk, handles(wish, MOST_FOUND))
+            ? FoundTransactions.named(desk, handles(request, MAX_PREVIEWED))
             : FoundTransactions.matching(
                 desk,
                 all.filter(),
-                Boolean.TRUE.equals(all.proposed()) && !wish.rearms()
-                    ? Optional.of(DecisionByHand.decision(wish.decision()))
+                Boolean.TRUE.equals(all.proposed()) && !request.rearms()
+                    ? Optional.of(ManualDecision.decision(request.decision()))
                     : Optional.empty(),
-                wish.cursor(),
-                MOST_FOUND,
-                late);
+                request.cursor(),
+                MAX_PREVIEWED,
+                expired);
     return new Result(
         false,
         found.entries().size(),
@@ -180,11 +185,11 @@ record DecisionsController(Doors doors, RestCaller caller) {
         found.nextCursor());
   }
 
-  private static List<String> handles(Wish wish, int most) {
-    List<String> handles = wish.handles() == null ? List.of() : wish.handles();
-    if (handles.isEmpty() || handles.size() > most || handles.contains(null)) {
+  private static List<String> handles(Wish request, int max) {
+    List<String> handles = request.handles() == null ? List.of() : request.handles();
+    if (handles.isEmpty() || handles.size() > max || handles.contains(null)) {
       throw ApiException.invalid(
-          "'handles' names 1 to " + most + " transactions, not " + handles.size(),
+          "'handles' names 1 to " + max + " transactions, not " + handles.size(),
           "Take them from a preview, and send many in several requests.");
     }
     return List.copyOf(new LinkedHashSet<>(handles));

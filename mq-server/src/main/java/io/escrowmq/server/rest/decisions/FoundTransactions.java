@@ -22,14 +22,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Undecided transactions that are to be decided together.
+ *
  * @param nextCursor the cursor from which to continue if there are more
  */
 record FoundTransactions(Collection<TransactionEntry> entries, @Nullable String nextCursor) {
 
-  private static final int PAGE = 1_000;
+  private static final int PAGE_SIZE = 1_000;
 
   /**
    * The number of transactions with the same producer group, topic and state.
+   *
    * @param topic the destination of their messages; a system topic for multi-message transactions
    * @param oldestAt when the oldest half message arrived
    */
@@ -42,35 +44,37 @@ record FoundTransactions(Collection<TransactionEntry> entries, @Nullable String 
       Instant newestAt) {}
 
   /**
-   * Finds the undecided transactions that match a filter. If the filter has no state, finds parked transactions, and also held ones when looking for proposals.
+   * Finds the undecided transactions that match a filter. If the filter has no state, finds parked
+   * transactions, and also held ones when looking for proposals.
+   *
    * @param proposed selects only transactions for which this decision has been proposed
-   * @param most the maximum number of transactions
-   * @param late returns true when the search must stop early
+   * @param max the maximum number of transactions
+   * @param expired returns true when the search must stop early
    */
   static FoundTransactions matching(
       TransactionDesk desk,
       TransactionFilter filter,
       Optional<Decision> proposed,
       @Nullable String cursor,
-      int most,
-      BooleanSupplier late) {
+      int max,
+      BooleanSupplier expired) {
     Predicate<TransactionEntry> wanted = proposed.map(it -> proposedTo(desk, it)).orElse(_ -> true);
     // Held transactions still get check-backs, so by default they count only if an operator
     // proposed a decision.
-    Set<State> usual =
+    Set<State> defaultStates =
         proposed.isPresent() ? Set.of(State.PARKED, State.HELD) : Set.of(State.PARKED);
-    Set<State> states = filter.states().isEmpty() ? usual : filter.states();
+    Set<State> states = filter.states().isEmpty() ? defaultStates : filter.states();
     Map<String, TransactionEntry> found = new LinkedHashMap<>();
     Optional<String> next = Optional.ofNullable(cursor);
     do {
-      int room = Math.min(PAGE, most - found.size());
-      TransactionDesk.Page page = desk.list(filter.query(states, room, next.orElse(null)));
+      int pageSize = Math.min(PAGE_SIZE, max - found.size());
+      TransactionDesk.Page page = desk.list(filter.query(states, pageSize, next.orElse(null)));
       page.entries().stream()
           .filter(it -> it.open().isPresent())
           .filter(wanted)
           .forEach(it -> found.put(it.handle(), it));
       next = page.cursor();
-    } while (next.isPresent() && found.size() < most && !late.getAsBoolean());
+    } while (next.isPresent() && found.size() < max && !expired.getAsBoolean());
     return new FoundTransactions(found.values(), next.orElse(null));
   }
 
@@ -83,9 +87,7 @@ record FoundTransactions(Collection<TransactionEntry> entries, @Nullable String 
     return entry -> handles.contains(entry.handle());
   }
 
-  /**
-   * Returns the currently undecided transactions among the given handles.
-   */
+  /** Returns the currently undecided transactions among the given handles. */
   static FoundTransactions named(TransactionDesk desk, Collection<String> handles) {
     List<TransactionEntry> found = new ArrayList<>();
     for (String handle : handles) {
@@ -101,9 +103,7 @@ record FoundTransactions(Collection<TransactionEntry> entries, @Nullable String 
     return entries.stream().map(TransactionEntry::handle).toList();
   }
 
-  /**
-   * Returns the counts by producer group, topic and state, largest first.
-   */
+  /** Returns the counts by producer group, topic and state, largest first. */
   List<Kind> kinds() {
     return entries.stream()
         .collect(

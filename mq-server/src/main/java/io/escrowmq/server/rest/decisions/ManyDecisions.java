@@ -18,10 +18,8 @@ import java.util.function.Function;
  */
 final class ManyDecisions {
 
-  /**
-   * Errors of the store or the server, which would also affect all remaining decisions.
-   */
-  private static final Set<ErrorCode> ABOUT_ALL =
+  /** Errors of the store or the server, which would also affect all remaining decisions. */
+  private static final Set<ErrorCode> STORE_WIDE_ERRORS =
       Set.of(
           ErrorCode.STORE_UNAVAILABLE,
           ErrorCode.STORE_FULL,
@@ -40,24 +38,24 @@ final class ManyDecisions {
     this.left = new ArrayDeque<>(handles);
   }
 
-  /**
-   * A transaction that was left unchanged, and the reason.
-   */
+  /** A transaction that was left unchanged, and the reason. */
   record Refusal(String handle, String code, String detail) {}
 
   /**
-   * Decides until all transactions are done or the time has expired. If the store fails, the remaining transactions are left for a retry; a decision with an unknown outcome can safely be repeated.
+   * Decides until all transactions are done or the time has expired. If the store fails, the
+   * remaining transactions are left for a retry; a decision with an unknown outcome can safely be
+   * repeated.
    */
-  void run(Function<String, TransactionOutcome> decision, BooleanSupplier late) {
+  void run(Function<String, TransactionOutcome> decision, BooleanSupplier expired) {
     int all = left.size();
-    while (!left.isEmpty() && !late.getAsBoolean()) {
+    while (!left.isEmpty() && !expired.getAsBoolean()) {
       String handle = left.getFirst();
       try {
         count(decision.apply(handle));
       } catch (ApiException e) {
         refused.add(new Refusal(handle, e.code(), String.valueOf(e.getMessage())));
       } catch (BrokerException e) {
-        if (ABOUT_ALL.contains(e.code())) {
+        if (STORE_WIDE_ERRORS.contains(e.code())) {
           if (left.size() == all) {
             throw e;
           }

@@ -3,8 +3,8 @@ package io.escrowmq.server.rest.devices;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
-import io.escrowmq.server.rest.Doors;
-import io.escrowmq.server.rest.Needs;
+import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.spi.protocol.devices.DeviceDesk;
 import io.escrowmq.spi.protocol.devices.DeviceTrouble;
 import io.escrowmq.spi.protocol.security.Role;
@@ -20,24 +20,26 @@ import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * The sessions of devices. A client id may contain any character, so it is a query parameter and not part of the path.
+ * The sessions of devices. A client id may contain any character, so it is a query parameter and
+ * not part of the path.
  */
 @RestController
-@Needs(Role.LOOK)
-@AnsweredBy(AnsweredBy.Who.FIRST_BROKER)
+@RequiresRole(Role.LOOK)
+@AnsweredBy(AnsweredBy.RouteTarget.FIRST_BROKER)
 @RequestMapping("/api/v1/devices")
-record DeviceController(Doors doors) {
+record DeviceController(BrokerResolver doors) {
 
   private static final int DEFAULT_LIMIT = 100;
 
   /**
    * The filter for sessions.
+   *
    * @param clientId a prefix of the client id
    * @param connected absent for both connected and disconnected sessions
    * @param limit the maximum number of sessions in a response, 1 to 1000; 100 if absent
    * @param cursor the cursor from the previous response
    */
-  record Question(
+  record DeviceQuery(
       @Nullable String clientId,
       @Nullable Boolean connected,
       @Nullable Integer limit,
@@ -45,6 +47,7 @@ record DeviceController(Doors doors) {
 
   /**
    * A page of sessions, sorted by user and client id.
+   *
    * @param nextCursor the cursor of the next page; absent on the last page
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -52,9 +55,10 @@ record DeviceController(Doors doors) {
 
   /**
    * Identifies one session.
+   *
    * @param user absent if the server does not authenticate users
    */
-  record Named(@Nullable String clientId, @Nullable String user) {
+  record DeviceSessionId(@Nullable String clientId, @Nullable String user) {
 
     String id() {
       if (clientId == null || clientId.isEmpty()) {
@@ -78,44 +82,41 @@ record DeviceController(Doors doors) {
     }
   }
 
-  /**
-   * Lists the sessions of MQTT clients, connected or not.
-   */
+  /** Lists the sessions of MQTT clients, connected or not. */
   @GetMapping
-  Devices list(Question question) {
+  Devices list(DeviceQuery query) {
     DeviceDesk desk = desk();
     DeviceDesk.Page page =
         desk.list(
             new DeviceDesk.Query(
-                Objects.requireNonNullElse(question.clientId(), ""),
-                Optional.ofNullable(question.connected()),
-                Objects.requireNonNullElse(question.limit(), DEFAULT_LIMIT),
-                Optional.ofNullable(question.cursor()).filter(it -> !it.isBlank())));
+                Objects.requireNonNullElse(query.clientId(), ""),
+                Optional.ofNullable(query.connected()),
+                Objects.requireNonNullElse(query.limit(), DEFAULT_LIMIT),
+                Optional.ofNullable(query.cursor()).filter(it -> !it.isBlank())));
     List<DeviceTrouble> troubles = desk.troubles();
     return new Devices(
         page.sessions().stream().map(it -> DeviceView.of(it, troubles)).toList(),
         page.cursor().orElse(null));
   }
 
-  /**
-   * Returns one session.
-   */
+  /** Returns one session. */
   @GetMapping("/session")
-  DeviceView show(Named named) {
+  DeviceView show(DeviceSessionId session) {
     DeviceDesk desk = desk();
     return DeviceView.of(
-        desk.find(named.owner(), named.id()).orElseThrow(named::notFound), desk.troubles());
+        desk.find(session.owner(), session.id()).orElseThrow(session::notFound), desk.troubles());
   }
 
   /**
-   * Ends a session: closes its connection, sends its will, and discards its filters and pending messages.
+   * Ends a session: closes its connection, sends its will, and discards its filters and pending
+   * messages.
    */
-  @Needs(Role.OPERATE)
+  @RequiresRole(Role.OPERATE)
   @DeleteMapping("/session")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  void end(Named named) {
-    if (!desk().end(named.owner(), named.id())) {
-      throw named.notFound();
+  void end(DeviceSessionId session) {
+    if (!desk().end(session.owner(), session.id())) {
+      throw session.notFound();
     }
   }
 

@@ -6,21 +6,23 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.stereotype.Component;
 
 /**
- * Locates the health and metrics endpoints. They are under {@code /actuator} on the REST API's port, unless {@code management.endpoints.web.base-path} or {@code management.server.port} moves them.
+ * Locates the health and metrics endpoints. They are under {@code /actuator} on the REST API's
+ * port, unless {@code management.endpoints.web.base-path} or {@code management.server.port} moves
+ * them.
  */
 @Component
 final class ActuatorPaths {
 
-  static final String USUAL = "/actuator";
+  static final String DEFAULT_BASE_PATH = "/actuator";
   private static final String HEALTH = "/health";
-  static final String USUAL_HEALTH = USUAL + HEALTH;
+  static final String DEFAULT_HEALTH_PATH = DEFAULT_BASE_PATH + HEALTH;
 
   private final ServerAddresses addresses;
   private final String base;
 
   ActuatorPaths(
       ServerAddresses addresses,
-      @Value("${management.endpoints.web.base-path:" + USUAL + "}") String base) {
+      @Value("${management.endpoints.web.base-path:" + DEFAULT_BASE_PATH + "}") String base) {
     this.addresses = addresses;
     this.base = base.endsWith("/") ? base.substring(0, base.length() - 1) : base;
   }
@@ -28,19 +30,17 @@ final class ActuatorPaths {
   /**
    * Returns the path that the request would have if the endpoints were in their default location.
    */
-  String usual(HttpServletRequest request) {
+  String normalizedPath(HttpServletRequest request) {
     String path = request.getServletPath();
-    boolean apart = addresses.isManagement(request.getLocalPort());
-    if (isIn(base, path) && (apart || !base.isEmpty() || isIn(HEALTH, path))) {
-      return USUAL + path.substring(base.length());
+    boolean separatePort = addresses.isManagement(request.getLocalPort());
+    if (isUnder(base, path) && (separatePort || !base.isEmpty() || isUnder(HEALTH, path))) {
+      return DEFAULT_BASE_PATH + path.substring(base.length());
     }
-    return apart ? USUAL + path : path;
+    return separatePort ? DEFAULT_BASE_PATH + path : path;
   }
 
-  /**
-   * Whether the path equals the prefix or lies below it.
-   */
-  static boolean isIn(String place, String path) {
-    return path.equals(place) || path.startsWith(place + "/");
+  /** Whether the path equals the prefix or lies below it. */
+  static boolean isUnder(String prefix, String path) {
+    return path.equals(prefix) || path.startsWith(prefix + "/");
   }
 }

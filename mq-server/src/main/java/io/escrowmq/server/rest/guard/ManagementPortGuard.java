@@ -12,15 +12,17 @@ import org.springframework.core.Ordered;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * Installs the REST API's guards on the separate port for health and metrics ({@code management.server.port}). That port has its own application context, which does not see the REST API's filters.
+ * Installs the REST API's guards on the separate port for health and metrics ({@code
+ * management.server.port}). That port has its own application context, which does not see the REST
+ * API's filters.
  */
 @ManagementContextConfiguration(value = ManagementContextType.CHILD, proxyBeanMethods = false)
-@Conditional(ManagementPortGuard.BelowTheApi.class)
+@Conditional(ManagementPortGuard.InChildContext.class)
 class ManagementPortGuard {
 
   @Bean
-  FilterRegistrationBean<RestGuard> guardOfManagementPort(RestGuard guard) {
-    FilterRegistrationBean<RestGuard> registration = new FilterRegistrationBean<>(guard);
+  FilterRegistrationBean<AuthenticationFilter> guardOfManagementPort(AuthenticationFilter guard) {
+    FilterRegistrationBean<AuthenticationFilter> registration = new FilterRegistrationBean<>(guard);
     registration.setOrder(Ordered.HIGHEST_PRECEDENCE + 10);
     return registration;
   }
@@ -31,16 +33,19 @@ class ManagementPortGuard {
   }
 
   @Bean
-  FilterRegistrationBean<PageGuard> pagesAtManagementPort(PageGuard guard) {
-    FilterRegistrationBean<PageGuard> registration = new FilterRegistrationBean<>(guard);
+  FilterRegistrationBean<CrossSiteRequestFilter> pagesAtManagementPort(
+      CrossSiteRequestFilter guard) {
+    FilterRegistrationBean<CrossSiteRequestFilter> registration =
+        new FilterRegistrationBean<>(guard);
     registration.setOrder(Ordered.HIGHEST_PRECEDENCE + 3);
     return registration;
   }
 
   /**
-   * Matches only in the child context. The REST API's own context also finds this class by component scan, and must skip it.
+   * Matches only in the child context. The REST API's own context also finds this class by
+   * component scan, and must skip it.
    */
-  static final class BelowTheApi implements Condition {
+  static final class InChildContext implements Condition {
 
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {

@@ -8,8 +8,8 @@ import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.ForApplications;
 import io.escrowmq.server.rest.RestCaller;
-import io.escrowmq.server.sessions.Session;
-import io.escrowmq.server.sessions.Sessions;
+import io.escrowmq.server.sessions.LoginSession;
+import io.escrowmq.server.sessions.LoginSessionStore;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.http.BasicLogin;
 import io.escrowmq.spi.protocol.security.Principal;
@@ -32,26 +32,23 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Login and logout for browsers, and information about the caller.
- */
+/** Login and logout for browsers, and information about the caller. */
 @RestController
 @ForApplications
-@AnsweredBy(AnsweredBy.Who.THIS_SERVER)
+@AnsweredBy(AnsweredBy.RouteTarget.THIS_SERVER)
 @RequestMapping(SessionController.PATH)
 record SessionController(
-    NodeLifecycle lifecycle, RestLogin login, Sessions sessions, ServerVersion version) {
+    NodeLifecycle lifecycle,
+    RestAuthenticator login,
+    LoginSessionStore sessions,
+    ServerVersion version) {
 
   static final String PATH = "/api/v1/session";
 
-  /**
-   * A user's name and secret.
-   */
+  /** A user's name and secret. */
   record LoginWish(@Nullable String user, @Nullable String secret) {
 
-    /**
-     * Omits the secret.
-     */
+    /** Omits the secret. */
     @Override
     public String toString() {
       return "LoginWish[" + user + "]";
@@ -60,9 +57,11 @@ record SessionController(
 
   /**
    * The caller's identity and roles.
+   *
    * @param user absent if the server does not authenticate users
    * @param asked whether this server authenticates users
-   * @param csrf the token that this session's changing requests need in the header {@code X-CSRF-Token}; absent without a session
+   * @param csrf the token that this session's changing requests need in the header {@code
+   *     X-CSRF-Token}; absent without a session
    * @param command the name of the command line client on the server's machine
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -76,18 +75,18 @@ record SessionController(
       String version,
       String command) {}
 
-  /**
-   * Logs in. Subsequent requests are authenticated by a cookie.
-   */
+  /** Logs in. Subsequent requests are authenticated by a cookie. */
   @PostMapping
   SessionView logIn(
-      @RequestBody LoginWish wish, HttpServletRequest request, HttpServletResponse response) {
+      @RequestBody LoginWish credentials,
+      HttpServletRequest request,
+      HttpServletResponse response) {
     RunningServer running = lifecycle.require();
-    if (!running.door().authority().enforced()) {
+    if (!running.services().authority().enforced()) {
       return view(running, null, null);
     }
-    String name = wish.user();
-    String secret = wish.secret();
+    String name = credentials.user();
+    String secret = credentials.secret();
     if (name == null || name.isBlank() || secret == null) {
       throw ApiException.invalid(
           "A login needs a name and a secret", "Send {\"user\":\"ann\",\"secret\":\"...\"}.");
@@ -97,22 +96,22 @@ record SessionController(
             new BasicLogin(name, Optional.of(secret)),
             request,
             response,
-            running.door().authority());
+            running.services().authority());
     SessionCookie.of(request).ifPresent(sessions::end);
-    Sessions.Opened opened = sessions.open(user, new Secret(secret));
+    LoginSessionStore.Opened opened = sessions.open(user, new Secret(secret));
     response.addHeader(HttpHeaders.SET_COOKIE, SessionCookie.set(request, opened.id()));
     return view(running, user, opened.session().csrf());
   }
 
-  /**
-   * Returns the caller's identity and roles.
-   */
+  /** Returns the caller's identity and roles. */
   @GetMapping
   SessionView session(HttpServletRequest request) {
     Principal user =
         request.getAttribute(RestCaller.PRINCIPAL) instanceof Principal known ? known : null;
     String csrf =
-        request.getAttribute(RestLogin.SESSION) instanceof Session session ? session.csrf() : null;
+        request.getAttribute(RestAuthenticator.SESSION) instanceof LoginSession loginSession
+            ? loginSession.csrf()
+            : null;
     return view(lifecycle.require(), user, csrf);
   }
 
@@ -125,11 +124,11 @@ record SessionController(
   }
 
   private SessionView view(RunningServer running, @Nullable Principal user, @Nullable String csrf) {
-    BrokerIdentity identity = running.door().identity();
+    BrokerIdentity identity = running.services().identity();
     return new SessionView(
         user == null ? null : user.name(),
         user == null ? EnumSet.allOf(Role.class) : user.roles(),
-        running.door().authority().enforced(),
+        running.services().authority().enforced(),
         csrf,
         identity.cluster(),
         identity.name(),

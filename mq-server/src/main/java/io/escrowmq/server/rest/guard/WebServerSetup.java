@@ -11,7 +11,8 @@ import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.stereotype.Component;
 
 /**
- * Configures the web server to use {@link HurriedProtocol}, and gives the server its own directories if the temporary directory is not writable.
+ * Configures the web server to use {@link RequestDeadlineProtocol}, and gives the server its own
+ * directories if the temporary directory is not writable.
  */
 @Component
 record WebServerSetup(EscrowSettings settings)
@@ -19,7 +20,7 @@ record WebServerSetup(EscrowSettings settings)
 
   @Override
   public void customize(TomcatServletWebServerFactory factory) {
-    factory.setProtocol(HurriedProtocol.class.getName());
+    factory.setProtocol(RequestDeadlineProtocol.class.getName());
     try {
       Files.delete(Files.createTempDirectory("escrowmq-"));
     } catch (IOException e) {

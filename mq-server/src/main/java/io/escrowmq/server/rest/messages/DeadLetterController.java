@@ -2,8 +2,8 @@ package io.escrowmq.server.rest.messages;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.broker.settings.TopicNames;
-import io.escrowmq.server.rest.Doors;
-import io.escrowmq.server.rest.Needs;
+import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.TopicConfig;
@@ -31,36 +31,38 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Shows the dead letters of consumer groups: their counts, their contents and the reasons for their failure.
+ * Shows the dead letters of consumer groups: their counts, their contents and the reasons for their
+ * failure.
  */
 @RestController
-@Needs(Role.LOOK)
+@RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/dead-letters")
-record DeadLetterController(Doors doors) {
+record DeadLetterController(BrokerResolver doors) {
 
   /**
    * The filter for groups.
+   *
    * @param search a substring of the group's name
    */
-  record GroupQuestion(@Nullable String search, @Nullable Integer limit, @Nullable String cursor) {}
+  record DeadLetterGroupQuery(
+      @Nullable String search, @Nullable Integer limit, @Nullable String cursor) {}
 
   /** A group that has dead letters. */
   record GroupLetters(String group, long messages, Instant newestAt) {}
 
-  /**
-   * A page of groups, sorted by name.
-   */
+  /** A page of groups, sorted by name. */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record GroupList(List<GroupLetters> groups, @Nullable String nextCursor) {}
 
   /**
    * The filter for dead letters.
+   *
    * @param topic the original topic
    * @param search a substring of the unique id, keys, tag or uncompressed body
    * @param from the earliest time of dead-lettering, in ISO-8601 or milliseconds since the epoch
    * @param to the latest time of dead-lettering
    */
-  record Question(
+  record DeadLetterQuery(
       @Nullable String topic,
       @Nullable String search,
       @Nullable String from,
@@ -68,17 +70,18 @@ record DeadLetterController(Doors doors) {
       @Nullable Integer limit,
       @Nullable String cursor) {
 
-    LetterFilter filter() {
-      return new LetterFilter(topic, search);
+    DeadLetterFilter filter() {
+      return new DeadLetterFilter(topic, search);
     }
 
-    Stretch stretch() {
-      return Stretch.of(from, to);
+    TimeRange timeRange() {
+      return TimeRange.of(from, to);
     }
   }
 
   /**
    * A page of dead letters, newest first.
+   *
    * @param total the number of the group's dead letters, regardless of the filter
    * @param scanned the number of dead letters that were scanned for this response
    * @param complete false if there may be more; continue with {@code nextCursor}
@@ -93,6 +96,7 @@ record DeadLetterController(Doors doors) {
 
   /**
    * Dead letters with the same original topic and reason.
+   *
    * @param reason absent if the server does not know the reason
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -104,23 +108,24 @@ record DeadLetterController(Doors doors) {
       Instant newestAt) {}
 
   /**
-   * The causes of dead letters, most frequent first. An incomplete result covers only the newest dead letters.
+   * The causes of dead letters, most frequent first. An incomplete result covers only the newest
+   * dead letters.
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Causes(List<Cause> reasons, long scanned, boolean complete, @Nullable String nextCursor) {}
 
-  /**
-   * Lists the groups that have dead letters, sorted by name.
-   */
+  /** Lists the groups that have dead letters, sorted by name. */
   @GetMapping
-  GroupList groups(GroupQuestion question) {
-    BrokerServices door = doors.current();
-    int limit = question.limit() == null ? Refusals.MOST_ENTRIES : Refusals.limit(question.limit());
-    String search =
-        question.search() == null ? "" : question.search().strip().toLowerCase(Locale.ROOT);
-    String after = question.cursor() == null ? "" : question.cursor();
+  GroupList groups(DeadLetterGroupQuery query) {
+    BrokerServices broker = doors.current();
+    int limit =
+        query.limit() == null
+            ? MessageRequestChecks.MAX_LIMIT
+            : MessageRequestChecks.limit(query.limit());
+    String search = query.search() == null ? "" : query.search().strip().toLowerCase(Locale.ROOT);
+    String after = query.cursor() == null ? "" : query.cursor();
     List<GroupLetters> found = new ArrayList<>();
-    for (TopicConfig topic : door.topics().list()) {
+    for (TopicConfig topic : broker.topics().list()) {
       if (!TopicNames.isDeadLetter(topic.name())) {
         continue;
       }
@@ -131,7 +136,7 @@ record DeadLetterController(Doors doors) {
       if (found.size() == limit) {
         return new GroupList(found, found.getLast().group());
       }
-      add(door.offsets(), group, topic, found);
+      add(broker.offsets(), group, topic, found);
     }
     return new GroupList(found, null);
   }
@@ -140,7 +145,7 @@ record DeadLetterController(Doors doors) {
       OffsetServices offsets, String group, TopicConfig topic, List<GroupLetters> to) {
     long messages = 0;
     long newestMs = 0;
-    for (QueueId queue : LetterQueues.of(topic)) {
+    for (QueueId queue : DeadLetterQueues.of(topic)) {
       QueueBounds bounds = offsets.bounds(queue);
       messages += bounds.size();
       if (bounds.size() > 0) {
@@ -155,52 +160,54 @@ record DeadLetterController(Doors doors) {
   }
 
   /**
-   * Lists the dead letters of a group, newest first. A long search takes several requests, so a page may be empty without being the last.
+   * Lists the dead letters of a group, newest first. A long search takes several requests, so a
+   * page may be empty without being the last.
+   *
    * @param group the consumer group
    */
   @GetMapping("/{group}")
-  Letters list(@PathVariable String group, Question question) {
-    BrokerServices door = doors.current();
-    List<QueueId> queues = LetterQueues.of(door, group);
-    NewestFirst.Page<LetterView> page =
+  Letters list(@PathVariable String group, DeadLetterQuery query) {
+    BrokerServices broker = doors.current();
+    List<QueueId> queues = DeadLetterQueues.of(broker, group);
+    NewestFirstReader.Page<LetterView> page =
         queues.isEmpty()
-            ? new NewestFirst.Page<>(List.of(), 0, Optional.empty())
-            : page(door.offsets(), queues, question);
+            ? new NewestFirstReader.Page<>(List.of(), 0, Optional.empty())
+            : page(broker.offsets(), queues, query);
     return new Letters(
-        resent(door.operations().messageDesk().deadLetters(), group, page.found()),
-        queues.stream().mapToLong(queue -> door.offsets().bounds(queue).size()).sum(),
+        resent(broker.operations().messageDesk().deadLetters(), group, page.found()),
+        queues.stream().mapToLong(queue -> broker.offsets().bounds(queue).size()).sum(),
         page.scanned(),
         page.next().isEmpty(),
-        page.next().map(Spot::text).orElse(null));
+        page.next().map(BrowseCursor::text).orElse(null));
   }
 
   /**
    * Reads one page. The first page begins with the dead letters whose key equals the search text.
    */
-  private static NewestFirst.Page<LetterView> page(
-      OffsetServices offsets, List<QueueId> queues, Question question) {
-    LetterFilter filter = question.filter();
-    int limit = Refusals.limit(question.limit());
-    NamedLetters named =
-        NamedLetters.find(
-            offsets, queues.getFirst().topic(), question.search(), question.stretch(), limit);
-    Optional<Spot> after = Spot.parse(question.cursor());
+  private static NewestFirstReader.Page<LetterView> page(
+      OffsetServices offsets, List<QueueId> queues, DeadLetterQuery query) {
+    DeadLetterFilter filter = query.filter();
+    int limit = MessageRequestChecks.limit(query.limit());
+    KeyedDeadLetters named =
+        KeyedDeadLetters.find(
+            offsets, queues.getFirst().topic(), query.search(), query.timeRange(), limit);
+    Optional<BrowseCursor> after = BrowseCursor.parse(query.cursor());
     List<LetterView> found = new ArrayList<>();
     if (after.isEmpty()) {
-      named.letters().stream().filter(filter).map(LetterView::of).forEach(found::add);
+      named.messages().stream().filter(filter).map(LetterView::of).forEach(found::add);
       if (found.size() == limit) {
-        return new NewestFirst.Page<>(found, limit, Optional.of(Spot.BEFORE_ALL));
+        return new NewestFirstReader.Page<>(found, limit, Optional.of(BrowseCursor.BEFORE_ALL));
       }
     }
-    NewestFirst.Page<LetterView> page =
-        new NewestFirst<>(
+    NewestFirstReader.Page<LetterView> page =
+        new NewestFirstReader<>(
                 offsets,
                 TimeSource.system(),
-                letter -> filter.test(letter) && !named.test(letter),
+                deadLetter -> filter.test(deadLetter) && !named.test(deadLetter),
                 LetterView::of)
-            .read(queues, question.stretch(), after, limit - found.size());
+            .read(queues, query.timeRange(), after, limit - found.size());
     found.addAll(page.found());
-    return new NewestFirst.Page<>(found, page.scanned(), page.next());
+    return new NewestFirstReader.Page<>(found, page.scanned(), page.next());
   }
 
   private static List<LetterView> resent(
@@ -212,63 +219,67 @@ record DeadLetterController(Doors doors) {
                     LetterView::queue,
                     Collectors.mapping(LetterView::offset, Collectors.toList())));
     Map<Integer, Map<Long, Resend>> resends = new HashMap<>();
-    offsets.forEach((queue, some) ->
-        resends.put(queue, desk.resends(new QueueId(TopicNames.deadLetterOf(group), queue), some)));
+    offsets.forEach((queue, queueOffsets) ->
+        resends.put(
+            queue, desk.resends(new QueueId(TopicNames.deadLetterOf(group), queue), queueOffsets)));
     return letters.stream()
         .map(it -> it.resent(resends.getOrDefault(it.queue(), Map.of()).get(it.offset())))
         .toList();
   }
 
-  /**
-   * The original topic and the reason, by which dead letters are grouped.
-   */
+  /** The original topic and the reason, by which dead letters are grouped. */
   private record CauseKey(String topic, @Nullable DeathReason reason) {}
 
-  /**
-   * The cause and the time of one dead letter.
-   */
-  private record Death(CauseKey cause, long atMs) {
+  /** The cause and the time of one dead letter. */
+  private record DeadLetterSample(CauseKey cause, long atMs) {
 
-    static Death of(Message letter) {
-      return new Death(
+    static DeadLetterSample of(Message deadLetter) {
+      return new DeadLetterSample(
           new CauseKey(
-              LetterFilter.origin(letter), DeathReason.of(letter.propertiesText()).orElse(null)),
-          letter.storeTimeMs());
+              DeadLetterFilter.origin(deadLetter),
+              DeathReason.of(deadLetter.propertiesText()).orElse(null)),
+          deadLetter.storeTimeMs());
     }
   }
 
   /**
    * Counts a group's dead letters by original topic and reason.
+   *
    * @param group the consumer group
    */
   @GetMapping("/{group}/reasons")
-  Causes reasons(@PathVariable String group, Question question) {
-    BrokerServices door = doors.current();
-    NewestFirst.Page<Death> page =
-        new NewestFirst<>(door.offsets(), TimeSource.system(), question.filter(), Death::of)
+  Causes reasons(@PathVariable String group, DeadLetterQuery query) {
+    BrokerServices broker = doors.current();
+    NewestFirstReader.Page<DeadLetterSample> page =
+        new NewestFirstReader<>(
+                broker.offsets(), TimeSource.system(), query.filter(), DeadLetterSample::of)
             .read(
-                LetterQueues.of(door, group),
-                question.stretch(),
-                Spot.parse(question.cursor()),
+                DeadLetterQueues.of(broker, group),
+                query.timeRange(),
+                BrowseCursor.parse(query.cursor()),
                 Integer.MAX_VALUE);
     List<Cause> causes =
-        page.found().stream().collect(Collectors.groupingBy(Death::cause)).entrySet().stream()
+        page.found().stream()
+            .collect(Collectors.groupingBy(DeadLetterSample::cause))
+            .entrySet()
+            .stream()
             .map(it -> cause(it.getKey(), it.getValue()))
             .sorted(Comparator.comparingLong(Cause::messages).reversed())
             .toList();
     return new Causes(
-        causes, page.scanned(), page.next().isEmpty(), page.next().map(Spot::text).orElse(null));
+        causes,
+        page.scanned(),
+        page.next().isEmpty(),
+        page.next().map(BrowseCursor::text).orElse(null));
   }
 
-  /**
-   * Summarizes dead letters, which must be ordered newest first.
-   */
-  private static Cause cause(CauseKey key, List<Death> deaths) {
+  /** Summarizes dead letters, which must be ordered newest first. */
+  private static Cause cause(CauseKey key, List<DeadLetterSample> deadLetterSamples) {
     return new Cause(
         key.topic(),
         key.reason(),
-        deaths.size(),
-        Instant.ofEpochMilli(deaths.getLast().atMs()),
-        Instant.ofEpochMilli(deaths.getFirst().atMs()));
+        deadLetterSamples.size(),
+        Instant.ofEpochMilli(deadLetterSamples.getLast().atMs()),
+        Instant.ofEpochMilli(deadLetterSamples.getFirst().atMs()));
   }
 }

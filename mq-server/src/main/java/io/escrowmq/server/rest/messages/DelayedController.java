@@ -1,8 +1,8 @@
 package io.escrowmq.server.rest.messages;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.escrowmq.server.rest.Doors;
-import io.escrowmq.server.rest.Needs;
+import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.security.Role;
 import java.time.Instant;
@@ -15,19 +15,18 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Messages that wait for their delivery time. */
 @RestController
-@Needs(Role.LOOK)
+@RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/delayed")
-record DelayedController(Doors doors) {
+record DelayedController(BrokerResolver doors) {
 
   /**
    * The filter for delayed messages.
+   *
    * @param topic absent for all topics except retry topics, whose messages wait for redelivery
    */
-  record Question(@Nullable String topic, @Nullable Integer limit, @Nullable String cursor) {}
+  record DelayedQuery(@Nullable String topic, @Nullable Integer limit, @Nullable String cursor) {}
 
-  /**
-   * A delayed message.
-   */
+  /** A delayed message. */
   record DelayedView(
       String topic, String uniqueId, List<String> keys, Instant heldAt, Instant dueAt) {
 
@@ -43,6 +42,7 @@ record DelayedController(Doors doors) {
 
   /**
    * A page of delayed messages, soonest first.
+   *
    * @param total the total number of delayed messages
    * @param scanned the number of messages that were scanned for this response
    * @param complete false if there are more; continue with {@code nextCursor}
@@ -55,20 +55,18 @@ record DelayedController(Doors doors) {
       boolean complete,
       @Nullable String nextCursor) {}
 
-  /**
-   * Lists the messages that wait for their delivery time, soonest first.
-   */
+  /** Lists the messages that wait for their delivery time, soonest first. */
   @GetMapping
-  Delayed list(Question question) {
+  Delayed list(DelayedQuery query) {
     MessageDesk.DelayedPage page =
         doors
             .current()
             .operations()
             .messageDesk()
             .delayed(
-                Optional.ofNullable(question.topic()).filter(it -> !it.isBlank()),
-                Optional.ofNullable(question.cursor()).filter(it -> !it.isBlank()),
-                Refusals.limit(question.limit()));
+                Optional.ofNullable(query.topic()).filter(it -> !it.isBlank()),
+                Optional.ofNullable(query.cursor()).filter(it -> !it.isBlank()),
+                MessageRequestChecks.limit(query.limit()));
     return new Delayed(
         page.total(),
         page.messages().stream().map(DelayedView::of).toList(),

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A dead letter.
+ *
  * @param topic the original topic
  * @param attempts the number of the group's failed attempts
  * @param reason absent if the server does not know the reason
@@ -33,19 +34,19 @@ record LetterView(
     @Nullable Instant resentAt,
     @Nullable String resentBy) {
 
-  static LetterView of(Message letter) {
+  static LetterView of(Message message) {
     return new LetterView(
-        letter.queue(),
-        letter.queueOffset(),
-        LetterFilter.origin(letter),
-        letter.uniqueKey().orElse(""),
-        letter.keys(),
-        letter.tags().orElse(""),
-        Instant.ofEpochMilli(letter.storeTimeMs()),
-        letter.reconsumeTimes(),
-        DeathReason.of(letter.propertiesText()).orElse(null),
-        letter.bodyLength(),
-        BodyPreview.of(letter, BodyPreview.IN_LISTS),
+        message.queue(),
+        message.queueOffset(),
+        DeadLetterFilter.origin(message),
+        message.uniqueKey().orElse(""),
+        message.keys(),
+        message.tags().orElse(""),
+        Instant.ofEpochMilli(message.storeTimeMs()),
+        message.reconsumeTimes(),
+        DeathReason.of(message.propertiesText()).orElse(null),
+        message.bodyLength(),
+        BodyPreview.of(message, BodyPreview.LIST_PREVIEW_BYTES),
         null,
         null);
   }

@@ -1,8 +1,8 @@
 package io.escrowmq.server.rest.messages;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.escrowmq.server.rest.Doors;
-import io.escrowmq.server.rest.Needs;
+import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.letters.MessageDesk.Course;
@@ -24,15 +24,13 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Shows the history of a message: in its transaction, in the store, and in each group.
- */
+/** Shows the history of a message: in its transaction, in the store, and in each group. */
 @RestController
-@Needs(Role.LOOK)
+@RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/messages/{topic}/{queue}/{offset}/life")
-record LifeController(Doors doors) {
+record LifeController(BrokerResolver doors) {
 
-  private static final int MOST_TRANSACTIONS = 20;
+  private static final int MAX_TRANSACTIONS = 20;
 
   private static final List<String> DELAYS =
       List.of(
@@ -41,20 +39,14 @@ record LifeController(Doors doors) {
           MessageProperties.DELAY_MS,
           MessageProperties.DELIVER_AT_MS);
 
-  /**
-   * The kind of a step.
-   */
+  /** The kind of a step. */
   enum What {
-    /**
-     * The half message of a transaction arrived.
-     */
+    /** The half message of a transaction arrived. */
     HELD,
     /** The message became visible. */
     STORED,
     GIVEN_BACK,
-    /**
-     * A retry became due, or will become due.
-     */
+    /** A retry became due, or will become due. */
     DUE,
     DEAD,
     RESENT
@@ -62,6 +54,7 @@ record LifeController(Doors doors) {
 
   /**
    * A past or scheduled event of a message.
+   *
    * @param group absent for events that concern all groups
    * @param attempt the number of the group's failed attempts at that time; absent if not applicable
    */
@@ -75,26 +68,26 @@ record LifeController(Doors doors) {
 
   /**
    * The state of the message in one group.
+   *
    * @param attempts the number of the group's failed attempts
    */
   record GroupStanding(String group, MessageDesk.State state, int attempts) {}
 
-  /**
-   * The known history of a message, oldest step first.
-   */
+  /** The known history of a message, oldest step first. */
   record Life(List<StepView> steps, List<GroupStanding> groups) {}
 
   /**
    * Returns the history of a message and its state in each group.
+   *
    * @param topic the message's topic
    * @param queue the number of the message's queue
    * @param offset the message's offset in the queue
    */
   @GetMapping
   Life life(@PathVariable String topic, @PathVariable int queue, @PathVariable long offset) {
-    BrokerServices door = doors.current();
-    Message message = TopicBrowser.existing(door.offsets(), topic, queue, offset);
-    List<Course> courses = door.operations().messageDesk().courses(message);
+    BrokerServices broker = doors.current();
+    Message message = TopicBrowser.existing(broker.offsets(), topic, queue, offset);
+    List<Course> courses = broker.operations().messageDesk().courses(message);
     List<StepView> steps = new ArrayList<>();
     addBeginning(message, steps);
     for (Course course : courses) {
@@ -156,7 +149,7 @@ record LifeController(Doors doors) {
             Optional.of(message.topic()),
             key,
             0,
-            MOST_TRANSACTIONS,
+            MAX_TRANSACTIONS,
             Optional.empty());
     return doors.current().operations().transactionDesk().list(query).entries().stream()
         .filter(it ->

@@ -2,10 +2,10 @@ package io.escrowmq.server.rest.messages;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.server.rest.ApiException;
-import io.escrowmq.server.rest.Doors;
-import io.escrowmq.server.rest.Moments;
-import io.escrowmq.server.rest.Needs;
-import io.escrowmq.server.rest.NotFound;
+import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.NotFoundErrors;
+import io.escrowmq.server.rest.RequiresRole;
+import io.escrowmq.server.rest.TimeParameters;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
@@ -24,13 +24,11 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Finds visible messages: the newest ones, those with a key or id, or the one at an offset.
- */
+/** Finds visible messages: the newest ones, those with a key or id, or the one at an offset. */
 @RestController
-@Needs(Role.LOOK)
+@RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/messages")
-record MessageController(Doors doors) {
+record MessageController(BrokerResolver doors) {
 
   private static final int MAX_LIMIT = 500;
 
@@ -42,8 +40,10 @@ record MessageController(Doors doors) {
 
   /**
    * A page of messages.
+   *
    * @param complete false if there are more; continue with {@code nextCursor}
-   * @param scanned the number of messages that were scanned for this response; only with {@code search}
+   * @param scanned the number of messages that were scanned for this response; only with {@code
+   *     search}
    * @param backTo the store time of the oldest scanned message; only with {@code search}
    */
   record Messages(
@@ -60,16 +60,20 @@ record MessageController(Doors doors) {
 
   /**
    * The query for messages.
+   *
    * @param topic the topic to search
    * @param key one of a message's keys
    * @param id a unique id or an offset message id
    * @param queue without key and id, the queue to read; all queues if absent
-   * @param offset with a queue, the offset from which to read in queue order; if absent, messages are listed newest first
+   * @param offset with a queue, the offset from which to read in queue order; if absent, messages
+   *     are listed newest first
    * @param from the earliest store time, in ISO-8601 or milliseconds since the epoch
    * @param to the latest store time
-   * @param search a case-insensitive substring of the unique id, the keys, the tag, a property written as {@code name=value}, or the first 64 KiB of the uncompressed body. Results are newest first, and a page may be empty without being the last
+   * @param search a case-insensitive substring of the unique id, the keys, the tag, a property
+   *     written as {@code name=value}, or the first 64 KiB of the uncompressed body. Results are
+   *     newest first, and a page may be empty without being the last
    */
-  record Question(
+  record MessageQuery(
       @Nullable String topic,
       @Nullable String key,
       @Nullable String id,
@@ -82,37 +86,40 @@ record MessageController(Doors doors) {
       @Nullable String search) {}
 
   /**
-   * Finds visible messages by key, by unique id, or by the position in an offset message id. Without these parameters, lists the newest messages of a topic, or those from an offset on.
+   * Finds visible messages by key, by unique id, or by the position in an offset message id.
+   * Without these parameters, lists the newest messages of a topic, or those from an offset on.
    */
   @GetMapping
-  Messages find(Question question) {
-    if (question.key() != null && question.id() != null) {
+  Messages find(MessageQuery request) {
+    if (request.key() != null && request.id() != null) {
       throw invalid("'key' and 'id' exclude each other");
     }
-    if (question.search() != null && (question.key() != null || question.id() != null)) {
+    if (request.search() != null && (request.key() != null || request.id() != null)) {
       throw invalid(
-          "'search' scans messages, while 'key' and 'id' look them up: use only one of the" + " three");
+          "'search' scans messages, while 'key' and 'id' look them up: use only one of the"
+              + " three");
     }
-    if (question.id() != null) {
-      Optional<Message> message = byId(question.id(), question.topic());
+    if (request.id() != null) {
+      Optional<Message> message = byId(request.id(), request.topic());
       return new Messages(
           List.of(
-              MessageView.whole(
-                  message.orElseThrow(() -> NotFound.message("the id " + question.id())))),
+              MessageView.withBody(
+                  message.orElseThrow(() -> NotFoundErrors.message("the id " + request.id())))),
           true,
           null);
     }
-    if (question.key() != null) {
-      return byKey(question);
+    if (request.key() != null) {
+      return byKey(request);
     }
-    if (question.topic() == null) {
+    if (request.topic() == null) {
       throw invalid("The request needs a 'topic' or an 'id'");
     }
-    return new TopicBrowser(doors.current()).browse(question.topic(), question);
+    return new TopicBrowser(doors.current()).browse(request.topic(), request);
   }
 
   /**
    * Returns a message with a preview of its body.
+   *
    * @param topic the message's topic
    * @param queue the number of the message's queue
    * @param offset the message's offset in the queue
@@ -120,22 +127,22 @@ record MessageController(Doors doors) {
   @GetMapping("/{topic}/{queue}/{offset}")
   MessageView show(@PathVariable String topic, @PathVariable int queue, @PathVariable long offset) {
     Message found = TopicBrowser.existing(doors.current().offsets(), topic, queue, offset);
-    return MessageView.alone(found);
+    return MessageView.detailed(found);
   }
 
-  private Messages byKey(Question question) {
-    String topic = question.topic();
+  private Messages byKey(MessageQuery request) {
+    String topic = request.topic();
     if (topic == null) {
       throw invalid("A search by key needs 'topic'");
     }
-    MessageIndex.Answer answer = doors.current().offsets().find(query(topic, question));
+    MessageIndex.Answer answer = doors.current().offsets().find(query(topic, request));
     String next =
         answer
             .continuation()
             .map(bytes -> Base64.getUrlEncoder().encodeToString(bytes.toArray()))
             .orElse(null);
     return new Messages(
-        answer.messages().stream().map(MessageView::whole).toList(), next == null, next);
+        answer.messages().stream().map(MessageView::withBody).toList(), next == null, next);
   }
 
   private Optional<Message> byId(String id, @Nullable String topic) {
@@ -158,19 +165,19 @@ record MessageController(Doors doors) {
     return doors.current().offsets().find(query).messages().stream().findFirst();
   }
 
-  private static MessageIndex.Query query(String topic, Question question) {
-    int limit = question.limit() == null ? 32 : question.limit();
+  private static MessageIndex.Query query(String topic, MessageQuery request) {
+    int limit = request.limit() == null ? 32 : request.limit();
     if (limit < 1 || limit > MAX_LIMIT) {
       throw invalid("'limit' is 1 to " + MAX_LIMIT + ", not " + limit);
     }
     return new MessageIndex.Query(
         topic,
         MessageIndex.Field.KEY,
-        Objects.requireNonNullElse(question.key(), ""),
-        Moments.ms("from", question.from(), 0),
-        Moments.ms("to", question.to(), Long.MAX_VALUE),
+        Objects.requireNonNullElse(request.key(), ""),
+        TimeParameters.ms("from", request.from(), 0),
+        TimeParameters.ms("to", request.to(), Long.MAX_VALUE),
         limit,
-        Optional.ofNullable(question.cursor()).map(MessageController::cursor));
+        Optional.ofNullable(request.cursor()).map(MessageController::cursor));
   }
 
   private static Bytes cursor(String text) {
@@ -182,7 +189,8 @@ record MessageController(Doors doors) {
   }
 
   /**
-   * Returns the position in an offset message id, which is the id that the broker assigns in Apache RocketMQ.
+   * Returns the position in an offset message id, which is the id that the broker assigns in Apache
+   * RocketMQ.
    */
   private static OptionalLong position(String id) {
     return OFFSET_MESSAGE_ID.matcher(id).matches()

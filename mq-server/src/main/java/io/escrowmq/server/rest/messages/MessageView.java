@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message.
+ *
  * @param uniqueId the id that the producer assigned; empty if there is none
  * @param orderingKey absent if the message has none
  * @param reconsumeTimes the number of failed attempts before this copy of the message was stored
  * @param properties absent in lists
  * @param bodyBytes the length of the body
  * @param bodyEncoding {@code utf-8} or {@code base64}; absent without {@code body}
- * @param body the whole body as text, or in Base64 if it is compressed or not UTF-8; only for a message that was found by key or id
+ * @param body the whole body as text, or in Base64 if it is compressed or not UTF-8; only for a
+ *     message that was found by key or id
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record MessageView(
@@ -45,24 +47,18 @@ record MessageView(
     @Nullable String body,
     BodyPreview preview) {
 
-  /**
-   * Returns the short form for lists, with enough of the body to tell messages apart.
-   */
+  /** Returns the short form for lists, with enough of the body to tell messages apart. */
   static MessageView inList(Message message) {
-    return of(message, null, null, null, BodyPreview.IN_LISTS);
+    return of(message, null, null, null, BodyPreview.LIST_PREVIEW_BYTES);
   }
 
-  /**
-   * Returns the detailed form, with the properties and a longer preview of the body.
-   */
-  static MessageView alone(Message message) {
-    return of(message, properties(message), null, null, BodyPreview.ALONE);
+  /** Returns the detailed form, with the properties and a longer preview of the body. */
+  static MessageView detailed(Message message) {
+    return of(message, properties(message), null, null, BodyPreview.SINGLE_PREVIEW_BYTES);
   }
 
-  /**
-   * Returns the form with the properties and the whole body.
-   */
-  static MessageView whole(Message message) {
+  /** Returns the form with the properties and the whole body. */
+  static MessageView withBody(Message message) {
     boolean compressed = (message.systemFlag() & MessageFormat.FLAG_COMPRESSED) != 0;
     String text = compressed ? null : utf8(message.body());
     return of(
@@ -70,7 +66,7 @@ record MessageView(
         properties(message),
         text == null ? "base64" : "utf-8",
         text == null ? base64(message.body()) : text,
-        BodyPreview.IN_LISTS);
+        BodyPreview.LIST_PREVIEW_BYTES);
   }
 
   private static Map<String, String> properties(Message message) {

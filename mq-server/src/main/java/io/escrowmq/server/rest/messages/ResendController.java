@@ -3,9 +3,9 @@ package io.escrowmq.server.rest.messages;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.server.rest.ApiException;
-import io.escrowmq.server.rest.Doors;
-import io.escrowmq.server.rest.Needs;
-import io.escrowmq.server.rest.NotFound;
+import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.NotFoundErrors;
+import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
@@ -33,29 +33,24 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Resends dead letters: either specified ones, or all that match a filter.
- */
+/** Resends dead letters: either specified ones, or all that match a filter. */
 @RestController
-@Needs(Role.OPERATE)
+@RequiresRole(Role.OPERATE)
 @RequestMapping("/api/v1/dead-letters/{group}/resends")
-record ResendController(Doors doors, RestCaller caller) {
+record ResendController(BrokerResolver doors, RestCaller caller) {
 
   private static final Logger LOG = LoggerFactory.getLogger(ResendController.class);
 
   /**
-   * Keeps a request short. To resend more dead letters, the client repeats the request with the cursor.
+   * Keeps a request short. To resend more dead letters, the client repeats the request with the
+   * cursor.
    */
-  static final int MOST_IN_ONE_REQUEST = 10_000;
+  static final int MAX_PER_REQUEST = 10_000;
 
-  /**
-   * The queue and offset of a dead letter.
-   */
+  /** The queue and offset of a dead letter. */
   record Place(@Nullable Integer queue, @Nullable Long offset) {}
 
-  /**
-   * The filter for the group's dead letters, as in the list of dead letters.
-   */
+  /** The filter for the group's dead letters, as in the list of dead letters. */
   record All(
       @Nullable String topic,
       @Nullable String search,
@@ -64,10 +59,12 @@ record ResendController(Doors doors, RestCaller caller) {
 
   /**
    * A request to resend dead letters, with either {@code messages} or {@code all}.
+   *
    * @param messages the queues and offsets of up to 1000 dead letters
    * @param all a filter, as in the list of dead letters
    * @param preview true to report the effect without changing anything
-   * @param expected the number of dead letters that the caller saw; if there are more, nothing is resent
+   * @param expected the number of dead letters that the caller saw; if there are more, nothing is
+   *     resent
    * @param again true to include dead letters that were already resent
    * @param reason the reason, which is kept with the dead letters
    * @param cursor the cursor from the previous response, to continue with {@code all}
@@ -92,10 +89,12 @@ record ResendController(Doors doors, RestCaller caller) {
 
   /**
    * The result of a resend or of its preview.
+   *
    * @param count the number of dead letters that were, or would be, resent
    * @param to the recipients: only the group, or every group of the original topics
    * @param groups in a preview, the other groups that also receive the messages
-   * @param resentBefore the number of dead letters that were skipped because they were already resent
+   * @param resentBefore the number of dead letters that were skipped because they were already
+   *     resent
    * @param complete false if there are more; continue with {@code nextCursor}
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -109,29 +108,31 @@ record ResendController(Doors doors, RestCaller caller) {
       @Nullable String nextCursor) {}
 
   /**
-   * Resends the specified dead letters, or all that match a filter. Each message gets the full number of attempts again.
+   * Resends the specified dead letters, or all that match a filter. Each message gets the full
+   * number of attempts again.
+   *
    * @param group the consumer group
    */
   @PostMapping
-  Result resend(@PathVariable String group, @RequestBody Wish wish) {
-    BrokerServices door = doors.current();
+  Result resend(@PathVariable String group, @RequestBody Wish body) {
+    BrokerServices broker = doors.current();
     Request request =
         new Request(
-            door,
-            door.operations().messageDesk().deadLetters(),
+            broker,
+            broker.operations().messageDesk().deadLetters(),
             group,
-            LetterQueues.of(door, group),
-            wish);
-    caller.because(wish.reason());
-    List<Place> places = wish.messages();
-    All all = wish.all();
+            DeadLetterQueues.of(broker, group),
+            body);
+    caller.recordReason(body.reason());
+    List<Place> places = body.messages();
+    All all = body.all();
     Result result;
     if (places != null && all == null) {
-      result = named(request, places);
+      result = resendSpecified(request, places);
     } else if (all != null && places == null) {
       result = all(request, all);
     } else {
-      throw Refusals.invalid("Exactly one of 'messages' and 'all' is needed");
+      throw MessageRequestChecks.invalid("Exactly one of 'messages' and 'all' is needed");
     }
     if (result.applied() && result.count() > 0) {
       LOG.info(
@@ -144,25 +145,21 @@ record ResendController(Doors doors, RestCaller caller) {
     return result;
   }
 
-  /**
-   * A request with the broker, the group and the queues to which it applies.
-   */
+  /** A request with the broker, the group and the queues to which it applies. */
   private record Request(
-      BrokerServices door, DeadLetterDesk desk, String group, List<QueueId> queues, Wish wish) {
+      BrokerServices broker, DeadLetterDesk desk, String group, List<QueueId> queues, Wish body) {
 
     Target target() {
       return desk.target(group);
     }
 
-    /**
-     * Returns the offsets of the dead letters that were already resent.
-     */
+    /** Returns the offsets of the dead letters that were already resent. */
     Set<Long> resent(QueueId queue, List<Long> offsets) {
       return desk.resends(queue, offsets).keySet();
     }
   }
 
-  private Result named(Request request, List<Place> places) {
+  private Result resendSpecified(Request request, List<Place> places) {
     List<Letter> letters = letters(request, places);
     Map<Integer, List<Long>> offsets =
         letters.stream()
@@ -174,16 +171,16 @@ record ResendController(Doors doors, RestCaller caller) {
             .mapToLong(
                 it -> request.resent(request.queues().get(it.getKey()), it.getValue()).size())
             .sum();
-    boolean again = request.wish().includesResent();
+    boolean again = request.body().includesResent();
     long count = again ? letters.size() : letters.size() - before;
-    checkExpected(request.wish(), count);
-    if (request.wish().isPreview()) {
+    checkExpected(request.body(), count);
+    if (request.body().isPreview()) {
       SortedSet<String> topics = new TreeSet<>();
       letters.forEach(it ->
           topics.add(
-              LetterFilter.origin(
+              DeadLetterFilter.origin(
                   TopicBrowser.existing(
-                      request.door().offsets(),
+                      request.broker().offsets(),
                       TopicNames.deadLetterOf(request.group()),
                       it.queue(),
                       it.offset()))));
@@ -200,24 +197,25 @@ record ResendController(Doors doors, RestCaller caller) {
   }
 
   private static List<Letter> letters(Request request, List<Place> places) {
-    if (places.isEmpty() || places.size() > DeadLetterDesk.MOST_LETTERS) {
-      int most = DeadLetterDesk.MOST_LETTERS;
-      throw Refusals.invalid("'messages' names 1 to " + most + " dead letters, not " + places.size());
+    if (places.isEmpty() || places.size() > DeadLetterDesk.MAX_LETTERS) {
+      int max = DeadLetterDesk.MAX_LETTERS;
+      throw MessageRequestChecks.invalid(
+          "'messages' names 1 to " + max + " dead letters, not " + places.size());
     }
     Set<Letter> letters = new LinkedHashSet<>();
     for (Place place : places) {
       if (place == null || place.queue() == null || place.offset() == null) {
-        throw Refusals.invalid("Each of 'messages' needs 'queue' and 'offset'");
+        throw MessageRequestChecks.invalid("Each of 'messages' needs 'queue' and 'offset'");
       }
       int queue = place.queue();
       long offset = place.offset();
-      Refusals.checkPlace(queue, offset);
+      MessageRequestChecks.checkQueueAndOffset(queue, offset);
       QueueBounds bounds =
           queue < request.queues().size()
-              ? request.door().offsets().bounds(request.queues().get(queue))
+              ? request.broker().offsets().bounds(request.queues().get(queue))
               : QueueBounds.EMPTY;
       if (offset < bounds.min() || offset >= bounds.max()) {
-        throw NotFound.message(
+        throw NotFoundErrors.message(
             "offset %s in queue %s of the dead letters of %s"
                 .formatted(offset, queue, request.group()));
       }
@@ -227,86 +225,88 @@ record ResendController(Doors doors, RestCaller caller) {
   }
 
   private Result all(Request request, All all) {
-    Wish wish = request.wish();
-    ResendPlace begin =
-        wish.cursor() == null
-            ? ResendPlace.first(request.door().offsets(), request.queues())
-            : ResendPlace.parse(wish.cursor(), request.queues().size());
+    Wish body = request.body();
+    ResendCursor begin =
+        body.cursor() == null
+            ? ResendCursor.first(request.broker().offsets(), request.queues())
+            : ResendCursor.parse(body.cursor(), request.queues().size());
     // A cursor limits the request to the dead letters of the first request, so their number cannot
     // have grown.
-    if (wish.isPreview() || (wish.expected() != null && wish.cursor() == null)) {
-      boolean namesGroups = wish.isPreview() && request.target() == Target.TOPIC;
+    if (body.isPreview() || (body.expected() != null && body.cursor() == null)) {
+      boolean namesGroups = body.isPreview() && request.target() == Target.TOPIC;
       boolean reads = namesGroups || caller.isDeniedTopics();
-      Count count = count(request, walk(request, all, reads, begin));
-      checkExpected(wish, count.letters());
-      if (wish.isPreview()) {
+      Count count = count(request, scanner(request, all, reads, begin));
+      checkExpected(body, count.letters());
+      if (body.isPreview()) {
         return preview(request, count.letters(), count.before(), count.topics());
       }
     }
     // Dead letters that the caller may not see are skipped, which requires reading them.
-    return sendAll(request, walk(request, all, caller.isDeniedTopics(), begin));
+    return sendAll(request, scanner(request, all, caller.isDeniedTopics(), begin));
   }
 
-  private static LetterWalk walk(Request request, All all, boolean reads, ResendPlace begin) {
-    return new LetterWalk(
-        request.door().offsets(),
+  private static DeadLetterScanner scanner(
+      Request request, All all, boolean reads, ResendCursor begin) {
+    return new DeadLetterScanner(
+        request.broker().offsets(),
         request.queues(),
-        new LetterFilter(all.topic(), all.search()),
-        Stretch.of(all.from(), all.to()),
+        new DeadLetterFilter(all.topic(), all.search()),
+        TimeRange.of(all.from(), all.to()),
         reads,
         begin);
   }
 
   private record Count(long letters, long before, SortedSet<String> topics) {}
 
-  private static Count count(Request request, LetterWalk walk) {
+  private static Count count(Request request, DeadLetterScanner scanner) {
     long letters = 0;
     long before = 0;
     SortedSet<String> topics = new TreeSet<>();
-    Optional<LetterWalk.Some> some = walk.next();
-    while (some.isPresent()) {
-      List<Long> offsets = some.get().offsets();
+    Optional<DeadLetterScanner.ScanBatch> batch = scanner.next();
+    while (batch.isPresent()) {
+      List<Long> offsets = batch.get().offsets();
       letters += offsets.size();
-      if (!request.wish().includesResent()) {
-        before += request.resent(some.get().queue(), offsets).size();
+      if (!request.body().includesResent()) {
+        before += request.resent(batch.get().queue(), offsets).size();
       }
-      topics.addAll(some.get().topics());
-      some = walk.next();
+      topics.addAll(batch.get().topics());
+      batch = scanner.next();
     }
     return new Count(letters - before, before, topics);
   }
 
-  private Result sendAll(Request request, LetterWalk walk) {
+  private Result sendAll(Request request, DeadLetterScanner scanner) {
     long sent = 0;
     long before = 0;
-    Optional<LetterWalk.Some> some = walk.next();
-    while (some.isPresent()) {
+    Optional<DeadLetterScanner.ScanBatch> batch = scanner.next();
+    while (batch.isPresent()) {
       List<Letter> letters = new ArrayList<>();
-      for (long offset : some.get().offsets()) {
-        letters.add(new Letter(some.get().queue().queue(), offset));
+      for (long offset : batch.get().offsets()) {
+        letters.add(new Letter(batch.get().queue().queue(), offset));
       }
       if (!letters.isEmpty()) {
         DeadLetterDesk.Outcome outcome = request.desk().resend(order(request, letters));
         sent += outcome.sent();
         before += outcome.before();
       }
-      if (sent >= MOST_IN_ONE_REQUEST) {
-        String next = walk.place().text();
+      if (sent >= MAX_PER_REQUEST) {
+        String next = scanner.position().text();
         return new Result(true, sent, request.target(), null, before, false, next);
       }
-      some = walk.next();
+      batch = scanner.next();
     }
     return new Result(true, sent, request.target(), null, before, true, null);
   }
 
   private Order order(Request request, List<Letter> letters) {
-    String reason = request.wish().reason() == null ? "" : request.wish().reason();
+    String reason = request.body().reason() == null ? "" : request.body().reason();
     return new Order(
-        request.group(), letters, request.wish().includesResent(), caller.identity(), reason);
+        request.group(), letters, request.body().includesResent(), caller.identity(), reason);
   }
 
   /**
-   * Returns the preview, with the other groups that receive the messages if they are resent to their original topics.
+   * Returns the preview, with the other groups that receive the messages if they are resent to
+   * their original topics.
    */
   private static Result preview(
       Request request, long count, long before, SortedSet<String> topics) {
@@ -315,18 +315,22 @@ record ResendController(Doors doors, RestCaller caller) {
     if (target == Target.TOPIC) {
       groups = new TreeSet<>();
       for (String topic : topics) {
-        groups.addAll(request.door().operations().groups().consuming(topic));
+        groups.addAll(request.broker().operations().groups().consuming(topic));
       }
       groups.remove(request.group());
     }
     return new Result(false, count, target, groups, before, true, null);
   }
 
-  private static void checkExpected(Wish wish, long count) {
-    if (wish.expected() != null && count > wish.expected()) {
+  private static void checkExpected(Wish body, long count) {
+    if (body.expected() != null && count > body.expected()) {
       throw ApiException.conflict(
           "MORE_THAN_EXPECTED",
-          "There are " + count + " dead letters by now, not " + wish.expected() + "; nothing was sent",
+          "There are "
+              + count
+              + " dead letters by now, not "
+              + body.expected()
+              + "; nothing was sent",
           "Run the preview again, and send the new number.");
     }
   }

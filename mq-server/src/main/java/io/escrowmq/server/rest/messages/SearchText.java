@@ -9,30 +9,22 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A case-insensitive search text for messages.
- */
+/** A case-insensitive search text for messages. */
 record SearchText(String text) {
 
-  /**
-   * Only this many bytes at the beginning of a body are searched.
-   */
-  static final int MOST_BYTES = 64 * 1024;
+  /** Only this many bytes at the beginning of a body are searched. */
+  static final int MAX_BODY_BYTES = 64 * 1024;
 
   SearchText {
     text = text.toLowerCase(Locale.ROOT);
   }
 
-  /**
-   * Returns empty if the text is null or blank.
-   */
+  /** Returns empty if the text is null or blank. */
   static Optional<SearchText> of(@Nullable String text) {
     return text == null || text.isBlank() ? Optional.empty() : Optional.of(new SearchText(text));
   }
 
-  /**
-   * Whether the text occurs in the unique id, the keys, the tag or the body.
-   */
+  /** Whether the text occurs in the unique id, the keys, the tag or the body. */
   boolean isInKeysOrBody(Message message) {
     String properties = message.propertiesText();
     return isIn(MessageProperties.find(properties, MessageProperties.UNIQUE_KEY))
@@ -41,9 +33,7 @@ record SearchText(String text) {
         || isInBody(message);
   }
 
-  /**
-   * Whether the text occurs in {@code name=value} of a property that the application set.
-   */
+  /** Whether the text occurs in {@code name=value} of a property that the application set. */
   boolean isInProperties(Message message) {
     String all = message.propertiesText();
     return isIn(all.replace(MessageProperties.NAME_END, '='))
@@ -53,7 +43,7 @@ record SearchText(String text) {
   }
 
   private boolean isInBody(Message message) {
-    PlainBody body = PlainBody.of(message, MOST_BYTES);
+    PlainBody body = PlainBody.of(message, MAX_BODY_BYTES);
     return body.packed().isEmpty()
         && isIn(StandardCharsets.UTF_8.decode(body.bytes().duplicate()).toString());
   }

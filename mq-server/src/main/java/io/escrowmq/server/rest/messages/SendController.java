@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.http.api.SentProperties;
-import io.escrowmq.server.rest.Doors;
-import io.escrowmq.server.rest.Moments;
-import io.escrowmq.server.rest.Needs;
-import io.escrowmq.server.rest.NotFound;
+import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.NotFoundErrors;
+import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.server.rest.TimeParameters;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.SendReceipt;
@@ -28,21 +28,18 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Sends a message manually, for example to test a consumer.
- */
+/** Sends a message manually, for example to test a consumer. */
 @RestController
-@Needs(Role.OPERATE)
+@RequiresRole(Role.OPERATE)
 @RequestMapping("/api/v1/messages")
-record SendController(Doors doors, RestCaller caller) {
+record SendController(BrokerResolver doors, RestCaller caller) {
 
-  /**
-   * The producer group that marks a message as sent by an operator.
-   */
+  /** The producer group that marks a message as sent by an operator. */
   private static final String PRODUCER_GROUP = "EMQ_OPERATOR";
 
   /**
    * A message to send.
+   *
    * @param topic the destination topic
    * @param tag the tag, by which consumers can filter
    * @param keys the keys, by which the message can be found
@@ -60,41 +57,40 @@ record SendController(Doors doors, RestCaller caller) {
 
   /**
    * An accepted message.
+   *
    * @param offset absent if the message is delayed
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Sent(String topic, int queue, @Nullable Long offset, String uniqueId) {}
 
-  /**
-   * Sends a message, for example to test a consumer. The topic must exist.
-   */
+  /** Sends a message, for example to test a consumer. The topic must exist. */
   @PostMapping
   @ResponseStatus(HttpStatus.CREATED)
-  Sent send(@RequestBody Wish wish) {
-    String topic = wish.topic();
-    if (topic == null || topic.isBlank() || wish.body() == null) {
-      throw Refusals.invalid("A message needs a 'topic' and a 'body'");
+  Sent send(@RequestBody Wish input) {
+    String topic = input.topic();
+    if (topic == null || topic.isBlank() || input.body() == null) {
+      throw MessageRequestChecks.invalid("A message needs a 'topic' and a 'body'");
     }
-    if (wish.keys() != null && wish.keys().contains(null)) {
-      throw Refusals.invalid("One of the 'keys' is null");
+    if (input.keys() != null && input.keys().contains(null)) {
+      throw MessageRequestChecks.invalid("One of the 'keys' is null");
     }
-    BrokerServices door = doors.current();
-    if (door.topics().configured(topic).isEmpty()) {
-      throw NotFound.topic(topic);
+    BrokerServices broker = doors.current();
+    if (broker.topics().configured(topic).isEmpty()) {
+      throw NotFoundErrors.topic(topic);
     }
-    SendReceipt receipt = receipt(door, request(message(topic, wish.body(), wish)));
+    SendReceipt receipt = receipt(broker, request(message(topic, input.body(), input)));
     boolean visible = receipt.recallHandle().isEmpty();
     return new Sent(
         topic, receipt.queue(), visible ? receipt.queueOffset() : null, receipt.uniqueKey());
   }
 
-  private static PlainMessage message(String topic, String body, Wish wish) {
+  private static PlainMessage message(String topic, String body, Wish input) {
     PlainMessage message =
         PlainMessage.of(topic, body.getBytes(UTF_8))
-            .withTag(wish.tag() == null ? "" : wish.tag().strip())
-            .withKeys(wish.keys() == null ? List.of() : wish.keys())
-            .withDeliverAtMs(Moments.ms("deliverAt", wish.deliverAt(), 0));
-    return SentProperties.in(message, wish.properties());
+            .withTag(input.tag() == null ? "" : input.tag().strip())
+            .withKeys(input.keys() == null ? List.of() : input.keys())
+            .withDeliverAtMs(TimeParameters.ms("deliverAt", input.deliverAt(), 0));
+    return SentProperties.applyTo(message, input.properties());
   }
 
   private SendRequest request(PlainMessage message) {
@@ -105,9 +101,9 @@ record SendController(Doors doors, RestCaller caller) {
         TimeSource.system().nowMs());
   }
 
-  private static SendReceipt receipt(BrokerServices door, SendRequest request) {
+  private static SendReceipt receipt(BrokerServices broker, SendRequest request) {
     try {
-      return door.sending().sendByHand(request).toCompletableFuture().join();
+      return broker.sending().sendByHand(request).toCompletableFuture().join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof BrokerException refused) {
         throw refused;

@@ -2,11 +2,11 @@ package io.escrowmq.server.rest.sagas;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.server.rest.ApiException;
-import io.escrowmq.server.rest.DecisionByHand;
-import io.escrowmq.server.rest.Doors;
+import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.ManualDecision;
 import io.escrowmq.server.rest.MergeFunction;
 import io.escrowmq.server.rest.MergedBy;
-import io.escrowmq.server.rest.Needs;
+import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
@@ -28,21 +28,22 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Shows sagas and applies operators' actions to them.
- */
+/** Shows sagas and applies operators' actions to them. */
 @RestController
-@Needs(Role.LOOK)
+@RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/sagas")
-record SagaController(Doors doors, RestCaller caller) {
+record SagaController(BrokerResolver doors, RestCaller caller) {
   private static final int DEFAULT_LIMIT = 100;
 
   /**
    * The filter for sagas.
-   * @param status {@code parked}, {@code failing}, {@code turning-back}, {@code running}, {@code complete} or {@code undone}, or several separated by commas; if absent, open sagas, or all statuses if a key is given
+   *
+   * @param status {@code parked}, {@code failing}, {@code turning-back}, {@code running}, {@code
+   *     complete} or {@code undone}, or several separated by commas; if absent, open sagas, or all
+   *     statuses if a key is given
    * @param saga the saga's name
    */
-  record Question(
+  record SagaQuery(
       @Nullable String status,
       @Nullable String saga,
       @Nullable String key,
@@ -51,12 +52,14 @@ record SagaController(Doors doors, RestCaller caller) {
 
   /**
    * A page of sagas.
+   *
    * @param complete false if there may be more; continue with {@code nextCursor}
    */
   record Found(List<SagaView> sagas, boolean complete, @Nullable String nextCursor) {}
 
   /**
    * The operator and the reason of an action.
+   *
    * @param reason the reason, which is kept in the audit record
    * @param operator the operator, as name@host, if the server does not authenticate users
    */
@@ -64,6 +67,7 @@ record SagaController(Doors doors, RestCaller caller) {
 
   /**
    * A manual reply for a step.
+   *
    * @param outcome {@code done}, {@code refused}, {@code undone} or {@code confirmed}
    * @param answer for {@code done}, the reply that the step would have sent, as JSON text
    * @param reason the reason, which is kept in the audit record
@@ -78,6 +82,7 @@ record SagaController(Doors doors, RestCaller caller) {
 
   /**
    * The result of an operator's action.
+   *
    * @param outcome "applied", or "proposed" if the action waits for a second operator
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -85,37 +90,38 @@ record SagaController(Doors doors, RestCaller caller) {
       String outcome, @Nullable SagaStatus status, SagaView.@Nullable Proposal proposal) {}
 
   /**
-   * Lists sagas: parked, failing, turning back and running ones, oldest first; then ended ones, newest first.
+   * Lists sagas: parked, failing, turning back and running ones, oldest first; then ended ones,
+   * newest first.
    */
   @GetMapping
   @MergedBy(MergeFunction.ConcatenatedPages.class)
-  Found list(Question question) {
-    String key = Objects.requireNonNullElse(question.key(), "");
+  Found list(SagaQuery query) {
+    String key = Objects.requireNonNullElse(query.key(), "");
     SagaDesk.Page page =
         desk()
             .list(
                 new SagaDesk.Query(
-                    statuses(Objects.requireNonNullElse(question.status(), ""), !key.isEmpty()),
-                    Objects.requireNonNullElse(question.saga(), ""),
+                    statuses(Objects.requireNonNullElse(query.status(), ""), !key.isEmpty()),
+                    Objects.requireNonNullElse(query.saga(), ""),
                     key,
-                    Objects.requireNonNullElse(question.limit(), DEFAULT_LIMIT),
-                    Optional.ofNullable(question.cursor()).filter(it -> !it.isBlank())));
+                    Objects.requireNonNullElse(query.limit(), DEFAULT_LIMIT),
+                    Optional.ofNullable(query.cursor()).filter(it -> !it.isBlank())));
     return new Found(
         page.entries().stream().map(SagaView::of).toList(),
         page.cursor().isEmpty(),
         page.cursor().orElse(null));
   }
 
-  private static Set<SagaStatus> statuses(String text, boolean endedToo) {
+  private static Set<SagaStatus> statuses(String text, boolean includeEnded) {
     List<SagaStatus> all = List.of(SagaStatus.values());
     return text.isBlank()
-        ? all.stream().filter(it -> endedToo || it.isOpen()).collect(Collectors.toSet())
+        ? all.stream().filter(it -> includeEnded || it.isOpen()).collect(Collectors.toSet())
         : Stream.of(text.split(",", -1))
-            .map(word -> named("status", word, all))
+            .map(word -> parseEnum("status", word, all))
             .collect(Collectors.toSet());
   }
 
-  private static <E extends Enum<E>> E named(String what, String word, List<E> possible) {
+  private static <E extends Enum<E>> E parseEnum(String what, String word, List<E> possible) {
     String name = word.strip().toUpperCase(Locale.ROOT).replace('-', '_').replace(' ', '_');
     return possible.stream()
         .filter(it -> it.name().equals(name))
@@ -128,68 +134,64 @@ record SagaController(Doors doors, RestCaller caller) {
                     + "."));
   }
 
-  /**
-   * Describes a saga with its commands, its replies and its history.
-   */
+  /** Describes a saga with its commands, its replies and its history. */
   @GetMapping("/{id}")
   @MergedBy(MergeFunction.FirstMatch.class)
   SagaView.Details show(@PathVariable String id) {
     return SagaView.Details.of(desk().find(id).orElseThrow(() -> notFound(id)));
   }
 
-  /**
-   * Immediately resends the commands that wait for a reply, even if the saga is parked.
-   */
-  @Needs(Role.OPERATE)
+  /** Immediately resends the commands that wait for a reply, even if the saga is parked. */
+  @RequiresRole(Role.OPERATE)
   @PostMapping("/{id}/retry")
   @MergedBy(MergeFunction.FirstMatch.class)
   ResponseEntity<Steered> retry(@PathVariable String id, @RequestBody Wish wish) {
-    return steer(id, SagaWish.of(SagaWish.Kind.RETRY), wish);
+    return apply(id, SagaWish.of(SagaWish.Kind.RETRY), wish);
   }
 
   /**
-   * Turns the saga back, as if its time limit had passed. If the four-eyes rule is enabled, proposes or confirms the action instead.
+   * Turns the saga back, as if its time limit had passed. If the four-eyes rule is enabled,
+   * proposes or confirms the action instead.
    */
-  @Needs(Role.SETTLE)
+  @RequiresRole(Role.SETTLE)
   @PostMapping("/{id}/turn-back")
   @MergedBy(MergeFunction.FirstMatch.class)
   ResponseEntity<Steered> turnBack(@PathVariable String id, @RequestBody Wish wish) {
-    return steer(id, SagaWish.of(SagaWish.Kind.TURN_BACK), wish);
+    return apply(id, SagaWish.of(SagaWish.Kind.TURN_BACK), wish);
   }
 
   /**
-   * Replies in place of a step's service. If the four-eyes rule is enabled, proposes or confirms the reply instead.
+   * Replies in place of a step's service. If the four-eyes rule is enabled, proposes or confirms
+   * the reply instead.
    */
-  @Needs(Role.SETTLE)
+  @RequiresRole(Role.SETTLE)
   @PostMapping("/{id}/answer")
   @MergedBy(MergeFunction.FirstMatch.class)
-  ResponseEntity<Steered> answer(@PathVariable String id, @RequestBody ByHand hand) {
+  ResponseEntity<Steered> answer(@PathVariable String id, @RequestBody ByHand reply) {
     SagaWish.Kind kind =
-        named(
+        parseEnum(
             "outcome",
-            Objects.requireNonNullElse(hand.outcome(), ""),
+            Objects.requireNonNullElse(reply.outcome(), ""),
             Stream.of(SagaWish.Kind.values()).filter(SagaWish.Kind::answers).toList());
     SagaWish wish =
         new SagaWish(
             kind,
-            Objects.requireNonNullElse(hand.step(), ""),
-            Objects.requireNonNullElse(hand.answer(), ""));
-    return steer(id, wish, new Wish(hand.reason(), hand.operator()));
+            Objects.requireNonNullElse(reply.step(), ""),
+            Objects.requireNonNullElse(reply.answer(), ""));
+    return apply(id, wish, new Wish(reply.reason(), reply.operator()));
   }
 
-  /**
-   * Withdraws the proposed action for a saga.
-   */
-  @Needs(Role.SETTLE)
+  /** Withdraws the proposed action for a saga. */
+  @RequiresRole(Role.SETTLE)
   @PostMapping("/{id}/withdraw")
   @MergedBy(MergeFunction.FirstMatch.class)
   ResponseEntity<Steered> withdraw(@PathVariable String id, @RequestBody Wish wish) {
-    return steer(id, SagaWish.of(SagaWish.Kind.WITHDRAW), wish);
+    return apply(id, SagaWish.of(SagaWish.Kind.WITHDRAW), wish);
   }
 
-  private ResponseEntity<Steered> steer(String id, SagaWish wish, Wish by) {
+  private ResponseEntity<Steered> apply(String id, SagaWish wish, Wish by) {
     return switch (desk()
-        .steer(id, wish, caller.operator(by.operator()), DecisionByHand.reason(by.reason()))) {
+        .steer(id, wish, caller.operator(by.operator()), ManualDecision.reason(by.reason()))) {
       case SagaDesk.Verdict.Applied it ->
           ResponseEntity.ok(new Steered("applied", it.status(), null));
       case SagaDesk.Verdict.Proposed it ->

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A saga.
+ *
  * @param saga the saga's name
  * @param endedAt absent while the saga is open
  * @param cause the reason why the saga turned back; absent if it did not
@@ -31,6 +32,7 @@ record SagaView(
 
   /**
    * A step. The command and the reply are included only when a single saga is requested.
+   *
    * @param stage steps with the same stage run in parallel
    * @param failures the number of failures of the step's current command
    * @param command the first 8,192 characters of the command's JSON
@@ -54,21 +56,17 @@ record SagaView(
           it.pivot(),
           it.state(),
           it.failures(),
-          present(payloads.command()),
-          present(payloads.answer()),
+          nullIfEmpty(payloads.command()),
+          nullIfEmpty(payloads.answer()),
           payloads.hidden() ? true : null);
     }
   }
 
-  /**
-   * An event in the saga's history.
-   */
+  /** An event in the saga's history. */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Note(Instant at, SagaDetails.Event event, @Nullable String step, @Nullable String text) {}
 
-  /**
-   * A proposed action that waits for a second operator.
-   */
+  /** A proposed action that waits for a second operator. */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Proposal(
       SagaWish.Kind wish,
@@ -81,8 +79,8 @@ record SagaView(
       SagaWish wish = it.wish();
       return new Proposal(
           wish.kind(),
-          present(wish.step()),
-          present(wish.answer()),
+          nullIfEmpty(wish.step()),
+          nullIfEmpty(wish.answer()),
           it.operator(),
           it.reason(),
           Instant.ofEpochMilli(it.untilMs()));
@@ -91,6 +89,7 @@ record SagaView(
 
   /**
    * A saga with all its retained data.
+   *
    * @param notes the last 50 events, oldest first
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -103,8 +102,8 @@ record SagaView(
                   new Note(
                       Instant.ofEpochMilli(it.atMs()),
                       it.event(),
-                      present(it.step()),
-                      present(it.text())))
+                      nullIfEmpty(it.step()),
+                      nullIfEmpty(it.text())))
               .toList(),
           all.proposal().map(Proposal::of).orElse(null));
     }
@@ -123,13 +122,13 @@ record SagaView(
         it.status(),
         Instant.ofEpochMilli(it.startedAtMs()),
         it.status().isOpen() ? null : Instant.ofEpochMilli(it.endedAtMs()),
-        present(it.cause()),
+        nullIfEmpty(it.cause()),
         IntStream.range(0, payloads.size())
             .mapToObj(i -> Step.of(it.steps().get(i), payloads.get(i)))
             .toList());
   }
 
-  private static @Nullable String present(String text) {
+  private static @Nullable String nullIfEmpty(String text) {
     return text.isEmpty() ? null : text;
   }
 }

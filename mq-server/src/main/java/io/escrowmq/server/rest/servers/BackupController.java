@@ -22,16 +22,15 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Online backups of the server's store.
- */
+/** Online backups of the server's store. */
 @RestController
-@AnsweredBy(AnsweredBy.Who.THIS_SERVER)
+@AnsweredBy(AnsweredBy.RouteTarget.THIS_SERVER)
 @RequestMapping("/api/v1/backups")
-record BackupController(StoreBackups backups, ServerRecords records) {
+record BackupController(StoreBackups backups, ServerAuditRecorder records) {
 
   /**
    * A request for a backup.
+   *
    * @param to the name of the backup's folder; derived from the time if absent
    * @param verify whether the backup is read back in full before it counts as finished
    */
@@ -39,9 +38,12 @@ record BackupController(StoreBackups backups, ServerRecords records) {
 
   /**
    * A backup.
+   *
    * @param state {@code RUNNING}, {@code FINISHED} or {@code FAILED}
-   * @param step the current step: {@code SNAPSHOT}, {@code MESSAGES}, {@code FILES} or {@code VERIFICATION}
-   * @param done the progress of the step, in messages or bytes; like {@code total}, absent once the backup has ended
+   * @param step the current step: {@code SNAPSHOT}, {@code MESSAGES}, {@code FILES} or {@code
+   *     VERIFICATION}
+   * @param done the progress of the step, in messages or bytes; like {@code total}, absent once the
+   *     backup has ended
    * @param takenAt the backup contains every write that was acknowledged before this time
    * @param shards the shards in the backup, if the store is replicated
    * @param problem the reason why the backup failed, and the remedy
@@ -75,9 +77,7 @@ record BackupController(StoreBackups backups, ServerRecords records) {
     }
   }
 
-  /**
-   * The reason why a backup failed.
-   */
+  /** The reason why a backup failed. */
   record Trouble(String code, String detail, String hint) {
 
     static Trouble of(BackupException e) {
@@ -85,13 +85,11 @@ record BackupController(StoreBackups backups, ServerRecords records) {
     }
   }
 
-  /**
-   * Starts a backup in a new folder of the server's backup directory.
-   */
+  /** Starts a backup in a new folder of the server's backup directory. */
   @PostMapping
-  ResponseEntity<View> begin(@RequestBody(required = false) @Nullable Wanted wanted) {
-    Optional<String> to = Optional.ofNullable(wanted).map(Wanted::to);
-    boolean verify = wanted != null && Boolean.TRUE.equals(wanted.verify());
+  ResponseEntity<View> begin(@RequestBody(required = false) @Nullable Wanted request) {
+    Optional<String> to = Optional.ofNullable(request).map(Wanted::to);
+    boolean verify = request != null && Boolean.TRUE.equals(request.verify());
     try {
       return backups
           .begin(to, verify)
@@ -114,6 +112,7 @@ record BackupController(StoreBackups backups, ServerRecords records) {
 
   /**
    * Returns the progress or the result of a backup.
+   *
    * @param id the name of the backup's folder
    */
   @GetMapping("/{id}")

@@ -7,7 +7,7 @@ import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.ServerAddresses;
 import io.escrowmq.server.ServerVersion;
 import io.escrowmq.server.rest.AnsweredBy;
-import io.escrowmq.server.rest.Needs;
+import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.Durability;
@@ -18,19 +18,15 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Reports this server's identity, addresses and health.
- */
+/** Reports this server's identity, addresses and health. */
 @RestController
-@Needs(Role.LOOK)
-@AnsweredBy(AnsweredBy.Who.THIS_SERVER)
+@RequiresRole(Role.LOOK)
+@AnsweredBy(AnsweredBy.RouteTarget.THIS_SERVER)
 @RequestMapping("/api/v1/cluster")
 record ClusterController(
     NodeLifecycle lifecycle, ServerAddresses addresses, ServerVersion version) {
 
-  /**
-   * A summary of the server.
-   */
+  /** A summary of the server. */
   record ClusterView(
       String cluster,
       String broker,
@@ -48,18 +44,14 @@ record ClusterController(
   /** One of the servers that share a store. */
   record Member(String name, String nameServer, String http) {}
 
-  /**
-   * A broker of the cluster.
-   */
+  /** A broker of the cluster. */
   record BrokerView(String name, String server, String address, boolean served) {}
 
-  /**
-   * Returns this server's identity, addresses and health.
-   */
+  /** Returns this server's identity, addresses and health. */
   @GetMapping
   ClusterView cluster() {
     RunningServer node = lifecycle.require();
-    BrokerIdentity identity = node.door().identity();
+    BrokerIdentity identity = node.services().identity();
     return new ClusterView(
         identity.cluster(),
         identity.name(),

@@ -4,7 +4,7 @@ import io.escrowmq.node.EscrowCluster;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
-import io.escrowmq.server.rest.Needs;
+import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.ShardReplicas;
 import io.escrowmq.spi.storage.ShardReplicas.Replica;
@@ -19,52 +19,41 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Lists, adds and removes the members of a replicated store.
- */
+/** Lists, adds and removes the members of a replicated store. */
 @RestController
-@Needs(Role.LOOK)
-@AnsweredBy(AnsweredBy.Who.THIS_SERVER)
+@RequiresRole(Role.LOOK)
+@AnsweredBy(AnsweredBy.RouteTarget.THIS_SERVER)
 @RequestMapping("/api/v1/cluster/members")
 record ClusterMembersController(NodeLifecycle lifecycle) {
 
   /**
    * All members.
-   * @param members the members in their order: member n leads shard n if that member is healthy. Empty if the store does not replicate itself
+   *
+   * @param members the members in their order: member n leads shard n if that member is healthy.
+   *     Empty if the store does not replicate itself
    */
   record MembersView(List<Member> members) {}
 
   /**
    * A server that keeps a full replica, or a witness.
+   *
    * @param member the address at which the other members reach this one
    * @param server the server's name; empty while the member is unreachable
    * @param witness whether the member votes without keeping a replica
    */
   record Member(String member, String server, State state, boolean witness) {}
 
-  /**
-   * The state of a member.
-   */
+  /** The state of a member. */
   enum State {
-    /**
-     * The member has caught up and votes.
-     */
+    /** The member has caught up and votes. */
     VOTES,
-    /**
-     * The member is catching up and does not vote yet.
-     */
+    /** The member is catching up and does not vote yet. */
     JOINING,
-    /**
-     * The member is being removed, and the others take over its shards.
-     */
+    /** The member is being removed, and the others take over its shards. */
     LEAVING,
-    /**
-     * The other members have not heard from this member recently.
-     */
+    /** The other members have not heard from this member recently. */
     SILENT,
-    /**
-     * No leader reports the member's state.
-     */
+    /** No leader reports the member's state. */
     UNKNOWN
   }
 
@@ -73,9 +62,7 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
    */
   record NewMember(String member) {}
 
-  /**
-   * Lists the members of the store.
-   */
+  /** Lists the members of the store. */
   @GetMapping
   MembersView list() {
     return lifecycle.require() instanceof EscrowCluster cluster
@@ -84,23 +71,22 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
   }
 
   /**
-   * Adds a server that was started for this purpose as a member. The new member first catches up and then gets its vote; the cluster's status shows the progress.
+   * Adds a server that was started for this purpose as a member. The new member first catches up
+   * and then gets its vote; the cluster's status shows the progress.
    */
   @PostMapping
-  @AnsweredBy(AnsweredBy.Who.FIRST_BROKER)
-  @Needs(Role.ADMIN)
-  MembersView add(@RequestBody NewMember wanted) {
+  @AnsweredBy(AnsweredBy.RouteTarget.FIRST_BROKER)
+  @RequiresRole(Role.ADMIN)
+  MembersView add(@RequestBody NewMember request) {
     EscrowCluster cluster = require();
-    cluster.members().add(wanted.member());
+    cluster.members().add(request.member());
     return view(cluster);
   }
 
-  /**
-   * Removes a member. The other members first take over its shards, and then its votes.
-   */
+  /** Removes a member. The other members first take over its shards, and then its votes. */
   @DeleteMapping("/{member}")
-  @AnsweredBy(AnsweredBy.Who.FIRST_BROKER)
-  @Needs(Role.ADMIN)
+  @AnsweredBy(AnsweredBy.RouteTarget.FIRST_BROKER)
+  @RequiresRole(Role.ADMIN)
   MembersView remove(@PathVariable String member) {
     EscrowCluster cluster = require();
     cluster.members().remove(member);
@@ -114,7 +100,8 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
     throw ApiException.conflict(
         "NO_MEMBERS",
         "This server does not share its store, so there are no members",
-        "To replicate messages over several servers, use escrowmq.storage.type=raft:" + " docs/operating/cluster.md.");
+        "To replicate messages over several servers, use escrowmq.storage.type=raft:"
+            + " docs/operating/cluster.md.");
   }
 
   private static MembersView view(EscrowCluster cluster) {
@@ -126,29 +113,31 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
     return new MembersView(
         all.stream()
             .map(address -> {
-              List<Replica> copies =
-                  replicas.stream().filter(copy -> copy.member().equals(address)).toList();
-              String server = copies.stream().map(Replica::server).findFirst().orElse("");
+              List<Replica> memberReplicas =
+                  replicas.stream()
+                      .filter(candidate -> candidate.member().equals(address))
+                      .toList();
+              String server = memberReplicas.stream().map(Replica::server).findFirst().orElse("");
               return new Member(
                   address,
                   server,
-                  members.contains(address) ? state(copies) : State.LEAVING,
-                  copies.stream().anyMatch(Replica::witness));
+                  members.contains(address) ? state(memberReplicas) : State.LEAVING,
+                  memberReplicas.stream().anyMatch(Replica::witness));
             })
             .toList());
   }
 
-  private static State state(List<Replica> copies) {
-    if (has(copies, ShardReplicas.Role.UNKNOWN)) {
+  private static State state(List<Replica> memberReplicas) {
+    if (has(memberReplicas, ShardReplicas.Role.UNKNOWN)) {
       return State.UNKNOWN;
     }
-    if (copies.stream().anyMatch(copy -> !copy.connected())) {
+    if (memberReplicas.stream().anyMatch(candidate -> !candidate.connected())) {
       return State.SILENT;
     }
-    return has(copies, ShardReplicas.Role.JOINING) ? State.JOINING : State.VOTES;
+    return has(memberReplicas, ShardReplicas.Role.JOINING) ? State.JOINING : State.VOTES;
   }
 
-  private static boolean has(List<Replica> copies, ShardReplicas.Role role) {
-    return copies.stream().anyMatch(copy -> copy.role() == role);
+  private static boolean has(List<Replica> memberReplicas, ShardReplicas.Role role) {
+    return memberReplicas.stream().anyMatch(candidate -> candidate.role() == role);
   }
 }

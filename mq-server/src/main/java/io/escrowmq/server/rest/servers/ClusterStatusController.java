@@ -8,7 +8,7 @@ import io.escrowmq.node.RunningServer;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
-import io.escrowmq.server.rest.Needs;
+import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.ShardLeases.ShardState;
 import io.escrowmq.spi.storage.ShardReplicas;
@@ -24,16 +24,18 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Reports which server serves and replicates each shard, and whether a server can be stopped safely.
+ * Reports which server serves and replicates each shard, and whether a server can be stopped
+ * safely.
  */
 @RestController
-@Needs(Role.LOOK)
-@AnsweredBy(AnsweredBy.Who.THIS_SERVER)
+@RequiresRole(Role.LOOK)
+@AnsweredBy(AnsweredBy.RouteTarget.THIS_SERVER)
 @RequestMapping("/api/v1/cluster")
-record ClusterStatusController(NodeLifecycle lifecycle, ServerRecords records) {
+record ClusterStatusController(NodeLifecycle lifecycle, ServerAuditRecorder records) {
 
   /**
    * The state of the cluster as this server knows it.
+   *
    * @param well true if there are no problems, so that any single server may be stopped
    * @param server this server's name; empty if it does not share its store
    * @param drained whether this server is handing its shards over to the others
@@ -41,13 +43,12 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerRecords records) {
   record StatusView(
       boolean well, List<Trouble> troubles, String server, boolean drained, List<Shard> shards) {}
 
-  /**
-   * A problem and its remedy.
-   */
+  /** A problem and its remedy. */
   record Trouble(String text, String remedy) {}
 
   /**
    * A part of the store, which clients see as a broker.
+   *
    * @param server the server that serves the shard; empty if there is none
    * @param replicas the shard's replicas; empty if the servers share a database
    */
@@ -55,9 +56,11 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerRecords records) {
 
   /**
    * A member's replica of a shard.
+   *
    * @param member the member's address in {@code storage.raft.members}
    * @param server the server's name; empty while the member is unreachable
-   * @param role {@code LEADER}, {@code FOLLOWER}, {@code JOINING} (no vote until it has caught up) or {@code UNKNOWN}
+   * @param role {@code LEADER}, {@code FOLLOWER}, {@code JOINING} (no vote until it has caught up)
+   *     or {@code UNKNOWN}
    * @param behindBytes the replica's lag in bytes; absent if no leader knows it
    * @param behindMs how long the replica has lagged or has been unreachable
    * @param witness whether the member votes without keeping a replica
@@ -84,9 +87,7 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerRecords records) {
     }
   }
 
-  /**
-   * Returns the server of each shard, the replicas with their lag, and any problems.
-   */
+  /** Returns the server of each shard, the replicas with their lag, and any problems. */
   @GetMapping("/status")
   StatusView status() {
     RunningServer node = lifecycle.require();
@@ -130,33 +131,34 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerRecords records) {
   }
 
   /**
-   * Drains this server: each shard is handed over as soon as another server can serve it without delay. The server takes no shards back until it is restarted or the drain is undone, unless no other server can serve them.
+   * Drains this server: each shard is handed over as soon as another server can serve it without
+   * delay. The server takes no shards back until it is restarted or the drain is undone, unless no
+   * other server can serve them.
    */
   @PostMapping("/drain")
-  @Needs(Role.ADMIN)
+  @RequiresRole(Role.ADMIN)
   StatusView drain() {
     return drain(true);
   }
 
-  /**
-   * Undoes a drain, so that this server may serve shards again.
-   */
+  /** Undoes a drain, so that this server may serve shards again. */
   @DeleteMapping("/drain")
-  @Needs(Role.ADMIN)
+  @RequiresRole(Role.ADMIN)
   StatusView undo() {
     return drain(false);
   }
 
-  private StatusView drain(boolean wanted) {
+  private StatusView drain(boolean drained) {
     if (!(lifecycle.require() instanceof EscrowCluster cluster)) {
       throw ApiException.conflict(
           "NO_OTHER_SERVER",
           "This server does not share its store, so no other server can take over",
-          "Just stop it: clients continue when it is back. With several servers, clients do" + " not have to wait: docs/operating/cluster.md.");
+          "Just stop it: clients continue when it is back. With several servers, clients do"
+              + " not have to wait: docs/operating/cluster.md.");
     }
     // Recorded first, while this server still has a broker that can write the record.
-    records.write(wanted ? "server.drain" : "server.undrain", cluster.serverName(), Map.of());
-    cluster.drain(wanted);
+    records.write(drained ? "server.drain" : "server.undrain", cluster.serverName(), Map.of());
+    cluster.drain(drained);
     return status();
   }
 }

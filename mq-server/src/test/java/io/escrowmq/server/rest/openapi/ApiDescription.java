@@ -55,7 +55,7 @@ final class ApiDescription {
       Pattern.compile("/api/v1/(cluster|session|users|audit|openapi).*");
 
   /** Package-private there. */
-  private static final String NEEDS = "io.escrowmq.server.rest.Needs";
+  private static final String NEEDS = "io.escrowmq.server.rest.RequiresRole";
 
   private final SourceComments comments;
   private final Schemas schemas;

@@ -1,8 +1,8 @@
 package io.escrowmq.device.topics;
 
-import io.escrowmq.device.topics.messages.Publication;
-import io.escrowmq.device.topics.messages.Published;
-import io.escrowmq.device.topics.messages.StoredForm;
+import io.escrowmq.device.topics.messages.DeviceMessage;
+import io.escrowmq.device.topics.messages.DeviceMessageCodec;
+import io.escrowmq.device.topics.messages.PublishedMessage;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.DevicePlace;
@@ -29,38 +29,43 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives one device protocol access to the topics of a broker. Thread-safe. Stages fail with a {@link BrokerException}.
+ * Gives one device protocol access to the topics of a broker. Thread-safe. Stages fail with a
+ * {@link BrokerException}.
  */
 public final class DeviceTopics implements AutoCloseable {
 
-  /**
-   * The maximum number of unacknowledged messages in flight to one client.
-   */
-  public static final int MOST_UNACKNOWLEDGED = 100;
+  /** The maximum number of unacknowledged messages in flight to one client. */
+  public static final int MAX_UNACKNOWLEDGED = 100;
 
   private static final Logger LOG = LoggerFactory.getLogger(DeviceTopics.class);
-  private static final Duration LAST_WRITE = Duration.ofSeconds(2);
-  private static final long MOST_SECONDS = 0xFFFF_FFFEL;
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+  private static final long MAX_EXPIRY_SECONDS = 0xFFFF_FFFEL;
 
-  private final World world;
-  private final Hub hub;
-  private final Vetting vetting;
+  private final SessionContext sessionContext;
+  private final SessionEventLoop sessionEventLoop;
+  private final SubscriptionValidator subscriptionValidator;
   private final Thread thread;
-  private final Registration shown;
+  private final Registration adminRegistration;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /**
    * Creates the instance without starting it.
+   *
    * @param place must have a local device broker
-   * @param mostStoredPerUser the maximum number of persistent sessions per user. Only one protocol of a broker can have persistent sessions and wills; the others pass 0
+   * @param maxStoredPerUser the maximum number of persistent sessions per user. Only one protocol
+   *     of a broker can have persistent sessions and wills; the others pass 0
    */
-  public DeviceTopics(String protocol, DevicePlace place, TimeSource time, int mostStoredPerUser) {
+  public DeviceTopics(String protocol, DevicePlace place, TimeSource time, int maxStoredPerUser) {
     DeviceServices services = place.here().orElseThrow();
-    this.world = World.of(services, time, protocol);
-    this.hub = new Hub(world, mostStoredPerUser);
-    this.vetting = new Vetting(world, place.cluster().filter(DeviceCluster::hasOtherBrokers));
-    this.shown = mostStoredPerUser > 0 ? services.show(new ShownSessions(hub)) : () -> {};
-    this.thread = Thread.ofPlatform().name(protocol + "-sessions").daemon().unstarted(hub::run);
+    this.sessionContext = SessionContext.of(services, time, protocol);
+    this.sessionEventLoop = new SessionEventLoop(sessionContext, maxStoredPerUser);
+    this.subscriptionValidator =
+        new SubscriptionValidator(
+            sessionContext, place.cluster().filter(DeviceCluster::hasOtherBrokers));
+    this.adminRegistration =
+        maxStoredPerUser > 0 ? services.show(new SessionAdminView(sessionEventLoop)) : () -> {};
+    this.thread =
+        Thread.ofPlatform().name(protocol + "-sessions").daemon().unstarted(sessionEventLoop::run);
   }
 
   /**
@@ -70,130 +75,140 @@ public final class DeviceTopics implements AutoCloseable {
     thread.start();
   }
 
-  /**
-   * Returns the maximum session expiry, which is bounded by the message retention.
-   */
-  public long mostExpirySeconds() {
-    return Math.clamp(world.services().log().retention().toSeconds(), 1, MOST_SECONDS);
+  /** Returns the maximum session expiry, which is bounded by the message retention. */
+  public long maxExpirySeconds() {
+    return Math.clamp(
+        sessionContext.services().log().retention().toSeconds(), 1, MAX_EXPIRY_SECONDS);
   }
 
-  /**
-   * Returns the permission checks for paths.
-   */
+  /** Returns the permission checks for paths. */
   public PathRights rights() {
-    return world.rights();
+    return sessionContext.rights();
   }
 
   /**
-   * Attaches a connection to its session, taking the session over from any other connection. Delivery to the client is paused until {@link Attachment#proceed}. Never blocks.
+   * Attaches a connection to its session, taking the session over from any other connection.
+   * Delivery to the client is paused until {@link SessionHandle#resumeDelivery}. Never blocks.
    */
-  public CompletionStage<Attachment> attach(Hello hello, Link link) {
-    return world
-        .mailbox()
-        .ask(answer -> {
-          hub.requireReady();
-          if (hello.will().isPresent()) {
-            Peer peer = hello.peer();
-            Publication will = hello.will().get().message();
+  public CompletionStage<SessionHandle> attach(
+      ConnectRequest request, DeviceConnection deviceConnection) {
+    return sessionContext
+        .sessionTaskQueue()
+        .submit(future -> {
+          sessionEventLoop.requireReady();
+          if (request.will().isPresent()) {
+            ClientIdentity clientIdentity = request.clientIdentity();
+            DeviceMessage will = request.will().get().message();
             // Validates the will here, because an error cannot be reported to the client when the
             // will is due.
-            SendRequest _ = StoredForm.request(will, 0, peer.address(), 0);
-            world.rights().requireToPublish(peer.caller(), will.path());
+            SendRequest _ = DeviceMessageCodec.request(will, 0, clientIdentity.address(), 0);
+            sessionContext.rights().requireToPublish(clientIdentity.caller(), will.path());
           }
-          hub.sessions.attach(
-              hello,
-              link,
-              (session, resumed) -> new Attachment(hub, session, vetting, resumed),
-              answer);
+          sessionEventLoop.sessionLifecycle.attach(
+              request,
+              deviceConnection,
+              (connectedSession, resumed) ->
+                  new SessionHandle(
+                      sessionEventLoop, connectedSession, subscriptionValidator, resumed),
+              future);
         });
   }
 
-  /**
-   * Stores a message from a client without a session. Never blocks.
-   */
-  public CompletionStage<Boolean> publish(Peer peer, Publication message) {
-    return world.publish(peer, 0, message, List.of());
+  /** Stores a message from a client without a session. Never blocks. */
+  public CompletionStage<Boolean> publish(ClientIdentity clientIdentity, DeviceMessage message) {
+    return sessionContext.publish(clientIdentity, 0, message, List.of());
   }
 
   /**
-   * Stores a message from a client without a session, at most once per key. The message is not retained.
+   * Stores a message from a client without a session, at most once per key. The message is not
+   * retained.
    */
   public CompletionStage<SendServices.SentOnce> publishOnce(
-      Peer peer, Publication message, SendServices.SendKey key) {
-    return world.publishOnce(peer, message, key);
+      ClientIdentity clientIdentity, DeviceMessage message, SendServices.SendKey key) {
+    return sessionContext.publishOnce(clientIdentity, message, key);
   }
 
   /**
    * Returns the retained message of a path. Blocks.
+   *
    * @throws BrokerException if the path is invalid or the caller may not read it
    */
-  public Optional<Publication> retained(Caller caller, String path) {
+  public Optional<DeviceMessage> retained(Caller caller, String path) {
     DevicePaths.checkPath(path);
-    world.rights().requireToSubscribe(caller, path);
+    sessionContext.rights().requireToSubscribe(caller, path);
     String topic = DevicePaths.topicOf(path);
-    if (!world.services().isReadable(topic)) {
+    if (!sessionContext.services().isReadable(topic)) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "topic " + topic + " may not be read",
           "Give it the read permission.");
     }
-    return world
+    return sessionContext
         .services()
         .retained()
         .find(path)
-        .map(it -> StoredForm.of(it, path))
-        .filter(it -> !it.isExpired(world.time().nowMs()))
-        .map(Published::publication);
+        .map(it -> DeviceMessageCodec.of(it, path))
+        .filter(it -> !it.isExpired(sessionContext.time().nowMs()))
+        .map(PublishedMessage::deviceMessage);
   }
 
   /**
-   * Checks whether other brokers have acquired topics that devices subscribe to. Blocks; call periodically.
+   * Checks whether other brokers have acquired topics that devices subscribe to. Blocks; call
+   * periodically.
    */
   public void watchCluster() {
     try {
-      vetting.watch(hub.feeds.named());
+      subscriptionValidator.watch(sessionEventLoop.queueFeedRegistry.namedTopics());
     } catch (BrokerException e) {
       LOG.debug("Could not look up the brokers of device topics; retrying later: {}", e.describe());
     }
   }
 
-  /**
-   * Adds the gauges and counters for metrics. Cheap.
-   */
+  /** Adds the gauges and counters for metrics. Cheap. */
   public void addTo(Map<String, Long> statistics) {
-    statistics.put("sessions-connected", hub.sessions.directory.connected());
-    statistics.put("sessions-stored", hub.sessions.directory.stored());
-    statistics.put("messages-missed-total", world.troubles().missedMessages());
     statistics.put(
-        "shared-client-ids", world.troubles().count(DeviceTrouble.Kind.CLIENT_ID_SHARED));
-    statistics.put("topics-elsewhere", world.troubles().count(DeviceTrouble.Kind.TOPIC_ELSEWHERE));
-    world.counters().addTo(statistics);
+        "sessions-connected", sessionEventLoop.sessionLifecycle.sessionRegistry.connected());
+    statistics.put("sessions-stored", sessionEventLoop.sessionLifecycle.sessionRegistry.stored());
+    statistics.put("messages-missed-total", sessionContext.deviceProblemTracker().missedMessages());
+    statistics.put(
+        "shared-client-ids",
+        sessionContext.deviceProblemTracker().count(DeviceTrouble.Kind.CLIENT_ID_SHARED));
+    statistics.put(
+        "topics-elsewhere",
+        sessionContext.deviceProblemTracker().count(DeviceTrouble.Kind.TOPIC_ELSEWHERE));
+    sessionContext.eventCounters().addTo(statistics);
   }
 
   /**
-   * Persists the session offsets and stops the event loop. Sessions that are still connected are left as after a crash, so their wills are delayed to let the clients reconnect. Idempotent.
+   * Persists the session offsets and stops the event loop. Sessions that are still connected are
+   * left as after a crash, so their wills are delayed to let the clients reconnect. Idempotent.
    */
   @Override
   public void close() {
     if (closed.getAndSet(true)) {
       return;
     }
-    shown.close();
+    adminRegistration.close();
     if (!thread.isAlive()) {
       return;
     }
     try {
-      boolean _ = world.mailbox().ask(hub::save).get(LAST_WRITE.toMillis(), TimeUnit.MILLISECONDS);
+      boolean _ =
+          sessionContext
+              .sessionTaskQueue()
+              .submit(sessionEventLoop::save)
+              .get(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn(
-          "Could not persist the offsets of device sessions; some devices will receive" + " duplicates ({})",
+          "Could not persist the offsets of device sessions; some devices will receive"
+              + " duplicates ({})",
           e.toString());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    hub.stop();
+    sessionEventLoop.stop();
     try {
-      boolean _ = thread.join(LAST_WRITE);
+      boolean _ = thread.join(CLOSE_TIMEOUT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -11,51 +11,50 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A trie that finds the filters matching a path, in a time that is independent of the total number of filters.
+ * A trie that finds the filters matching a path, in a time that is independent of the total number
+ * of filters.
  */
 final class FilterTree {
 
   private final Node root = new Node();
 
   private static final class Node {
-    private final Map<String, Node> below = new HashMap<>(2);
-    private final Set<Subscribed> here = new LinkedHashSet<>(2);
+    private final Map<String, Node> children = new HashMap<>(2);
+    private final Set<ActiveSubscription> subscriptions = new LinkedHashSet<>(2);
   }
 
-  void add(Subscribed subscribed) {
+  void add(ActiveSubscription subscription) {
     Node node = root;
-    for (String level : DevicePaths.levels(subscribed.filter.text())) {
-      node = node.below.computeIfAbsent(level, _ -> new Node());
+    for (String level : DevicePaths.levels(subscription.topicFilter.text())) {
+      node = node.children.computeIfAbsent(level, _ -> new Node());
     }
-    node.here.add(subscribed);
+    node.subscriptions.add(subscription);
   }
 
-  void remove(Subscribed subscribed) {
-    remove(root, DevicePaths.levels(subscribed.filter.text()), subscribed);
+  void remove(ActiveSubscription subscription) {
+    remove(root, DevicePaths.levels(subscription.topicFilter.text()), subscription);
   }
 
-  private static void remove(Node node, List<String> levels, Subscribed subscribed) {
+  private static void remove(Node node, List<String> levels, ActiveSubscription subscription) {
     if (levels.isEmpty()) {
-      node.here.remove(subscribed);
+      node.subscriptions.remove(subscription);
       return;
     }
-    Node next = node.below.get(levels.getFirst());
+    Node next = node.children.get(levels.getFirst());
     if (next != null) {
-      remove(next, levels.subList(1, levels.size()), subscribed);
-      if (next.here.isEmpty() && next.below.isEmpty()) {
-        node.below.remove(levels.getFirst());
+      remove(next, levels.subList(1, levels.size()), subscription);
+      if (next.subscriptions.isEmpty() && next.children.isEmpty()) {
+        node.children.remove(levels.getFirst());
       }
     }
   }
 
-  /**
-   * Returns the filters that match a path, grouped by session.
-   */
-  Map<Session, List<Subscribed>> match(String path) {
-    Map<Session, List<Subscribed>> found = new LinkedHashMap<>();
+  /** Returns the filters that match a path, grouped by session. */
+  Map<ConnectedSession, List<ActiveSubscription>> match(String path) {
+    Map<ConnectedSession, List<ActiveSubscription>> found = new LinkedHashMap<>();
     List<String> levels = DevicePaths.levels(path);
     if (path.startsWith("$")) {
-      collect(root.below.get(levels.getFirst()), levels, 1, found);
+      collect(root.children.get(levels.getFirst()), levels, 1, found);
     } else {
       collect(root, levels, 0, found);
     }
@@ -63,23 +62,29 @@ final class FilterTree {
   }
 
   private static void collect(
-      @Nullable Node node, List<String> levels, int depth, Map<Session, List<Subscribed>> found) {
+      @Nullable Node node,
+      List<String> levels,
+      int depth,
+      Map<ConnectedSession, List<ActiveSubscription>> found) {
     if (node == null) {
       return;
     }
-    add(node.below.get(DevicePaths.ALL), found);
+    add(node.children.get(DevicePaths.ALL), found);
     if (depth == levels.size()) {
       add(node, found);
     } else {
-      collect(node.below.get(levels.get(depth)), levels, depth + 1, found);
-      collect(node.below.get(DevicePaths.ONE), levels, depth + 1, found);
+      collect(node.children.get(levels.get(depth)), levels, depth + 1, found);
+      collect(node.children.get(DevicePaths.ONE), levels, depth + 1, found);
     }
   }
 
-  private static void add(@Nullable Node node, Map<Session, List<Subscribed>> found) {
+  private static void add(
+      @Nullable Node node, Map<ConnectedSession, List<ActiveSubscription>> found) {
     if (node != null) {
-      for (Subscribed subscribed : node.here) {
-        found.computeIfAbsent(subscribed.session, _ -> new ArrayList<>(1)).add(subscribed);
+      for (ActiveSubscription subscription : node.subscriptions) {
+        found
+            .computeIfAbsent(subscription.connectedSession, _ -> new ArrayList<>(1))
+            .add(subscription);
       }
     }
   }

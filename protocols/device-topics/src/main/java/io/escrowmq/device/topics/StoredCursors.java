@@ -1,9 +1,9 @@
 package io.escrowmq.device.topics;
 
 import io.escrowmq.device.topics.rows.DeviceTable;
-import io.escrowmq.device.topics.rows.Journal;
 import io.escrowmq.device.topics.rows.ReaderRow;
 import io.escrowmq.device.topics.rows.SessionRow;
+import io.escrowmq.device.topics.rows.SessionWriter;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.HashMap;
@@ -13,29 +13,31 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Computes from the session rows where persistent sessions would resume after a crash. Usable on any thread; blocks.
+ * Computes from the session rows where persistent sessions would resume after a crash. Usable on
+ * any thread; blocks.
  */
-record StoredCursors(Journal journal) {
+record StoredCursors(SessionWriter sessionWriter) {
 
   /**
-   * Returns the lowest offset that any session still needs, for each of the given queues that a session subscribes to.
+   * Returns the lowest offset that any session still needs, for each of the given queues that a
+   * session subscribes to.
    */
   Map<QueueId, Long> lowest(Set<QueueId> queues) {
     // The reader offsets are read first, because the row of a lagging session is written before the
     // readers advance.
-    Map<QueueId, Long> readers = ReaderRow.offsets(journal);
+    Map<QueueId, Long> readers = ReaderRow.offsets(sessionWriter);
     Map<String, List<QueueId>> byTopic =
         queues.stream().collect(Collectors.groupingBy(QueueId::topic));
     Map<QueueId, Long> lowest = new HashMap<>();
-    journal.scan(
+    sessionWriter.scan(
         DeviceTable.SESSIONS,
         Bytes.EMPTY,
         row -> {
           SessionRow session = SessionRow.of(row.value());
           // Messages are not kept for QoS 0 subscriptions.
-          Reach.of(
+          SubscribedTopics.of(
                   session.filters().stream()
-                      .map(SessionRow.Wanted::filter)
+                      .map(SessionRow.StoredSubscription::topicFilter)
                       .filter(it -> it.qos() > 0))
               .among(byTopic.keySet())
               .flatMap(topic -> byTopic.getOrDefault(topic, List.of()).stream())
@@ -46,7 +48,7 @@ record StoredCursors(Journal journal) {
 
   private static long needed(SessionRow session, QueueId queue, Map<QueueId, Long> readers) {
     long offset = session.cursorAfterCrash(queue, readers.getOrDefault(queue, 0L));
-    for (SessionRow.Unfinished flight : session.flights()) {
+    for (SessionRow.StoredDelivery flight : session.inFlight()) {
       if (flight.source() instanceof SessionRow.InQueue place && place.queue().equals(queue)) {
         offset = Math.min(offset, place.offset());
       }

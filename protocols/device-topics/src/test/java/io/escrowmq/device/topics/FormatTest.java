@@ -3,10 +3,10 @@ package io.escrowmq.device.topics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.escrowmq.device.topics.messages.Extras;
-import io.escrowmq.device.topics.messages.Filter;
-import io.escrowmq.device.topics.messages.Publication;
-import io.escrowmq.device.topics.messages.StoredForm;
+import io.escrowmq.device.topics.messages.DeviceMessage;
+import io.escrowmq.device.topics.messages.DeviceMessageCodec;
+import io.escrowmq.device.topics.messages.PublishProperties;
+import io.escrowmq.device.topics.messages.TopicFilter;
 import io.escrowmq.device.topics.rows.ReaderRow;
 import io.escrowmq.device.topics.rows.SessionKey;
 import io.escrowmq.device.topics.rows.SessionRow;
@@ -30,16 +30,17 @@ import org.junit.jupiter.api.Test;
 /** The bytes that docs/formats/devices.md describes. Stores have them: they never change. */
 final class FormatTest {
 
-  private static final Extras EXTRAS =
-      new Extras(
+  private static final PublishProperties EXTRAS =
+      new PublishProperties(
           60,
           true,
           "t",
           "r",
           Bytes.utf8("c"),
-          List.of(new Extras.Property("n", "1"), new Extras.Property("n", "2")));
-  private static final Publication MESSAGE =
-      new Publication("a/b", ByteBuffer.wrap(new byte[] {7}), 1, true, EXTRAS);
+          List.of(
+              new PublishProperties.Property("n", "1"), new PublishProperties.Property("n", "2")));
+  private static final DeviceMessage MESSAGE =
+      new DeviceMessage("a/b", ByteBuffer.wrap(new byte[] {7}), 1, true, EXTRAS);
   private static final String ENVELOPE =
       "0000003c 000174 000172 000163 00000002 00016e 000131 00016e 000132";
   private static final QueueId QUEUE = new QueueId("a", 2);
@@ -57,15 +58,15 @@ final class FormatTest {
             5,
             "h",
             List.of(
-                new SessionRow.Wanted(
-                    new Filter("a/#", 2, true, true, 9), Map.of(QUEUE, 8L), "a/b", 4)),
+                new SessionRow.StoredSubscription(
+                    new TopicFilter("a/#", 2, true, true, 9), Map.of(QUEUE, 8L), "a/b", 4)),
             Map.of(new QueueId("a", 0), 3L),
             Map.of(QUEUE, 7L),
             List.of(
-                new SessionRow.Unfinished(
+                new SessionRow.StoredDelivery(
                     258, 2, false, true, List.of(), new SessionRow.InQueue(QUEUE, 6)),
-                new SessionRow.Unfinished(
-                    259, 1, true, false, List.of(9), new SessionRow.OfPath("a/b", 10))));
+                new SessionRow.StoredDelivery(
+                    259, 1, true, false, List.of(9), new SessionRow.RetainedAt("a/b", 10))));
     Bytes bytes =
         hex(
             """
@@ -84,13 +85,13 @@ final class FormatTest {
   @Test
   void keys() {
     SessionKey key = new SessionKey("u", "c");
-    Bytes received = Bytes.wrap(key.below(-2).int16(258).toArray());
+    Bytes received = Bytes.wrap(key.childKey(-2).int16(258).toArray());
 
     assertThat(key.bytes()).isEqualTo(hex("75 00 63"));
     assertThat(received).isEqualTo(hex("75 00 63 00 fffffffffffffffe 0102"));
     assertThat(SessionKey.of(received)).isEqualTo(key);
-    assertThat(Long.toHexString(key.mark())).isEqualTo("1bdd3f562c63fab3");
-    assertThat(new Filter("$share/g.h/a/+", 1, false, false, 0).group())
+    assertThat(Long.toHexString(key.publisherId())).isEqualTo("1bdd3f562c63fab3");
+    assertThat(new TopicFilter("$share/g.h/a/+", 1, false, false, 0).group())
         .isEqualTo("g%2Eh-fdc3fcf4838b");
   }
 
@@ -120,12 +121,13 @@ final class FormatTest {
     User user = new User("u", new Secret("secret"), User.Type.NORMAL, User.Status.ENABLED);
     Principal principal = new Principal(user, new Acl("u", List.of(), List.of()));
 
-    assertThat(WillRow.loginOf(principal, Bytes.utf8("key"))).isEqualTo(0x96DE09A0F8699191L);
+    assertThat(WillRow.credentialHashOf(principal, Bytes.utf8("key")))
+        .isEqualTo(0x96DE09A0F8699191L);
   }
 
   @Test
   void message() {
-    SendRequest request = StoredForm.request(MESSAGE, 3, StoredFormTest.ADDRESS, 0);
+    SendRequest request = DeviceMessageCodec.request(MESSAGE, 3, StoredFormTest.ADDRESS, 0);
 
     Map<String, String> properties = MessageProperties.parse(request.propertiesText());
     assertThat(properties)

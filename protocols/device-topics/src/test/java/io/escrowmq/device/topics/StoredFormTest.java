@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.codec.ByteWriter;
-import io.escrowmq.device.topics.messages.Envelope;
-import io.escrowmq.device.topics.messages.Extras;
-import io.escrowmq.device.topics.messages.Publication;
-import io.escrowmq.device.topics.messages.StoredForm;
+import io.escrowmq.device.topics.messages.DeviceEnvelope;
+import io.escrowmq.device.topics.messages.DeviceMessage;
+import io.escrowmq.device.topics.messages.DeviceMessageCodec;
+import io.escrowmq.device.topics.messages.PublishProperties;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
@@ -37,7 +37,7 @@ final class StoredFormTest {
   static final InetSocketAddress ADDRESS =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
 
-  private static Publication of(Map<String, String> properties, int systemFlag, byte[] body) {
+  private static DeviceMessage of(Map<String, String> properties, int systemFlag, byte[] body) {
     Message message =
         new MessageBuilder()
             .queue(new QueueId("t", 0))
@@ -47,7 +47,8 @@ final class StoredFormTest {
             .propertiesText(MessageProperties.format(properties))
             .body(body)
             .build();
-    return StoredForm.of(message, DevicePaths.pathOf(message).orElseThrow()).publication();
+    return DeviceMessageCodec.of(message, DevicePaths.pathOf(message).orElseThrow())
+        .deviceMessage();
   }
 
   /**
@@ -56,7 +57,7 @@ final class StoredFormTest {
   static void check(byte[] bytes) {
     byte[] some = Arrays.copyOf(bytes, Math.min(bytes.length, 2_000));
     String text = new String(some, UTF_8);
-    Publication message =
+    DeviceMessage message =
         of(
             Map.of(
                 "EMQ_DEVICE", Base64.getEncoder().encodeToString(some), "TAGS", text, "own", text),
@@ -65,15 +66,20 @@ final class StoredFormTest {
 
     assertThat(message.qos()).isBetween(0, 2);
     assertThat(message.path()).doesNotContain("+", "#");
-    assertThat((message.path() + message.extras()).codePoints().allMatch(DevicePaths::isPrintable))
+    assertThat(
+            (message.path() + message.publishProperties())
+                .codePoints()
+                .allMatch(DevicePaths::isPrintable))
         .isTrue();
   }
 
   @Test
   void anEnvelopeMayBeCutOrChangedAnywhere() {
-    Extras extras =
-        new Extras(1, true, "t", "r", Bytes.utf8("c"), List.of(new Extras.Property("n", "v")));
-    byte[] whole = new Envelope(1, true, 2, extras).write(new ByteWriter()).toArray();
+    PublishProperties publishProperties =
+        new PublishProperties(
+            1, true, "t", "r", Bytes.utf8("c"), List.of(new PublishProperties.Property("n", "v")));
+    byte[] whole =
+        new DeviceEnvelope(1, true, 2, publishProperties).write(new ByteWriter()).toArray();
     for (int at = 0; at < whole.length; at++) {
       check(Arrays.copyOf(whole, at));
       for (int value : List.of(0, (int) '#', 0xFF)) {
@@ -94,8 +100,8 @@ final class StoredFormTest {
 
     assertThat(of(Map.of(), MessageFormat.FLAG_COMPRESSED, packed.toByteArray()).payload())
         .isEqualTo(ByteBuffer.allocate(5000));
-    assertThat(of(Map.of(), MessageFormat.FLAG_COMPRESSED, zstd).extras().properties())
-        .containsExactly(new Extras.Property("mq-packed", "zstd"));
+    assertThat(of(Map.of(), MessageFormat.FLAG_COMPRESSED, zstd).publishProperties().properties())
+        .containsExactly(new PublishProperties.Property("mq-packed", "zstd"));
   }
 
   @ParameterizedTest

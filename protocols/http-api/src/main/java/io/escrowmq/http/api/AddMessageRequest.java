@@ -54,7 +54,7 @@ public record AddMessageRequest(
             MessageFields.deliverAtMs(deliveryTime(), delay, nowMs),
             Map.of());
     JsonRequests.requireUnicode("properties", properties);
-    PlainMessage whole = SentProperties.in(message, properties);
+    PlainMessage whole = SentProperties.applyTo(message, properties);
     return text("orderingKey", orderingKey)
         .filter(it -> !it.isEmpty())
         .map(whole::withOrderingKey)

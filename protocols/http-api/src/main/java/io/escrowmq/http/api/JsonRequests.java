@@ -1,6 +1,6 @@
 package io.escrowmq.http.api;
 
-import io.escrowmq.json.reader.Spelling;
+import io.escrowmq.json.reader.SpellingSuggestions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +23,8 @@ public final class JsonRequests {
       "See docs/http.md and docs/operating/rest.md, or GET /api/v1/openapi.json of the REST API.";
 
   /**
-   * Each token becomes an object, so many short tokens would take about fifty times the memory of the body.
+   * Each token becomes an object, so many short tokens would take about fifty times the memory of
+   * the body.
    */
   private static final long MAX_TOKENS = 1_000_000;
 
@@ -66,7 +67,7 @@ public final class JsonRequests {
             : e.getKnownPropertyIds().stream().map(String::valueOf).sorted().toList();
     return malformed(
         "The request has an unknown member '" + e.getPropertyName() + "'",
-        Spelling.nearest(e.getPropertyName(), known)
+        SpellingSuggestions.nearest(e.getPropertyName(), known)
             .map(nearest -> "Did you mean '" + nearest + "'?")
             .orElseGet(() -> "There are: " + String.join(", ", known) + "."));
   }

@@ -6,17 +6,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Applies the user properties of a request to a message. Stateless.
- */
+/** Applies the user properties of a request to a message. Stateless. */
 public final class SentProperties {
 
   private SentProperties() {}
 
   /**
-   * Returns the message with the given properties, if any. The properties may include the ordering key.
+   * Returns the message with the given properties, if any. The properties may include the ordering
+   * key.
    */
-  public static PlainMessage in(
+  public static PlainMessage applyTo(
       PlainMessage message, @Nullable Map<String, @Nullable String> named) {
     if (named == null) {
       return message;

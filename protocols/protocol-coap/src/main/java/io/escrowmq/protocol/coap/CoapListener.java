@@ -1,9 +1,9 @@
 package io.escrowmq.protocol.coap;
 
 import io.escrowmq.device.topics.DeviceTopics;
-import io.escrowmq.protocol.net.Counters;
+import io.escrowmq.protocol.net.EventCounters;
 import io.escrowmq.protocol.net.OpenRequests;
-import io.escrowmq.protocol.net.PeerFaults;
+import io.escrowmq.protocol.net.PeerFaultLog;
 import io.escrowmq.spi.protocol.AdvertisedAddress;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -27,21 +27,20 @@ import org.eclipse.californium.elements.config.Configuration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The CoAP listener. Thread-safe.
- */
+/** The CoAP listener. Thread-safe. */
 final class CoapListener implements ProtocolServer {
 
   private static final Logger LOG = LoggerFactory.getLogger(CoapListener.class);
-  private static final long LOOK_SECONDS = 10;
+  private static final long EXPIRY_CHECK_INTERVAL_SECONDS = 10;
 
   /**
-   * The time allowed for messages that are being stored. Long polls are answered when the broker stops.
+   * The time allowed for messages that are being stored. Long polls are answered when the broker
+   * stops.
    */
-  private static final Duration LAST_ANSWERS = Duration.ofSeconds(2);
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
   private final ScheduledThreadPoolExecutor threads;
-  private final CoapNode node;
+  private final CoapContext node;
   private final CoapRoutes routes;
   private final CoapEndpoint endpoint;
 
@@ -54,26 +53,26 @@ final class CoapListener implements ProtocolServer {
     ThreadFactory tasks = Thread.ofVirtual().name("coap-request-", 0).factory();
     BrokerServices services = context.devices().here().orElseThrow().broker();
     this.node =
-        new CoapNode(
+        new CoapContext(
             services,
             new DeviceTopics(CoapProtocolProvider.ID, context.devices(), context.time(), 0),
             context.time(),
             task -> tasks.newThread(task).start(),
-            new PeerFaults(LOG::info, this::atPeriodEnd),
+            new PeerFaultLog(LOG::info, this::atPeriodEnd),
             new OpenRequests(),
-            new Counters<>(CoapNode.Event.class));
-    Configuration configuration = Endpoints.configuration(settings);
+            new EventCounters<>(CoapContext.Event.class));
+    Configuration configuration = CoapEndpointFactory.configuration(settings);
     this.routes = new CoapRoutes(node, configuration, settings.observations());
-    this.endpoint = Endpoints.of(settings, configuration, services.authority());
+    this.endpoint = CoapEndpointFactory.of(settings, configuration, services.authority());
     endpoint.setExecutors(threads, threads);
     endpoint.setMessageDeliverer(routes);
     endpoint.addInterceptor(
-        new Transfers(
-            context.time(), () -> node.counters().count(CoapNode.Event.TRANSFERS_DROPPED)));
+        new BlockTransferLimiter(
+            context.time(), () -> node.eventCounters().count(CoapContext.Event.TRANSFERS_DROPPED)));
   }
 
   private void atPeriodEnd(Runnable summary) {
-    var _ = threads.schedule(summary, PeerFaults.PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+    var _ = threads.schedule(summary, PeerFaultLog.PERIOD.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   static CoapListener start(CoapSettings settings, ProtocolContext context) {
@@ -106,7 +105,11 @@ final class CoapListener implements ProtocolServer {
         .advertise()
         .accept(AdvertisedAddress.ofListener(settings.advertisedAddress(), bound.getPort()));
     var _ =
-        threads.scheduleWithFixedDelay(routes::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+        threads.scheduleWithFixedDelay(
+            routes::expireObservations,
+            EXPIRY_CHECK_INTERVAL_SECONDS,
+            EXPIRY_CHECK_INTERVAL_SECONDS,
+            TimeUnit.SECONDS);
     LOG.info("CoAP listens on {}{}", bound, settings.dtls() ? ", with DTLS" : "");
   }
 
@@ -122,16 +125,16 @@ final class CoapListener implements ProtocolServer {
     Map<String, Long> statistics = new LinkedHashMap<>();
     statistics.put("observations", (long) routes.observations());
     statistics.put("messages-stored-total", ofTopics.getOrDefault("messages-stored-total", 0L));
-    node.counters().addTo(statistics);
+    node.eventCounters().addTo(statistics);
     return statistics;
   }
 
   @Override
-  public void drain(Duration atMost) {
+  public void drain(Duration timeout) {
     node.requests().close();
     routes.endObservations();
     try {
-      boolean _ = node.requests().awaitNone(Collections.min(List.of(atMost, LAST_ANSWERS)));
+      boolean _ = node.requests().awaitNone(Collections.min(List.of(timeout, DRAIN_TIMEOUT)));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

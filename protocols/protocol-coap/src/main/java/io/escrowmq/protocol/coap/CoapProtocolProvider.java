@@ -1,6 +1,6 @@
 package io.escrowmq.protocol.coap;
 
-import io.escrowmq.protocol.net.LaterProvider;
+import io.escrowmq.protocol.net.SecondaryProtocolProvider;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.ListenerRules;
@@ -11,14 +11,10 @@ import io.escrowmq.spi.storage.StorageOption;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Provides the CoAP protocol. The settings are described in {@link CoapSettings}. Thread-safe.
- */
-public final class CoapProtocolProvider implements LaterProvider {
+/** Provides the CoAP protocol. The settings are described in {@link CoapSettings}. Thread-safe. */
+public final class CoapProtocolProvider implements SecondaryProtocolProvider {
 
-  /**
-   * The name of the protocol, and the role of its listener.
-   */
+  /** The name of the protocol, and the role of its listener. */
   static final String ID = "coap";
 
   /** For {@link java.util.ServiceLoader}. */

@@ -1,7 +1,7 @@
 package io.escrowmq.protocol.coap;
 
-import io.escrowmq.device.topics.Link;
-import io.escrowmq.device.topics.Peer;
+import io.escrowmq.device.topics.ClientIdentity;
+import io.escrowmq.device.topics.DeviceConnection;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import java.net.InetSocketAddress;
@@ -23,7 +23,8 @@ import org.eclipse.californium.core.server.ServerMessageDeliverer;
 import org.eclipse.californium.elements.config.Configuration;
 
 /**
- * Routes each request to its handler, and enforces the limits on open requests and observations. Thread-safe.
+ * Routes each request to its handler, and enforces the limits on open requests and observations.
+ * Thread-safe.
  */
 final class CoapRoutes extends ServerMessageDeliverer {
 
@@ -31,55 +32,57 @@ final class CoapRoutes extends ServerMessageDeliverer {
 
   private static final String PATHS = "t";
   private static final String GROUPS = "g";
-  private static final int MOST_OPEN_OF_A_PEER = 16;
-  private static final int MOST_OPEN = 20_000;
+  private static final int MAX_OPEN_PER_PEER = 16;
+  private static final int MAX_OPEN = 20_000;
 
-  private final CoapNode node;
-  private final int mostObservations;
-  private final Set<Observation> observations = ConcurrentHashMap.newKeySet();
+  private final CoapContext node;
+  private final int maxObservations;
+  private final Set<CoapObservation> coapObservations = ConcurrentHashMap.newKeySet();
   private final Map<InetSocketAddress, Integer> openByPeer = new ConcurrentHashMap<>();
   private final AtomicInteger sequence = new AtomicInteger();
   private final AtomicLong observers = new AtomicLong();
 
-  CoapRoutes(CoapNode node, Configuration configuration, int mostObservations) {
+  CoapRoutes(CoapContext node, Configuration configuration, int maxObservations) {
     super(new CoapResource(""), configuration);
     this.node = node;
-    this.mostObservations = mostObservations;
+    this.maxObservations = maxObservations;
   }
 
   @Override
   protected org.eclipse.californium.core.server.resources.Resource findResource(Exchange exchange) {
-    node.counters().count(CoapNode.Event.REQUESTS);
+    node.eventCounters().count(CoapContext.Event.REQUESTS);
     Request request = exchange.getRequest();
     List<String> levels = request.getOptions().getUriPath();
     boolean readsAPath =
         request.getCode() == CoAP.Code.GET && levels.size() > 1 && levels.getFirst().equals(PATHS);
     // Beyond the limit the request is served as a plain GET, whose response tells the client that
     // it is not observing.
-    if (readsAPath && request.isObserve() && observations.size() < mostObservations) {
+    if (readsAPath && request.isObserve() && coapObservations.size() < maxObservations) {
       return observation(exchange, levels.subList(1, levels.size()));
     }
-    CoapResource once = answering(this::answer);
+    CoapResource once = resourceFor(this::handle);
     once.setObservable(request.isObserveCancel());
     return once;
   }
 
   private CoapResource observation(Exchange exchange, List<String> levels) {
-    Peer peer = node.peerOf(exchange.getRequest(), "observer-" + observers.incrementAndGet());
+    ClientIdentity clientIdentity =
+        node.peerOf(exchange.getRequest(), "observer-" + observers.incrementAndGet());
     try {
       requireServing();
-      String path = Paths.of(levels);
-      node.topics().rights().requireToSubscribe(peer.caller(), path);
-      Observation observation = new Observation(node, peer, path, exchange, sequence);
-      observations.add(observation);
-      var _ = observation.ended().thenRun(() -> observations.remove(observation));
-      return observation;
+      String path = CoapPathHandler.of(levels);
+      node.topics().rights().requireToSubscribe(clientIdentity.caller(), path);
+      CoapObservation coapObservation =
+          new CoapObservation(node, clientIdentity, path, exchange, sequence);
+      coapObservations.add(coapObservation);
+      var _ = coapObservation.ended().thenRun(() -> coapObservations.remove(coapObservation));
+      return coapObservation;
     } catch (BrokerException e) {
-      return answering(refused -> refused.sendResponse(node.refusal(peer, e)));
+      return resourceFor(refused -> refused.sendResponse(node.errorResponse(clientIdentity, e)));
     }
   }
 
-  private static CoapResource answering(Consumer<Exchange> handler) {
+  private static CoapResource resourceFor(Consumer<Exchange> handler) {
     return new CoapResource("request") {
       @Override
       public void handleRequest(Exchange exchange) {
@@ -88,17 +91,17 @@ final class CoapRoutes extends ServerMessageDeliverer {
     };
   }
 
-  private void answer(Exchange exchange) {
-    Peer peer = node.peerOf(exchange.getRequest(), "");
+  private void handle(Exchange exchange) {
+    ClientIdentity clientIdentity = node.peerOf(exchange.getRequest(), "");
     node.requests().began();
-    int open = openByPeer.merge(peer.address(), 1, Integer::sum);
+    int open = openByPeer.merge(clientIdentity.address(), 1, Integer::sum);
     var _ =
         CompletableFuture.completedFuture(exchange)
-            .thenCompose(_ -> route(exchange, peer, open))
-            .exceptionally(failure -> node.refusal(peer, failure))
+            .thenCompose(_ -> route(exchange, clientIdentity, open))
+            .exceptionally(failure -> node.errorResponse(clientIdentity, failure))
             .thenAccept(response -> {
               openByPeer.computeIfPresent(
-                  peer.address(), (_, count) -> count == 1 ? null : count - 1);
+                  clientIdentity.address(), (_, count) -> count == 1 ? null : count - 1);
               try {
                 exchange.sendResponse(response);
               } finally {
@@ -114,15 +117,16 @@ final class CoapRoutes extends ServerMessageDeliverer {
     }
   }
 
-  private CompletionStage<Response> route(Exchange exchange, Peer peer, int open) {
+  private CompletionStage<Response> route(
+      Exchange exchange, ClientIdentity clientIdentity, int open) {
     requireServing();
-    if (open > MOST_OPEN_OF_A_PEER || node.requests().count() > MOST_OPEN) {
+    if (open > MAX_OPEN_PER_PEER || node.requests().count() > MAX_OPEN) {
       throw new BrokerException(
           ErrorCode.THROTTLED,
           "a device may have "
-              + MOST_OPEN_OF_A_PEER
+              + MAX_OPEN_PER_PEER
               + " requests open, and all devices together "
-              + MOST_OPEN,
+              + MAX_OPEN,
           "Wait for responses, and retry.");
     }
     Request request = exchange.getRequest();
@@ -130,31 +134,30 @@ final class CoapRoutes extends ServerMessageDeliverer {
     String first = levels.isEmpty() ? "" : levels.getFirst();
     List<String> rest = levels.stream().skip(1).toList();
     if (first.equals(PATHS)) {
-      return new Paths(node).answer(request, peer, rest);
+      return new CoapPathHandler(node).handle(request, clientIdentity, rest);
     }
     return switch (request.getCode() + " " + first) {
-      case "POST " + GROUPS -> new Groups(node).receive(exchange, peer, rest);
-      case "DELETE " + RECEIPTS -> new Groups(node).acknowledge(peer, rest);
+      case "POST " + GROUPS -> new CoapGroupHandler(node).receive(exchange, clientIdentity, rest);
+      case "DELETE " + RECEIPTS -> new CoapGroupHandler(node).acknowledge(clientIdentity, rest);
       default ->
           CompletableFuture.completedFuture(
-              Answers.text(
+              CoapResponses.text(
                   CoAP.ResponseCode.NOT_FOUND,
                   "The routes are /t/PATH, POST /g/GROUP/TOPIC and DELETE /r/RECEIPT."));
     };
   }
 
   int observations() {
-    return observations.size();
+    return coapObservations.size();
   }
 
-  void look() {
-    observations.forEach(Observation::look);
+  void expireObservations() {
+    coapObservations.forEach(CoapObservation::checkExpiry);
   }
 
-  /**
-   * Ends all observations at shutdown, and tells the observers to register again.
-   */
+  /** Ends all observations at shutdown, and tells the observers to register again. */
   void endObservations() {
-    observations.forEach(it -> it.end(Link.Ending.FAILED, "the server is shutting down"));
+    coapObservations.forEach(it ->
+        it.disconnect(DeviceConnection.DisconnectReason.FAILED, "the server is shutting down"));
   }
 }

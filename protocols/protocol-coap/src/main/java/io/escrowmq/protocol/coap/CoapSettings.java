@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * The operator's settings for CoAP.
+ *
  * @param dtls whether clients authenticate, which they do in the DTLS handshake
  */
 record CoapSettings(
@@ -23,30 +24,27 @@ record CoapSettings(
     int peers,
     int observations) {
 
-  /**
-   * The prefix of every key, without the trailing dot.
-   */
+  /** The prefix of every key, without the trailing dot. */
   static final String PREFIX = "escrowmq.coap";
 
-  /**
-   * An internal option, not a setting: indicates that the server requires authentication.
-   */
+  /** An internal option, not a setting: indicates that the server requires authentication. */
   static final String WITH_USERS = "with-users";
 
-  /**
-   * The maximum size of a request or response body.
-   */
-  static final int MOST_BODY_BYTES = 64 * 1024;
+  /** The maximum size of a request or response body. */
+  static final int MAX_BODY_BYTES = 64 * 1024;
 
   private static final int PLAIN_PORT = 5683;
   private static final int DTLS_PORT = 5684;
-  private static final int MOST = 1_000_000;
+  private static final int MAX_COUNT = 1_000_000;
 
   private static final StorageOption ENABLED =
       StorageOption.onOff(
           ListenerRules.ENABLED,
           false,
-          "Serves CoAP devices: with DTLS if authentication is on; otherwise without DTLS," + " and then the port is reachable only from this machine, see" + " `allow-insecure-bind`. With `cluster.shards`, only the server that has the" + " first shard listens.");
+          "Serves CoAP devices: with DTLS if authentication is on; otherwise without DTLS,"
+              + " and then the port is reachable only from this machine, see"
+              + " `allow-insecure-bind`. With `cluster.shards`, only the server that has the"
+              + " first shard listens.");
   private static final StorageOption PORT =
       new StorageOption(
           "port",
@@ -59,18 +57,18 @@ record CoapSettings(
       StorageOption.number(
           "max-peers",
           10_000,
-          "Maximum number of devices with a DTLS session or a block-wise response in" + " progress.");
+          "Maximum number of devices with a DTLS session or a block-wise response in"
+              + " progress.");
   private static final StorageOption OBSERVATIONS =
       StorageOption.number(
           "max-observations", 10_000, "Maximum number of observations, across all devices.");
 
-  /**
-   * All options, in the order of the manual.
-   */
+  /** All options, in the order of the manual. */
   static final List<StorageOption> OPTIONS = List.of(ENABLED, PORT, PEERS, OBSERVATIONS);
 
   /**
-   * Returns the options of a listener. Datagrams are not relayed, so only the device broker has a listener.
+   * Returns the options of a listener. Datagrams are not relayed, so only the device broker has a
+   * listener.
    */
   static Map<String, String> at(ListenerPlace place, ServerPlan plan) {
     Map<String, String> options = new HashMap<>(plan.of(CoapProtocolProvider.ID));
@@ -92,7 +90,7 @@ record CoapSettings(
         settings.advertisedAddress(),
         options.number(PORT.key(), dtls ? DTLS_PORT : PLAIN_PORT, 0, 65_535),
         dtls,
-        options.number(PEERS, 1, MOST),
-        options.number(OBSERVATIONS, 1, MOST));
+        options.number(PEERS, 1, MAX_COUNT),
+        options.number(OBSERVATIONS, 1, MAX_COUNT));
   }
 }

@@ -47,7 +47,7 @@ final class CoapContractIT extends WholeContract {
 
     @Override
     public int mostBodyBytes() {
-      return CoapSettings.MOST_BODY_BYTES;
+      return CoapSettings.MAX_BODY_BYTES;
     }
 
     @Override

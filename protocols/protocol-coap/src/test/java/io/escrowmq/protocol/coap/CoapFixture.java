@@ -2,7 +2,7 @@ package io.escrowmq.protocol.coap;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.escrowmq.broker.Broker;
+import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.SecuritySettings;
 import io.escrowmq.spi.protocol.DevicePlace;
@@ -39,7 +39,7 @@ final class CoapFixture implements AutoCloseable {
 
   static final Login ANN = new Login("ann", "secret-of-ann");
 
-  final Broker broker;
+  final MessageBroker messageBroker;
   final ProtocolServer server;
   private final InMemoryStorage storage;
   private final List<AutoCloseable> open = new CopyOnWriteArrayList<>();
@@ -55,10 +55,14 @@ final class CoapFixture implements AutoCloseable {
     storage =
         InMemoryStorage.openInline(
             StorageSettings.defaults(Path.of("unused")), new StorageContext(time, Disk.real()));
-    broker = Broker.start(settings, storage, time);
+    messageBroker = MessageBroker.start(settings, storage, time);
     ProtocolContext context =
         new ProtocolContext(
-            broker, Routes.ofOne(broker), time, _ -> {}, DevicePlace.alone(broker.devices()));
+            messageBroker,
+            Routes.ofOne(messageBroker),
+            time,
+            _ -> {},
+            DevicePlace.alone(messageBroker.devices()));
     server =
         new CoapProtocolProvider()
             .start(
@@ -81,7 +85,7 @@ final class CoapFixture implements AutoCloseable {
 
   /** All messages of a topic. */
   List<Message> stored(String topic) {
-    DeviceLog log = broker.devices().log();
+    DeviceLog log = messageBroker.devices().log();
     return IntStream.range(0, log.queues(topic))
         .boxed()
         .flatMap(queue ->
@@ -109,7 +113,7 @@ final class CoapFixture implements AutoCloseable {
       client.close();
     }
     server.close();
-    broker.close();
+    messageBroker.close();
     storage.close();
   }
 }

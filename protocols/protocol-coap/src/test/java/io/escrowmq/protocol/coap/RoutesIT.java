@@ -84,7 +84,7 @@ final class RoutesIT {
   @Test
   void aPutIsRetainedUntilItIsDeleted() throws Exception {
     Sensor sensor = server.sensor();
-    String large = "x".repeat(CoapSettings.MOST_BODY_BYTES);
+    String large = "x".repeat(CoapSettings.MAX_BODY_BYTES);
     Request put = sensor.request(PUT, "t/config/7").setPayload(large);
     put.getOptions().setContentFormat(MediaTypeRegistry.APPLICATION_JSON);
 
@@ -185,13 +185,14 @@ final class RoutesIT {
   @Test
   void aDeviceHasSixteenLongBodiesUnderWay() {
     AtomicInteger dropped = new AtomicInteger();
-    Transfers transfers = new Transfers(TimeSource.system(), dropped::incrementAndGet);
+    BlockTransferLimiter blockTransferLimiter =
+        new BlockTransferLimiter(TimeSource.system(), dropped::incrementAndGet);
     BiPredicate<Integer, Boolean> isDropped =
         (number, last) -> {
           Request block = Request.newPost();
           block.setSourceContext(new AddressEndpointContext(server.address()));
           block.getOptions().addUriPath("" + number).setBlock1(0, !last, last ? 1 : 0);
-          transfers.receiveRequest(block);
+          blockTransferLimiter.receiveRequest(block);
           return block.isCanceled();
         };
 
@@ -204,7 +205,7 @@ final class RoutesIT {
   @Test
   void rightsGoDownToThePathAndEndWithTheSecret() throws Exception {
     try (CoapFixture own = new CoapFixture(true)) {
-      Authority authority = own.broker.authority();
+      Authority authority = own.messageBroker.authority();
       authority
           .users()
           .create(
@@ -246,7 +247,7 @@ final class RoutesIT {
       Sensor sensor = own.sensor();
       sensor.ask(PUT, "t/shut/state", "hidden");
 
-      own.broker
+      own.messageBroker
           .topics()
           .createOrUpdate(new TopicConfig("shut", 1, 1, TopicConfig.WRITE, 0, false, Map.of()));
 
@@ -262,7 +263,7 @@ final class RoutesIT {
   @Test
   void whoIsDeniedAPathTakesNothingFromAGroup() throws Exception {
     try (CoapFixture own = new CoapFixture(true)) {
-      Authority authority = own.broker.authority();
+      Authority authority = own.messageBroker.authority();
       authority
           .users()
           .create(

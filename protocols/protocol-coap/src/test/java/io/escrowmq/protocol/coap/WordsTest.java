@@ -17,15 +17,15 @@ final class WordsTest {
     List<Runnable> readers =
         List.of(
             () -> {
-              Receipt receipt = Receipt.of(parts);
-              assertThat(Receipt.of(receipt.levels())).isEqualTo(receipt);
+              CoapReceipt coapReceipt = CoapReceipt.of(parts);
+              assertThat(CoapReceipt.of(coapReceipt.levels())).isEqualTo(coapReceipt);
             },
             () ->
                 assertThat(
-                        Query.of(parts, List.of("wait", Query.PROPERTY))
+                        CoapQuery.of(parts, List.of("wait", CoapQuery.PROPERTY))
                             .milliseconds("wait", 0, 0, 60))
                     .isBetween(0L, 60_000L),
-            () -> assertThat(Paths.of(parts)).isEqualTo(text));
+            () -> assertThat(CoapPathHandler.of(parts)).isEqualTo(text));
     for (Runnable reader : readers) {
       try {
         reader.run();

@@ -17,35 +17,33 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accounts for the memory of one call: for the request from its first byte until the call ends, as it is received, decompressed and parsed, and for the response until the client has read it. Flow control does not limit a message once it has begun, so this class enforces the limit, across all connections. Thread-safe.
+ * Accounts for the memory of one call: for the request from its first byte until the call ends, as
+ * it is received, decompressed and parsed, and for the response until the client has read it. Flow
+ * control does not limit a message once it has begun, so this class enforces the limit, across all
+ * connections. Thread-safe.
  */
 final class CallMemory extends ServerStreamTracer {
 
   private static final Context.Key<CallMemory> CURRENT = Context.key("memory");
 
   /**
-   * Beyond this limit no more large responses are produced, because clients that do not read would exhaust the memory.
+   * Beyond this limit no more large responses are produced, because clients that do not read would
+   * exhaust the memory.
    */
-  static final long MOST_UNSENT_BYTES = PlatformDependent.estimateMaxDirectMemory() / 4;
+  static final long MAX_UNSENT_BYTES = PlatformDependent.estimateMaxDirectMemory() / 4;
 
-  /**
-   * The overhead of a call while its response is unread.
-   */
+  /** The overhead of a call while its response is unread. */
   private static final int UNSENT_CALL_BYTES = 4 * 1024;
 
-  /**
-   * The bytes that may still arrive before a client learns that its request was rejected.
-   */
-  private static final long MOST_AFTER_REFUSAL_BYTES = 4 * 1024 * 1024;
+  /** The bytes that may still arrive before a client learns that its request was rejected. */
+  private static final long MAX_BYTES_AFTER_REFUSAL = 4 * 1024 * 1024;
 
-  /**
-   * The memory that gRPC and HTTP/2 use for each open call.
-   */
+  /** The memory that gRPC and HTTP/2 use for each open call. */
   private static final int CALL_BYTES = 8 * 1024;
 
-  private final GrpcNode node;
-  private FrameMemory.@Nullable Share call;
-  private FrameMemory.@Nullable Share share;
+  private final GrpcListenerContext node;
+  private FrameMemory.@Nullable Reservation call;
+  private FrameMemory.@Nullable Reservation reservation;
   private boolean room = true;
   private AtomicLong unsentOfConnection = new AtomicLong();
   private @Nullable Consumer<CallException> refuse;
@@ -54,19 +52,15 @@ final class CallMemory extends ServerStreamTracer {
   private @Nullable CallException refused;
   private long held;
   private long unsent;
-  private boolean over;
+  private boolean closed;
 
-  /**
-   * Creates the account of a call, with nothing reserved.
-   */
-  CallMemory(GrpcNode node) {
+  /** Creates the account of a call, with nothing reserved. */
+  CallMemory(GrpcListenerContext node) {
     this.node = node;
   }
 
-  /**
-   * Returns a factory that creates an instance for each call.
-   */
-  static ServerStreamTracer.Factory factory(GrpcNode node) {
+  /** Returns a factory that creates an instance for each call. */
+  static ServerStreamTracer.Factory factory(GrpcListenerContext node) {
     return new Factory() {
       @Override
       public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
@@ -75,9 +69,7 @@ final class CallMemory extends ServerStreamTracer {
     };
   }
 
-  /**
-   * Returns the instance of the call that the current event loop is serving.
-   */
+  /** Returns the instance of the call that the current event loop is serving. */
   static CallMemory current() {
     return CURRENT.get();
   }
@@ -92,15 +84,16 @@ final class CallMemory extends ServerStreamTracer {
     if (call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress it) {
       // The reservation counts as authenticated, because an unauthenticated call is rejected before
       // its request is read.
-      share = node.frames().share(it.getAddress(), () -> true);
-      this.call = node.calls().share(it.getAddress(), () -> true);
-      room = this.call.hold(CALL_BYTES);
-      unsentOfConnection = node.connections().unsentBytes(it);
+      reservation = node.frames().newReservation(it.getAddress(), () -> true);
+      this.call = node.calls().newReservation(it.getAddress(), () -> true);
+      room = this.call.reserve(CALL_BYTES);
+      unsentOfConnection = node.grpcConnections().unsentBytes(it);
     }
   }
 
   /**
    * Rejects a call for which there is no memory, before its request is read.
+   *
    * @throws CallException if there is no memory
    */
   synchronized void requireRoom() {
@@ -125,13 +118,13 @@ final class CallMemory extends ServerStreamTracer {
     synchronized (this) {
       arriving += more;
       afterRefusal += refused == null ? 0 : more;
-      if (afterRefusal > MOST_AFTER_REFUSAL_BYTES) {
+      if (afterRefusal > MAX_BYTES_AFTER_REFUSAL) {
         throw Status.RESOURCE_EXHAUSTED
             .withDescription("the client keeps sending a request that was refused")
             .asRuntimeException();
       }
-      if (arriving > mostBytes()) {
-        reason = tooLong(bytes(mostBytes()));
+      if (arriving > maxBytes()) {
+        reason = tooLong(bytes(maxBytes()));
       } else if (hold(more)) {
         return;
       } else {
@@ -148,6 +141,7 @@ final class CallMemory extends ServerStreamTracer {
 
   /**
    * The rest of a rejected request can arrive before its call has ended.
+   *
    * @throws CallException the reason, if the request was rejected while it arrived
    */
   synchronized void requireNotRefused() {
@@ -161,62 +155,58 @@ final class CallMemory extends ServerStreamTracer {
     arriving = 0;
   }
 
-  /**
-   * Returns the maximum size of a request, both compressed and decompressed.
-   */
-  int mostBytes() {
+  /** Returns the maximum size of a request, both compressed and decompressed. */
+  int maxBytes() {
     return node.settings().limits().frameBytes();
   }
 
   /**
    * Reserves memory for the data derived from the request.
+   *
    * @throws CallException if there is no memory
    */
-  synchronized void take(long bytes) {
+  synchronized void reserve(long bytes) {
     if (!hold(bytes)) {
       throw noRoom();
     }
   }
 
   private boolean hold(long more) {
-    FrameMemory.Share from = share;
-    if (over || (from != null && !from.hold(held + more))) {
+    FrameMemory.Reservation from = reservation;
+    if (closed || (from != null && !from.reserve(held + more))) {
       return false;
     }
     held += more;
     return true;
   }
 
-  /**
-   * Shrinks the reservation to the bytes that are retained after the request is handled.
-   */
+  /** Shrinks the reservation to the bytes that are retained after the request is handled. */
   synchronized void keep(long bytes) {
     held = bytes;
-    if (share != null) {
-      share.keep(bytes);
+    if (reservation != null) {
+      reservation.shrinkTo(bytes);
     }
   }
 
   /**
    * Rejects a request for a large response while clients are not reading their pending responses.
+   *
    * @throws CallException if too many response bytes are unread
    */
-  void requireRoomToAnswer() {
-    if (!hasRoomToAnswer(0)) {
+  void requireRoomToRespond() {
+    if (!hasRoomToRespond(0)) {
       throw new CallException(
           Code.TOO_MANY_REQUESTS, "too much data is waiting to be read by clients; try again");
     }
   }
 
-  boolean hasRoomToAnswer(long bytes) {
-    return node.traffic().value(TrafficMetric.ANSWERS_UNSENT_BYTES) + bytes <= MOST_UNSENT_BYTES;
+  boolean hasRoomToRespond(long bytes) {
+    return node.traffic().value(TrafficMetric.ANSWERS_UNSENT_BYTES) + bytes <= MAX_UNSENT_BYTES;
   }
 
-  /**
-   * Sets the number of bytes that the client has not read yet; 0 once it has read everything.
-   */
+  /** Sets the number of bytes that the client has not read yet; 0 once it has read everything. */
   synchronized void unsent(long bytes) {
-    if (!over) {
+    if (!closed) {
       changeUnsent(bytes == 0 ? 0 : bytes + UNSENT_CALL_BYTES);
     }
   }
@@ -227,15 +217,13 @@ final class CallMemory extends ServerStreamTracer {
     unsent = now;
   }
 
-  /**
-   * Releases all memory once the client has read the response or cancelled the call.
-   */
+  /** Releases all memory once the client has read the response or cancelled the call. */
   @Override
   public synchronized void streamClosed(Status status) {
-    over = true;
+    closed = true;
     changeUnsent(0);
-    if (share != null) {
-      share.free();
+    if (reservation != null) {
+      reservation.free();
     }
     if (call != null) {
       call.free();
@@ -243,44 +231,43 @@ final class CallMemory extends ServerStreamTracer {
   }
 
   /**
-   * Decompresses one request at a time. Compressed requests are rare, and must not starve other work.
+   * Decompresses one request at a time. Compressed requests are rare, and must not starve other
+   * work.
    */
-  <T> T unpacking(Unpacking<T> work) throws IOException {
-    node.unpacking().acquireUninterruptibly();
+  <T> T decompressExclusively(Decompression<T> work) throws IOException {
+    node.decompressionPermit().acquireUninterruptibly();
     try {
       return work.run();
     } finally {
-      node.unpacking().release();
+      node.decompressionPermit().release();
     }
   }
 
-  /**
-   * A CPU-intensive task.
-   */
+  /** A CPU-intensive task. */
   @FunctionalInterface
-  interface Unpacking<T> {
+  interface Decompression<T> {
     T run() throws IOException;
   }
 
-  /**
-   * Returns the error for a request that exceeds the given limit.
-   */
-  static CallException tooLong(String most) {
+  /** Returns the error for a request that exceeds the given limit. */
+  static CallException tooLong(String limit) {
     return new CallException(
-        Code.PAYLOAD_TOO_LARGE, "the request has more than " + most + ". Send less at once");
+        Code.PAYLOAD_TOO_LARGE, "the request has more than " + limit + ". Send less at once");
   }
 
-  /**
-   * Describes the size limit of a request.
-   */
-  static String bytes(int most) {
-    return most + " bytes, compressed or decompressed (" + GrpcSettings.PREFIX + ".max-frame-size)";
+  /** Describes the size limit of a request. */
+  static String bytes(int limit) {
+    return limit
+        + " bytes, compressed or decompressed ("
+        + GrpcSettings.PREFIX
+        + ".max-frame-size)";
   }
 
   private static CallException noRoom() {
     return new CallException(
         Code.TOO_MANY_REQUESTS,
-        "there is no memory for the request: too many other requests are in flight. Try" + " again; if this persists, raise "
+        "there is no memory for the request: too many other requests are in flight. Try"
+            + " again; if this persists, raise "
             + GrpcSettings.PREFIX
             + ".max-unfinished-size and the server's memory");
   }

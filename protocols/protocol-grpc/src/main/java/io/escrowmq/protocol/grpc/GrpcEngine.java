@@ -12,7 +12,7 @@ import io.escrowmq.protocol.grpc.v2.ReceiveMessageRequest;
 import io.escrowmq.protocol.grpc.v2.ReceiveMessageResponse;
 import io.escrowmq.protocol.grpc.v2.Status;
 import io.escrowmq.protocol.net.TcpListener;
-import io.escrowmq.protocol.net.UnsentAnswers;
+import io.escrowmq.protocol.net.UnsentResponseLimiter;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
@@ -26,76 +26,73 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Runs gRPC's server and registers the supported calls. Thread-safe.
- */
+/** Runs gRPC's server and registers the supported calls. Thread-safe. */
 final class GrpcEngine {
 
   private static final Duration KEEP_ALIVE = Duration.ofMinutes(1);
-  private static final Duration KEEP_ALIVE_ANSWER = Duration.ofSeconds(20);
-  private static final Duration MOST_FREQUENT_PINGS = Duration.ofSeconds(5);
-  private static final int MOST_HEADER_BYTES = 16 * 1024;
+  private static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration MIN_PING_INTERVAL = Duration.ofSeconds(5);
+  private static final int MAX_HEADER_BYTES = 16 * 1024;
 
-  /**
-   * A client resets a call when it times out; a client that resets excessively is disconnected.
-   */
-  private static final int MOST_RESETS = 1_000;
+  /** A client resets a call when it times out; a client that resets excessively is disconnected. */
+  private static final int MAX_RESETS = 1_000;
 
   private static final int RESETS_WINDOW_SECONDS = 30;
   private static final int FLOW_WINDOW_BYTES = 1024 * 1024;
 
-  private final GrpcNode node;
-  private final Entrance entrance = new Entrance();
-  private final Admission admission;
-  private final Clients clients;
-  private final HeldMessages held;
+  private final GrpcListenerContext node;
+  private final HandoffServerChannel handoffServerChannel = new HandoffServerChannel();
+  private final GrpcAuthenticator grpcAuthenticator;
+  private final GrpcClientRegistry grpcClientRegistry;
+  private final LeaseRenewer held;
   private final StreamingCalls<ReceiveMessageRequest, ReceiveMessageResponse> receives;
   private final StreamingCalls<PullMessageRequest, PullMessageResponse> pulls;
   private final Server server;
 
-  private GrpcEngine(GrpcNode node, EventLoopGroup loops) {
+  private GrpcEngine(GrpcListenerContext node, EventLoopGroup loops) {
     this.node = node;
-    this.admission = new Admission(node);
-    this.clients = new Clients(node);
-    this.held = new HeldMessages(node, clients);
+    this.grpcAuthenticator = new GrpcAuthenticator(node);
+    this.grpcClientRegistry = new GrpcClientRegistry(node);
+    this.held = new LeaseRenewer(node, grpcClientRegistry);
     this.receives =
         new StreamingCalls<>(
             MessagingServiceGrpc.getReceiveMessageMethod(),
-            admission,
-            clients,
+            grpcAuthenticator,
+            grpcClientRegistry,
             new ReceiveCalls(held)::receive);
     this.pulls =
         new StreamingCalls<>(
-            MessagingServiceGrpc.getPullMessageMethod(), admission, clients, PullCalls::pull);
+            MessagingServiceGrpc.getPullMessageMethod(),
+            grpcAuthenticator,
+            grpcClientRegistry,
+            PullCalls::pull);
     GrpcSettings.Limits limits = node.settings().limits();
     this.server =
-        NettyServerBuilder.forAddress(Entrance.ADDRESS)
-            .channelFactory(() -> entrance)
+        NettyServerBuilder.forAddress(HandoffServerChannel.ADDRESS)
+            .channelFactory(() -> handoffServerChannel)
             .bossEventLoopGroup(loops)
             .workerEventLoopGroup(loops)
             .directExecutor()
             // The call's memory account rejects oversized requests, with a proper error for the
             // client.
             .maxInboundMessageSize(Integer.MAX_VALUE)
-            .maxInboundMetadataSize(MOST_HEADER_BYTES)
+            .maxInboundMetadataSize(MAX_HEADER_BYTES)
             .maxConcurrentCallsPerConnection(limits.calls())
-            .maxRstFramesPerWindow(MOST_RESETS, RESETS_WINDOW_SECONDS)
+            .maxRstFramesPerWindow(MAX_RESETS, RESETS_WINDOW_SECONDS)
             .flowControlWindow(FLOW_WINDOW_BYTES)
             .keepAliveTime(KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS)
-            .keepAliveTimeout(KEEP_ALIVE_ANSWER.toSeconds(), TimeUnit.SECONDS)
-            .permitKeepAliveTime(MOST_FREQUENT_PINGS.toSeconds(), TimeUnit.SECONDS)
+            .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+            .permitKeepAliveTime(MIN_PING_INTERVAL.toSeconds(), TimeUnit.SECONDS)
             .permitKeepAliveWithoutCalls(true)
             .maxConnectionIdle(limits.idle().toMillis(), TimeUnit.MILLISECONDS)
-            .decompressorRegistry(Request.ENCODINGS)
+            .decompressorRegistry(RawGrpcRequest.ENCODINGS)
             .addStreamTracerFactory(CallMemory.factory(node))
             .addService(service())
             .build();
   }
 
-  /**
-   * Creates and starts the server; blocks.
-   */
-  static GrpcEngine start(GrpcNode node, TcpListener listener) {
+  /** Creates and starts the server; blocks. */
+  static GrpcEngine start(GrpcListenerContext node, TcpListener listener) {
     GrpcEngine engine = new GrpcEngine(node, listener.threads().loops());
     try {
       Server _ = engine.server.start();
@@ -103,132 +100,129 @@ final class GrpcEngine {
       throw new UncheckedIOException(e);
     }
     listener.limitUnsentBytes(
-        node.connections(),
-        Connections::unsentBytes,
-        new UnsentAnswers.Bound(CallMemory.MOST_UNSENT_BYTES, "a quarter of the direct memory"));
-    listener.threads().everyBlocking(HeldMessages.PERIOD, engine.held::renew);
+        node.grpcConnections(),
+        GrpcConnections::unsentBytes,
+        new UnsentResponseLimiter.Limit(
+            CallMemory.MAX_UNSENT_BYTES, "a quarter of the direct memory"));
+    listener.threads().everyBlocking(LeaseRenewer.RENEW_INTERVAL, engine.held::renew);
     return engine;
   }
 
-  /**
-   * Serves an accepted connection that has no event loop yet.
-   */
+  /** Serves an accepted connection that has no event loop yet. */
   void admit(Channel connection) {
-    entrance.admit(connection);
+    handoffServerChannel.admit(connection);
   }
 
   private ServerServiceDefinition service() {
-    SendCalls sending = new SendCalls(clients);
+    SendCalls sending = new SendCalls(grpcClientRegistry);
     ReceiptCalls receipts = new ReceiptCalls(held);
     ServerServiceDefinition.Builder service =
         ServerServiceDefinition.builder(MessagingServiceGrpc.SERVICE_NAME);
     // These calls do not block.
-    quick(service, MessagingServiceGrpc.getSendMessageMethod(), sending::send);
-    quick(service, MessagingServiceGrpc.getRecallMessageMethod(), sending::recall);
-    quick(service, MessagingServiceGrpc.getEndTransactionMethod(), sending::end);
+    addNonBlocking(service, MessagingServiceGrpc.getSendMessageMethod(), sending::send);
+    addNonBlocking(service, MessagingServiceGrpc.getRecallMessageMethod(), sending::recall);
+    addNonBlocking(service, MessagingServiceGrpc.getEndTransactionMethod(), sending::end);
     // These calls block.
-    beside(service, MessagingServiceGrpc.getQueryRouteMethod(), RouteCalls::route);
-    beside(service, MessagingServiceGrpc.getQueryAssignmentMethod(), RouteCalls::assignment);
-    beside(service, MessagingServiceGrpc.getHeartbeatMethod(), clients::heartbeat);
-    beside(service, MessagingServiceGrpc.getNotifyClientTerminationMethod(), this::leave);
-    slow(service, MessagingServiceGrpc.getAckMessageMethod(), receipts::acknowledge);
-    slow(service, MessagingServiceGrpc.getChangeInvisibleDurationMethod(), receipts::change);
-    slow(
-        service, MessagingServiceGrpc.getForwardMessageToDeadLetterQueueMethod(), receipts::giveUp);
-    service.addMethod(Request.unread(MessagingServiceGrpc.getReceiveMessageMethod()), receives);
+    addBlocking(service, MessagingServiceGrpc.getQueryRouteMethod(), RouteCalls::route);
+    addBlocking(service, MessagingServiceGrpc.getQueryAssignmentMethod(), RouteCalls::assignment);
+    addBlocking(service, MessagingServiceGrpc.getHeartbeatMethod(), grpcClientRegistry::heartbeat);
+    addBlocking(
+        service, MessagingServiceGrpc.getNotifyClientTerminationMethod(), this::terminateClient);
+    addBlockingAsync(service, MessagingServiceGrpc.getAckMessageMethod(), receipts::acknowledge);
+    addBlockingAsync(
+        service, MessagingServiceGrpc.getChangeInvisibleDurationMethod(), receipts::change);
+    addBlockingAsync(
+        service,
+        MessagingServiceGrpc.getForwardMessageToDeadLetterQueueMethod(),
+        receipts::deadLetter);
     service.addMethod(
-        Request.unread(MessagingServiceGrpc.getTelemetryMethod()),
-        new TelemetryCalls(node, admission, clients));
-    beside(service, MessagingServiceGrpc.getUpdateOffsetMethod(), PullCalls::update);
-    beside(service, MessagingServiceGrpc.getGetOffsetMethod(), PullCalls::committed);
-    beside(service, MessagingServiceGrpc.getQueryOffsetMethod(), PullCalls::offset);
-    absent(service, MessagingServiceGrpc.getSyncLiteSubscriptionMethod(), "lite topics");
-    service.addMethod(Request.unread(MessagingServiceGrpc.getPullMessageMethod()), pulls);
+        RawGrpcRequest.withRawRequests(MessagingServiceGrpc.getReceiveMessageMethod()), receives);
+    service.addMethod(
+        RawGrpcRequest.withRawRequests(MessagingServiceGrpc.getTelemetryMethod()),
+        new TelemetryCalls(node, grpcAuthenticator, grpcClientRegistry));
+    addBlocking(service, MessagingServiceGrpc.getUpdateOffsetMethod(), PullCalls::update);
+    addBlocking(service, MessagingServiceGrpc.getGetOffsetMethod(), PullCalls::committed);
+    addBlocking(service, MessagingServiceGrpc.getQueryOffsetMethod(), PullCalls::offset);
+    addUnimplemented(service, MessagingServiceGrpc.getSyncLiteSubscriptionMethod(), "lite topics");
+    service.addMethod(
+        RawGrpcRequest.withRawRequests(MessagingServiceGrpc.getPullMessageMethod()), pulls);
     return service.build();
   }
 
-  private NotifyClientTerminationResponse leave(
+  private NotifyClientTerminationResponse terminateClient(
       NotifyClientTerminationRequest call, GrpcCaller from) {
-    clients.left(from);
-    held.giveBack(Clients.Key.of(from));
-    return NotifyClientTerminationResponse.newBuilder().setStatus(Refusals.OK).build();
+    grpcClientRegistry.onTermination(from);
+    held.releaseAll(GrpcClientRegistry.Key.of(from));
+    return NotifyClientTerminationResponse.newBuilder().setStatus(GrpcStatuses.OK).build();
   }
 
-  private <Q extends Message, A extends Message> void quick(
+  private <Q extends Message, A extends Message> void addNonBlocking(
       ServerServiceDefinition.Builder service,
       MethodDescriptor<Q, A> method,
-      UnaryCalls.Answering<Q, A> answering) {
-    service.addMethod(Request.unread(method), new UnaryCalls<>(method, admission, node, answering));
+      UnaryCalls.Handler<Q, A> handler) {
+    service.addMethod(
+        RawGrpcRequest.withRawRequests(method),
+        new UnaryCalls<>(method, grpcAuthenticator, node, handler));
   }
 
-  /**
-   * Registers a call that blocks before it returns its asynchronous response.
-   */
-  private <Q extends Message, A extends Message> void slow(
+  /** Registers a call that blocks before it returns its asynchronous response. */
+  private <Q extends Message, A extends Message> void addBlockingAsync(
       ServerServiceDefinition.Builder service,
       MethodDescriptor<Q, A> method,
-      UnaryCalls.Answering<Q, A> answering) {
-    quick(
+      UnaryCalls.Handler<Q, A> handler) {
+    addNonBlocking(
         service,
         method,
         (request, from) ->
-            CompletableFuture.supplyAsync(() -> answering.answer(request, from), node.blocking())
+            CompletableFuture.supplyAsync(() -> handler.handle(request, from), node.blocking())
                 .thenCompose(answer -> answer));
   }
 
-  /**
-   * Handles a request, and blocks until it has the response.
-   */
+  /** Handles a request, and blocks until it has the response. */
   @FunctionalInterface
   private interface Blocking<Q, A> {
-    A answer(Q request, GrpcCaller from);
+    A handle(Q request, GrpcCaller from);
   }
 
-  private <Q extends Message, A extends Message> void beside(
+  private <Q extends Message, A extends Message> void addBlocking(
       ServerServiceDefinition.Builder service,
       MethodDescriptor<Q, A> method,
       Blocking<Q, A> answering) {
-    quick(
+    addNonBlocking(
         service,
         method,
         (request, from) ->
-            CompletableFuture.supplyAsync(() -> answering.answer(request, from), node.blocking()));
+            CompletableFuture.supplyAsync(() -> answering.handle(request, from), node.blocking()));
   }
 
-  /**
-   * Registers a call for a feature that this server does not implement.
-   */
-  private <Q extends Message, A extends Message> void absent(
-      ServerServiceDefinition.Builder service, MethodDescriptor<Q, A> method, String what) {
+  /** Registers a call for a feature that this server does not implement. */
+  private <Q extends Message, A extends Message> void addUnimplemented(
+      ServerServiceDefinition.Builder service, MethodDescriptor<Q, A> method, String feature) {
     CompletionStage<A> refusal =
         CompletableFuture.failedFuture(
-            new CallException(Code.NOT_IMPLEMENTED, "this server has no " + what));
-    quick(service, method, (_, _) -> refusal);
+            new CallException(Code.NOT_IMPLEMENTED, "this server has no " + feature));
+    addNonBlocking(service, method, (_, _) -> refusal);
   }
 
-  /**
-   * Rejects new calls and waits for the running ones. Returns false if some are still running.
-   */
-  boolean drain(Duration atMost) {
+  /** Rejects new calls and waits for the running ones. Returns false if some are still running. */
+  boolean drain(Duration timeout) {
     Server _ = server.shutdown();
     Status nothing =
-        Refusals.status(Code.MESSAGE_NOT_FOUND, "there is no new message; the server stops");
+        GrpcStatuses.status(Code.MESSAGE_NOT_FOUND, "there is no new message; the server stops");
     receives.endWaiting(nothing);
     pulls.endWaiting(nothing);
-    clients.closeAll();
+    grpcClientRegistry.closeAll();
     try {
-      return server.awaitTermination(atMost.toMillis(), TimeUnit.MILLISECONDS);
+      return server.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
     }
   }
 
-  /**
-   * Drains, and then cancels the remaining calls.
-   */
-  void close(Duration atMost) {
-    boolean _ = drain(atMost);
+  /** Drains, and then cancels the remaining calls. */
+  void close(Duration timeout) {
+    boolean _ = drain(timeout);
     Server _ = server.shutdownNow();
   }
 }

@@ -23,24 +23,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The gRPC listener. The gRPC server is created lazily, at the first connection, so a broker without gRPC clients avoids most of its cost. Thread-safe.
+ * The gRPC listener. The gRPC server is created lazily, at the first connection, so a broker
+ * without gRPC clients avoids most of its cost. Thread-safe.
  */
 final class GrpcListener implements ProtocolServer {
 
   private static final Logger LOG = LoggerFactory.getLogger(GrpcListener.class);
 
-  /**
-   * The timeout for the first bytes of a connection.
-   */
-  private static final int MOST_SILENCE_SECONDS = 30;
+  /** The timeout for the first bytes of a connection. */
+  private static final int FIRST_READ_TIMEOUT_SECONDS = 30;
 
-  /**
-   * The name of the handler that enforces that timeout.
-   */
-  static final String SILENCE = "silence";
+  /** The name of the handler that enforces that timeout. */
+  static final String READ_TIMEOUT_HANDLER = "silence";
 
   private final GrpcSettings settings;
-  private final GrpcNode node;
+  private final GrpcListenerContext node;
   private final ServerCertificate certificate;
   private final TcpListener listener;
   private final AtomicReference<@Nullable CompletableFuture<GrpcEngine>> engine =
@@ -61,15 +58,15 @@ final class GrpcListener implements ProtocolServer {
                 settings.limits().connectionsPerAddress()),
             LOG);
     this.node =
-        new GrpcNode(
+        new GrpcListenerContext(
             settings,
             context,
             listener.traffic(),
             listener.faults(),
-            requests.part(settings.limits().unfinishedBytes()),
-            calls.part(Runtime.getRuntime().maxMemory() / 2),
+            requests.viewWithLimit(settings.limits().unfinishedBytes()),
+            calls.viewWithLimit(Runtime.getRuntime().maxMemory() / 2),
             new Semaphore(1, true),
-            new Connections(),
+            new GrpcConnections(),
             listener.threads().blocking());
     this.certificate = new ServerCertificate(settings, context.time());
   }
@@ -91,14 +88,12 @@ final class GrpcListener implements ProtocolServer {
     listener.startAccepting("RocketMQ gRPC", "");
   }
 
-  /**
-   * Sets up accepted connections before gRPC sees them.
-   */
+  /** Sets up accepted connections before gRPC sees them. */
   private void admit(Channel connection) {
-    node.connections().add(connection);
+    node.grpcConnections().add(connection);
     connection
         .pipeline()
-        .addLast(SILENCE, new ReadTimeoutHandler(MOST_SILENCE_SECONDS))
+        .addLast(READ_TIMEOUT_HANDLER, new ReadTimeoutHandler(FIRST_READ_TIMEOUT_SECONDS))
         .addLast(
             "tls-detector",
             new TlsDetector(
@@ -106,7 +101,7 @@ final class GrpcListener implements ProtocolServer {
                 settings.tls() == TlsMode.ENFORCED,
                 node.faults(),
                 GrpcSettings.PREFIX))
-        .addLast("held", new HeldWrites());
+        .addLast("held", new DeferredWriteHandler());
     var _ =
         engine()
             .whenComplete((ready, failure) -> {
@@ -156,12 +151,12 @@ final class GrpcListener implements ProtocolServer {
   }
 
   @Override
-  public void drain(Duration atMost) {
+  public void drain(Duration timeout) {
     listener.stopAccepting();
     CompletableFuture<GrpcEngine> running = engine.get();
     if (running != null
-        && !running.thenApply(it -> it.drain(atMost)).exceptionally(_ -> true).join()) {
-      LOG.warn("gRPC calls were still unanswered after {} ms of draining", atMost.toMillis());
+        && !running.thenApply(it -> it.drain(timeout)).exceptionally(_ -> true).join()) {
+      LOG.warn("gRPC calls were still unanswered after {} ms of draining", timeout.toMillis());
     }
   }
 
@@ -175,7 +170,7 @@ final class GrpcListener implements ProtocolServer {
     if (running != null) {
       // An engine that failed to start has nothing to close.
       running
-          .thenAccept(it -> it.close(ListenerThreads.LAST_BYTES))
+          .thenAccept(it -> it.close(ListenerThreads.CLOSE_TIMEOUT))
           .exceptionally(_ -> null)
           .join();
     }

@@ -1,10 +1,10 @@
 package io.escrowmq.protocol.grpc;
 
-import io.escrowmq.protocol.grpc.settings.GrpcListeners;
+import io.escrowmq.protocol.grpc.settings.GrpcListenerRules;
 import io.escrowmq.protocol.grpc.settings.GrpcOptions;
 import io.escrowmq.protocol.grpc.settings.GrpcSettings;
 import io.escrowmq.protocol.net.FrameMemory;
-import io.escrowmq.protocol.net.LaterProvider;
+import io.escrowmq.protocol.net.SecondaryProtocolProvider;
 import io.escrowmq.protocol.net.TlsMode;
 import io.escrowmq.spi.protocol.ListenerRules;
 import io.escrowmq.spi.protocol.ProtocolContext;
@@ -14,19 +14,13 @@ import io.escrowmq.spi.storage.StorageOption;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Provides RocketMQ's gRPC protocol, version 2. Thread-safe.
- */
-public final class GrpcProtocolProvider implements LaterProvider {
+/** Provides RocketMQ's gRPC protocol, version 2. Thread-safe. */
+public final class GrpcProtocolProvider implements SecondaryProtocolProvider {
 
-  /**
-   * The name of the protocol.
-   */
+  /** The name of the protocol. */
   static final String ID = GrpcOptions.ID;
 
-  /**
-   * Shared by all listeners of the process.
-   */
+  /** Shared by all listeners of the process. */
   private final FrameMemory requests = new FrameMemory();
 
   private final FrameMemory calls = new FrameMemory();
@@ -51,7 +45,7 @@ public final class GrpcProtocolProvider implements LaterProvider {
 
   @Override
   public ListenerRules listeners() {
-    return new GrpcListeners();
+    return new GrpcListenerRules();
   }
 
   @Override

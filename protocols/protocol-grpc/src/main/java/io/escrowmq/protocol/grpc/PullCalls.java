@@ -20,39 +20,38 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/**
- * The calls of pull consumers, which read queues and manage their own offsets. Blocks.
- */
+/** The calls of pull consumers, which read queues and manage their own offsets. Blocks. */
 final class PullCalls {
 
-  private static final long MOST_WAIT_MS = Duration.ofMinutes(1).toMillis();
+  private static final long MAX_WAIT_MS = Duration.ofMinutes(1).toMillis();
 
   private PullCalls() {}
 
   private static QueueId queue(MessageQueue queue) {
     if (queue.getId() < 0) {
-      throw new CallException(Code.BAD_REQUEST, "the call has an invalid queue id: " + queue.getId());
+      throw new CallException(
+          Code.BAD_REQUEST, "the call has an invalid queue id: " + queue.getId());
     }
-    return new QueueId(Names.topic(queue.getTopic()), queue.getId());
+    return new QueueId(ResourceNames.topic(queue.getTopic()), queue.getId());
   }
 
   static void pull(PullMessageRequest call, GrpcCaller from, Waiter<PullMessageResponse> waiter) {
     QueueId queue = queue(call.getMessageQueue());
-    long waitMs = Math.min(Times.ms(call.getLongPollingTimeout()), waiter.patienceMs());
+    long waitMs = Math.min(ProtobufTimes.ms(call.getLongPollingTimeout()), waiter.maxWaitMs());
     PullRequest request =
         new PullRequest(
             WaitingConsumer.of(from, waiter),
             from.clientId(),
-            Names.group(call.getGroup()),
+            ResourceNames.group(call.getGroup()),
             queue,
             call.getOffset(),
             call.getBatchSize(),
             Integer.MAX_VALUE,
             OptionalLong.empty(),
-            Math.clamp(waitMs, 0, MOST_WAIT_MS),
+            Math.clamp(waitMs, 0, MAX_WAIT_MS),
             Optional.of(TelemetryCalls.subscription(queue.topic(), call.getFilterExpression(), 0)),
             0);
-    from.memory().requireRoomToAnswer();
+    from.memory().requireRoomToRespond();
     var _ =
         from.services()
             .consuming()
@@ -60,7 +59,7 @@ final class PullCalls {
             .whenComplete((answer, failure) -> {
               if (answer == null) {
                 waiter.refuse(failure);
-              } else if (!waiter.answer(pieces(answer, from.memory()))) {
+              } else if (!waiter.respond(responseStream(answer, from.memory()))) {
                 answer.close();
               }
             });
@@ -72,12 +71,13 @@ final class PullCalls {
     }
     from.services()
         .offsets()
-        .commit(Names.group(call.getGroup()), queue(call.getMessageQueue()), call.getOffset());
-    return UpdateOffsetResponse.newBuilder().setStatus(Refusals.OK).build();
+        .commit(
+            ResourceNames.group(call.getGroup()), queue(call.getMessageQueue()), call.getOffset());
+    return UpdateOffsetResponse.newBuilder().setStatus(GrpcStatuses.OK).build();
   }
 
   static GetOffsetResponse committed(GetOffsetRequest call, GrpcCaller from) {
-    String group = Names.group(call.getGroup());
+    String group = ResourceNames.group(call.getGroup());
     QueueId queue = queue(call.getMessageQueue());
     long offset =
         from.services()
@@ -86,7 +86,7 @@ final class PullCalls {
             .orElseThrow(() ->
                 new CallException(
                     Code.OFFSET_NOT_FOUND, "group " + group + " has no offset in " + queue));
-    return GetOffsetResponse.newBuilder().setStatus(Refusals.OK).setOffset(offset).build();
+    return GetOffsetResponse.newBuilder().setStatus(GrpcStatuses.OK).setOffset(offset).build();
   }
 
   static QueryOffsetResponse offset(QueryOffsetRequest call, GrpcCaller from) {
@@ -96,20 +96,21 @@ final class PullCalls {
         switch (call.getQueryOffsetPolicy()) {
           case BEGINNING -> offsets.bounds(queue).min();
           case END -> offsets.bounds(queue).max();
-          case TIMESTAMP -> offsets.offsetAt(queue, Times.ms(call.getTimestamp()), false);
+          case TIMESTAMP -> offsets.offsetAt(queue, ProtobufTimes.ms(call.getTimestamp()), false);
           case UNRECOGNIZED ->
               throw new CallException(Code.BAD_REQUEST, "the call has no valid offset policy");
         };
-    return QueryOffsetResponse.newBuilder().setStatus(Refusals.OK).setOffset(offset).build();
+    return QueryOffsetResponse.newBuilder().setStatus(GrpcStatuses.OK).setOffset(offset).build();
   }
 
-  private static MessagePieces<PullMessageResponse> pieces(PullAnswer found, CallMemory memory) {
-    return new MessagePieces<>(
+  private static MessageResponseStream<PullMessageResponse> responseStream(
+      PullAnswer found, CallMemory memory) {
+    return new MessageResponseStream<>(
         PullMessageResponse.newBuilder().setStatus(status(found)).build(),
         found.messages(),
         message ->
             PullMessageResponse.newBuilder()
-                .setMessage(DeliveredMessage.of(message, memory))
+                .setMessage(GrpcMessageEncoder.of(message, memory))
                 .build(),
         PullMessageResponse.newBuilder().setNextOffset(found.nextOffset()).build(),
         found::close);
@@ -117,12 +118,13 @@ final class PullCalls {
 
   private static Status status(PullAnswer found) {
     return switch (found.status()) {
-      case FOUND, NONE_MATCHED -> Refusals.OK;
-      case NOTHING_NEW -> Refusals.status(Code.MESSAGE_NOT_FOUND, "there is no new message");
+      case FOUND, NONE_MATCHED -> GrpcStatuses.OK;
+      case NOTHING_NEW -> GrpcStatuses.status(Code.MESSAGE_NOT_FOUND, "there is no new message");
       case OFFSET_MOVED ->
-          Refusals.status(
+          GrpcStatuses.status(
               Code.ILLEGAL_OFFSET,
-              ("the offset is outside the queue, which has %s to %s; continue at the next" + " offset in the response")
+              ("the offset is outside the queue, which has %s to %s; continue at the next"
+                      + " offset in the response")
                   .formatted(found.bounds().min(), found.bounds().max()));
     };
   }

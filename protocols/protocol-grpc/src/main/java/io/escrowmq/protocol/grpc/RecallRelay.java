@@ -19,11 +19,13 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
 /**
- * Forwards recalls that reach a listener without a broker, because the Java and C# clients send them to their route endpoint. The brokers of the topic are tried in turn, with the client's identity and signature; only the broker that has the message recalls it. Blocks.
+ * Forwards recalls that reach a listener without a broker, because the Java and C# clients send
+ * them to their route endpoint. The brokers of the topic are tried in turn, with the client's
+ * identity and signature; only the broker that has the message recalls it. Blocks.
  */
 final class RecallRelay {
 
-  private static final int PATIENCE_SECONDS = 2;
+  private static final int TIMEOUT_SECONDS = 2;
 
   private final GrpcSettings settings;
 
@@ -32,7 +34,7 @@ final class RecallRelay {
   }
 
   RecallMessageResponse recall(RecallMessageRequest call, GrpcCaller from) {
-    String topic = Names.topic(call.getTopic());
+    String topic = ResourceNames.topic(call.getTopic());
     // Checks the permission here, with the client's address, which a remote broker does not see.
     from.services().topics().requireToSend(topic);
     List<InetSocketAddress> brokers =
@@ -41,34 +43,36 @@ final class RecallRelay {
             .toList();
     RecallMessageResponse refusal =
         RecallMessageResponse.newBuilder()
-            .setStatus(Refusals.status(Code.TOPIC_NOT_FOUND, "no broker has the topic " + topic))
+            .setStatus(
+                GrpcStatuses.status(Code.TOPIC_NOT_FOUND, "no broker has the topic " + topic))
             .build();
     for (InetSocketAddress broker : brokers) {
-      RecallMessageResponse answer = ask(broker, call, from);
-      if (answer.getStatus().getCode() == Code.OK) {
-        return answer;
+      RecallMessageResponse response = forward(broker, call, from);
+      if (response.getStatus().getCode() == Code.OK) {
+        return response;
       }
       // A broker that did not respond may be the one with the message, so its error takes
       // precedence.
       if (refusal.getStatus().getCode() != Code.INTERNAL_SERVER_ERROR) {
-        refusal = answer;
+        refusal = response;
       }
     }
     return refusal;
   }
 
-  private RecallMessageResponse ask(
+  private RecallMessageResponse forward(
       InetSocketAddress broker, RecallMessageRequest call, GrpcCaller from) {
     ManagedChannel channel = channel(broker);
     try {
       return MessagingServiceGrpc.newBlockingStub(channel)
-          .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(named(from.headers())))
-          .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+          .withInterceptors(
+              MetadataUtils.newAttachHeadersInterceptor(identityHeaders(from.headers())))
+          .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
           .recallMessage(call);
     } catch (StatusRuntimeException e) {
       return RecallMessageResponse.newBuilder()
           .setStatus(
-              Refusals.status(
+              GrpcStatuses.status(
                   Code.INTERNAL_SERVER_ERROR,
                   ("the broker at %s, which may have the message, does not answer (%s):"
                           + " whether it was recalled is not known. Try again")
@@ -98,14 +102,12 @@ final class RecallRelay {
     }
   }
 
-  /**
-   * Returns the headers that identify the client.
-   */
-  private static Metadata named(Metadata headers) {
+  /** Returns the headers that identify the client. */
+  private static Metadata identityHeaders(Metadata headers) {
     Metadata named = new Metadata();
     for (String name : headers.keys()) {
       if (name.startsWith("x-mq-") || name.equals("authorization")) {
-        Metadata.Key<String> key = Admission.text(name);
+        Metadata.Key<String> key = GrpcAuthenticator.headerKey(name);
         String value = headers.get(key);
         if (value != null) {
           named.put(key, value);

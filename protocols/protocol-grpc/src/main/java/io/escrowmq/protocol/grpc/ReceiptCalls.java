@@ -19,13 +19,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The calls with which consumers acknowledge, extend or dead-letter leased messages. The methods block before they return.
+ * The calls with which consumers acknowledge, extend or dead-letter leased messages. The methods
+ * block before they return.
  */
 final class ReceiptCalls {
 
-  private final HeldMessages held;
+  private final LeaseRenewer held;
 
-  ReceiptCalls(HeldMessages held) {
+  ReceiptCalls(LeaseRenewer held) {
     this.held = held;
   }
 
@@ -34,20 +35,20 @@ final class ReceiptCalls {
   }
 
   CompletionStage<AckMessageResponse> acknowledge(AckMessageRequest call, GrpcCaller from) {
-    String group = Names.group(call.getGroup());
-    String topic = Names.topic(call.getTopic());
+    String group = ResourceNames.group(call.getGroup());
+    String topic = ResourceNames.topic(call.getTopic());
     if (call.getEntriesCount() == 0) {
       throw new CallException(Code.BAD_REQUEST, "the call names no message");
     }
     // An invalid handle must not prevent the others from being acknowledged.
-    List<Optional<Delivery>> named = new ArrayList<>(call.getEntriesCount());
-    call.getEntriesList().forEach(entry -> named.add(parse(topic, entry.getReceiptHandle())));
-    List<Delivery> deliveries = named.stream().flatMap(Optional::stream).toList();
+    List<Optional<Delivery>> parsed = new ArrayList<>(call.getEntriesCount());
+    call.getEntriesList().forEach(entry -> parsed.add(parse(topic, entry.getReceiptHandle())));
+    List<Delivery> deliveries = parsed.stream().flatMap(Optional::stream).toList();
     return popping(from)
         .ack(group, deliveries)
         .thenApply(outcomes -> {
           deliveries.forEach(delivery -> held.released(group, delivery));
-          return acknowledged(call, named, outcomes);
+          return acknowledged(call, parsed, outcomes);
         });
   }
 
@@ -60,39 +61,40 @@ final class ReceiptCalls {
   }
 
   private static AckMessageResponse acknowledged(
-      AckMessageRequest call, List<Optional<Delivery>> named, List<Delivery.Outcome> outcomes) {
-    AckMessageResponse.Builder answer = AckMessageResponse.newBuilder();
+      AckMessageRequest call, List<Optional<Delivery>> parsed, List<Delivery.Outcome> outcomes) {
+    AckMessageResponse.Builder response = AckMessageResponse.newBuilder();
     int done = 0;
     int next = 0;
-    for (int i = 0; i < named.size(); i++) {
+    for (int i = 0; i < parsed.size(); i++) {
       AckMessageEntry entry = call.getEntries(i);
       Delivery.Outcome outcome =
-          named.get(i).isPresent() ? outcomes.get(next++) : Delivery.Outcome.UNKNOWN;
+          parsed.get(i).isPresent() ? outcomes.get(next++) : Delivery.Outcome.UNKNOWN;
       done += outcome == Delivery.Outcome.DONE ? 1 : 0;
-      answer.addEntries(
+      response.addEntries(
           AckMessageResultEntry.newBuilder()
               .setMessageId(entry.getMessageId())
               .setReceiptHandle(entry.getReceiptHandle())
               .setStatus(status(entry.getMessageId(), outcome)));
     }
     Status whole =
-        done > 0 && done < named.size()
-            ? Refusals.status(
-                Code.MULTIPLE_RESULTS, done + " of " + named.size() + " are acknowledged")
-            : answer.getEntries(0).getStatus();
-    return answer.setStatus(whole).build();
+        done > 0 && done < parsed.size()
+            ? GrpcStatuses.status(
+                Code.MULTIPLE_RESULTS, done + " of " + parsed.size() + " are acknowledged")
+            : response.getEntries(0).getStatus();
+    return response.setStatus(whole).build();
   }
 
   private static Status status(String messageId, Delivery.Outcome outcome) {
     return switch (outcome) {
-      case DONE -> Refusals.OK;
+      case DONE -> GrpcStatuses.OK;
       case STALE ->
-          Refusals.status(
+          GrpcStatuses.status(
               Code.INVALID_RECEIPT_HANDLE,
-              "message %s is no longer this consumer's: its lease expired or was".formatted(messageId)
+              "message %s is no longer this consumer's: its lease expired or was"
+                      .formatted(messageId)
                   + " changed, and it is delivered again");
       case UNKNOWN ->
-          Refusals.status(
+          GrpcStatuses.status(
               Code.INVALID_RECEIPT_HANDLE,
               "message %s was never given to this group with that handle; send".formatted(messageId)
                   + " the handle as it came with the message");
@@ -101,9 +103,10 @@ final class ReceiptCalls {
 
   CompletionStage<ChangeInvisibleDurationResponse> change(
       ChangeInvisibleDurationRequest call, GrpcCaller from) {
-    String group = Names.group(call.getGroup());
-    Delivery delivery = ReceiptHandle.parse(Names.topic(call.getTopic()), call.getReceiptHandle());
-    long time = ReceiveCalls.invisibleMs(Times.ms(call.getInvisibleDuration()), 0);
+    String group = ResourceNames.group(call.getGroup());
+    Delivery delivery =
+        ReceiptHandle.parse(ResourceNames.topic(call.getTopic()), call.getReceiptHandle());
+    long time = ReceiveCalls.invisibleMs(ProtobufTimes.ms(call.getInvisibleDuration()), 0);
     return popping(from)
         .changeInvisible(group, delivery, time)
         .thenApply(changed -> {
@@ -119,10 +122,11 @@ final class ReceiptCalls {
         });
   }
 
-  CompletionStage<ForwardMessageToDeadLetterQueueResponse> giveUp(
+  CompletionStage<ForwardMessageToDeadLetterQueueResponse> deadLetter(
       ForwardMessageToDeadLetterQueueRequest call, GrpcCaller from) {
-    String group = Names.group(call.getGroup());
-    Delivery delivery = ReceiptHandle.parse(Names.topic(call.getTopic()), call.getReceiptHandle());
+    String group = ResourceNames.group(call.getGroup());
+    Delivery delivery =
+        ReceiptHandle.parse(ResourceNames.topic(call.getTopic()), call.getReceiptHandle());
     return popping(from)
         .leases()
         .giveUp(group, delivery)

@@ -15,25 +15,23 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The calls with which consumers poll for messages. A waiting long poll holds no thread.
- */
+/** The calls with which consumers poll for messages. A waiting long poll holds no thread. */
 final class ReceiveCalls {
 
   private static final Logger LOG = LoggerFactory.getLogger(ReceiveCalls.class);
 
-  private static final long MOST_WAIT_MS = Duration.ofMinutes(1).toMillis();
-  private static final long MOST_INVISIBLE_MS = Duration.ofHours(12).toMillis();
+  private static final long MAX_WAIT_MS = Duration.ofMinutes(1).toMillis();
+  private static final long MAX_INVISIBLE_MS = Duration.ofHours(12).toMillis();
 
-  private final HeldMessages held;
+  private final LeaseRenewer held;
 
-  ReceiveCalls(HeldMessages held) {
+  ReceiveCalls(LeaseRenewer held) {
     this.held = held;
   }
 
   void receive(ReceiveMessageRequest call, GrpcCaller from, Waiter<ReceiveMessageResponse> waiter) {
     PopRequest request = request(call, from, waiter);
-    from.memory().requireRoomToAnswer();
+    from.memory().requireRoomToRespond();
     // The callback must not retain the request, which may be large.
     boolean renewed = call.getAutoRenew();
     var _ =
@@ -45,22 +43,22 @@ final class ReceiveCalls {
               if (answer == null) {
                 waiter.refuse(failure);
               } else {
-                answer(renewed, request, from, answer, waiter);
+                respond(renewed, request, from, answer, waiter);
               }
             });
   }
 
   private static PopRequest request(
       ReceiveMessageRequest call, GrpcCaller from, Waiter<ReceiveMessageResponse> waiter) {
-    String group = Names.group(call.getGroup());
-    String topic = Names.topic(call.getMessageQueue().getTopic());
+    String group = ResourceNames.group(call.getGroup());
+    String topic = ResourceNames.topic(call.getMessageQueue().getTopic());
     boolean ordered = RouteCalls.isOrdered(group, from);
     // Only push consumers are assigned individual queues. Other consumers rotate through the queues
     // of the route, and would wait on an empty queue while the next one has messages.
     int queue = call.getMessageQueue().getId();
     boolean oneQueue = ordered && call.getAutoRenew() && queue >= 0;
     long pollMs =
-        call.hasLongPollingTimeout() ? Times.ms(call.getLongPollingTimeout()) : MOST_WAIT_MS;
+        call.hasLongPollingTimeout() ? ProtobufTimes.ms(call.getLongPollingTimeout()) : MAX_WAIT_MS;
     return new PopRequest(
         WaitingConsumer.of(from, waiter),
         group,
@@ -69,7 +67,7 @@ final class ReceiveCalls {
         QueueStride.ALL,
         call.getBatchSize(),
         invisibleMs(call),
-        Math.clamp(pollMs, 0, Math.min(MOST_WAIT_MS, waiter.patienceMs())),
+        Math.clamp(pollMs, 0, Math.min(MAX_WAIT_MS, waiter.maxWaitMs())),
         true,
         Optional.of(TelemetryCalls.subscription(topic, call.getFilterExpression(), 0)),
         ordered,
@@ -78,25 +76,23 @@ final class ReceiveCalls {
 
   private static long invisibleMs(ReceiveMessageRequest call) {
     if (call.getAutoRenew()) {
-      return HeldMessages.LEASE.toMillis();
+      return LeaseRenewer.LEASE.toMillis();
     }
-    return invisibleMs(Times.ms(call.getInvisibleDuration()), 1);
+    return invisibleMs(ProtobufTimes.ms(call.getInvisibleDuration()), 1);
   }
 
-  /**
-   * Validates an invisible duration that a consumer requested.
-   */
-  static long invisibleMs(long wantedMs, long least) {
-    if (wantedMs < least || wantedMs > MOST_INVISIBLE_MS) {
+  /** Validates an invisible duration that a consumer requested. */
+  static long invisibleMs(long wantedMs, long minMs) {
+    if (wantedMs < minMs || wantedMs > MAX_INVISIBLE_MS) {
       throw new CallException(
           Code.ILLEGAL_INVISIBLE_TIME,
           "a message cannot be invisible for %s ms, only for %s to %s"
-              .formatted(wantedMs, least, MOST_INVISIBLE_MS));
+              .formatted(wantedMs, minMs, MAX_INVISIBLE_MS));
     }
     return wantedMs;
   }
 
-  private void answer(
+  private void respond(
       boolean renewed,
       PopRequest request,
       GrpcCaller from,
@@ -115,10 +111,10 @@ final class ReceiveCalls {
       }
       case FOUND -> {
         if (renewed) {
-          held.handedOver(from, request.consumerGroup(), found);
+          held.onDelivered(from, request.consumerGroup(), found);
         }
-        if (!waiter.answer(pieces(found, from.memory()))) {
-          takeBack(request, from, found);
+        if (!waiter.respond(responseStream(found, from.memory()))) {
+          releaseLeases(request, from, found);
         }
       }
     }
@@ -127,7 +123,7 @@ final class ReceiveCalls {
   /**
    * Makes the messages available to others, because the consumer disconnected while it was waiting.
    */
-  private void takeBack(PopRequest request, GrpcCaller from, PopAnswer found) {
+  private void releaseLeases(PopRequest request, GrpcCaller from, PopAnswer found) {
     List<Delivery> deliveries =
         found.messages().stream().map(message -> Delivery.of(message, found.lease())).toList();
     found.close();
@@ -145,27 +141,28 @@ final class ReceiveCalls {
             .hold(request.consumerGroup(), deliveries, 0)
             .whenComplete((_, failure) -> {
               if (failure != null) {
-                LOG.debug("the messages will be redelivered when their leases expire: {}", failure.toString());
+                LOG.debug(
+                    "the messages will be redelivered when their leases expire: {}",
+                    failure.toString());
               }
             });
   }
 
-  /**
-   * The last part carries the delivery timestamp.
-   */
-  private static MessagePieces<ReceiveMessageResponse> pieces(PopAnswer found, CallMemory memory) {
+  /** The last part carries the delivery timestamp. */
+  private static MessageResponseStream<ReceiveMessageResponse> responseStream(
+      PopAnswer found, CallMemory memory) {
     PopLease lease = found.lease();
-    return new MessagePieces<>(
-        ReceiveMessageResponse.newBuilder().setStatus(Refusals.OK).build(),
+    return new MessageResponseStream<>(
+        ReceiveMessageResponse.newBuilder().setStatus(GrpcStatuses.OK).build(),
         found.messages(),
         message ->
             ReceiveMessageResponse.newBuilder()
                 .setMessage(
-                    DeliveredMessage.of(
+                    GrpcMessageEncoder.of(
                         message, Delivery.of(message, lease), lease.invisibleMs(), memory))
                 .build(),
         ReceiveMessageResponse.newBuilder()
-            .setDeliveryTimestamp(Times.timestamp(lease.popTimeMs()))
+            .setDeliveryTimestamp(ProtobufTimes.timestamp(lease.popTimeMs()))
             .build(),
         found::close);
   }

@@ -11,42 +11,37 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * The memory that a request will need, estimated without parsing it, because two bytes can expand to an object of a hundred.
+ * The memory that a request will need, estimated without parsing it, because two bytes can expand
+ * to an object of a hundred.
+ *
  * @param bytes the size of the decompressed request
  * @param values the number of fields present, including those of nested messages
  */
 record RequestSize(int bytes, int values) {
 
-  /**
-   * Enough for the largest batch, with 64 fields per message.
-   */
-  static final int MOST_VALUES = 4096 * 64;
+  /** Enough for the largest batch, with 64 fields per message. */
+  static final int MAX_VALUES = 4096 * 64;
 
-  /**
-   * The overhead per value; measurements range from 40 to 150 bytes.
-   */
+  /** The overhead per value; measurements range from 40 to 150 bytes. */
   private static final int VALUE_BYTES = 128;
 
-  /**
-   * Signals that a request exceeds a limit, which the message names.
-   */
+  /** Signals that a request exceeds a limit, which the message names. */
   static final class ExceededException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    ExceededException(String what) {
-      super(what);
+    ExceededException(String limit) {
+      super(limit);
     }
   }
 
-  /**
-   * Returns the overhead in addition to the request's own bytes.
-   */
+  /** Returns the overhead in addition to the request's own bytes. */
   long objectBytes() {
     return (long) values * VALUE_BYTES;
   }
 
   /**
    * Scans a request.
+   *
    * @throws ExceededException if the request has too many values
    * @throws IOException if the request is malformed
    */
@@ -56,22 +51,23 @@ record RequestSize(int bytes, int values) {
 
   /**
    * Scans a request while it is decompressed, and stops at the size limit.
+   *
    * @throws ExceededException if the request has too many bytes or values
    * @throws IOException if the request is malformed
    */
   static RequestSize of(InputStream plain, Descriptor type, int mostBytes) throws IOException {
-    Counted counted = new Counted(plain, mostBytes);
-    CodedInputStream in = CodedInputStream.newInstance(counted);
+    LimitedInputStream limitedInputStream = new LimitedInputStream(plain, mostBytes);
+    CodedInputStream in = CodedInputStream.newInstance(limitedInputStream);
     int values = count(in, type, 0);
-    return new RequestSize(Math.toIntExact(counted.count), values);
+    return new RequestSize(Math.toIntExact(limitedInputStream.count), values);
   }
 
   private static int count(CodedInputStream in, Descriptor type, int before) throws IOException {
     int values = before;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       values++;
-      if (values > MOST_VALUES) {
-        throw new ExceededException(MOST_VALUES + " values");
+      if (values > MAX_VALUES) {
+        throw new ExceededException(MAX_VALUES + " values");
       }
       switch (WireFormat.getTagWireType(tag)) {
         case WireFormat.WIRETYPE_LENGTH_DELIMITED -> {
@@ -95,19 +91,17 @@ record RequestSize(int bytes, int values) {
     return values;
   }
 
-  /**
-   * A stream that fails once more than a given number of bytes is read.
-   */
-  private static final class Counted extends FilterInputStream {
-    private static final int PIECE = 8 * 1024;
+  /** A stream that fails once more than a given number of bytes is read. */
+  private static final class LimitedInputStream extends FilterInputStream {
+    private static final int BUFFER_BYTES = 8 * 1024;
 
-    private final int most;
-    private final byte[] skipped = new byte[PIECE];
+    private final int maxBytes;
+    private final byte[] skipped = new byte[BUFFER_BYTES];
     private long count;
 
-    Counted(InputStream in, int most) {
+    LimitedInputStream(InputStream in, int maxBytes) {
       super(in);
-      this.most = most;
+      this.maxBytes = maxBytes;
     }
 
     @Override
@@ -120,15 +114,15 @@ record RequestSize(int bytes, int values) {
     public int read(byte[] into, int offset, int length) throws IOException {
       int read = in.read(into, offset, length);
       count += Math.max(0, read);
-      if (count > most) {
-        throw new ExceededException(CallMemory.bytes(most));
+      if (count > maxBytes) {
+        throw new ExceededException(CallMemory.bytes(maxBytes));
       }
       return read;
     }
 
     @Override
     public long skip(long length) throws IOException {
-      return Math.max(0, read(skipped, 0, (int) Math.min(length, PIECE)));
+      return Math.max(0, read(skipped, 0, (int) Math.min(length, BUFFER_BYTES)));
     }
   }
 }

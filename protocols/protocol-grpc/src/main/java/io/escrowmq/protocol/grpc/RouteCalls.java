@@ -23,46 +23,42 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The calls that return topic routes and the assignments of push consumers. Blocks.
- */
+/** The calls that return topic routes and the assignments of push consumers. Blocks. */
 final class RouteCalls {
 
-  /**
-   * The template topic, whose route is returned for a topic that sends create automatically.
-   */
+  /** The template topic, whose route is returned for a topic that sends create automatically. */
   private static final String TEMPLATE = "TBW102";
 
-  /**
-   * Stands for any queue of a broker that has messages.
-   */
+  /** Stands for any queue of a broker that has messages. */
   private static final int ANY_QUEUE = -1;
 
   private RouteCalls() {}
 
   static QueryRouteResponse route(QueryRouteRequest request, GrpcCaller from) {
-    from.memory().requireRoomToAnswer();
-    QueryRouteResponse.Builder answer = QueryRouteResponse.newBuilder().setStatus(Refusals.OK);
-    for (Served broker : brokers(request.getTopic(), request.getEndpoints(), from)) {
+    from.memory().requireRoomToRespond();
+    QueryRouteResponse.Builder response =
+        QueryRouteResponse.newBuilder().setStatus(GrpcStatuses.OK);
+    for (TopicBroker broker : brokers(request.getTopic(), request.getEndpoints(), from)) {
       TopicConfig topic = broker.topic();
       for (int queue = 0; queue < Math.max(topic.readQueues(), topic.writeQueues()); queue++) {
-        answer.addMessageQueues(
+        response.addMessageQueues(
             queue(request.getTopic(), broker, queue, permission(topic, queue))
                 .addAllAcceptMessageTypes(MessageTypes.acceptedBy(topic)));
       }
     }
-    return answer.build();
+    return response.build();
   }
 
   /**
-   * An ordered group is assigned each queue separately, so that a blocked queue does not delay the others. Any other group gets one assignment per broker, for any queue.
+   * An ordered group is assigned each queue separately, so that a blocked queue does not delay the
+   * others. Any other group gets one assignment per broker, for any queue.
    */
   static QueryAssignmentResponse assignment(QueryAssignmentRequest request, GrpcCaller from) {
-    from.memory().requireRoomToAnswer();
-    boolean ordered = isOrdered(Names.group(request.getGroup()), from);
-    QueryAssignmentResponse.Builder answer =
-        QueryAssignmentResponse.newBuilder().setStatus(Refusals.OK);
-    for (Served broker : brokers(request.getTopic(), request.getEndpoints(), from)) {
+    from.memory().requireRoomToRespond();
+    boolean ordered = isOrdered(ResourceNames.group(request.getGroup()), from);
+    QueryAssignmentResponse.Builder response =
+        QueryAssignmentResponse.newBuilder().setStatus(GrpcStatuses.OK);
+    for (TopicBroker broker : brokers(request.getTopic(), request.getEndpoints(), from)) {
       if (!broker.topic().readable()) {
         continue;
       }
@@ -75,15 +71,13 @@ final class RouteCalls {
                     ordered ? queue : ANY_QUEUE,
                     permission(broker.topic(), queue))
                 .build();
-        answer.addAssignments(Assignment.newBuilder().setMessageQueue(assigned));
+        response.addAssignments(Assignment.newBuilder().setMessageQueue(assigned));
       }
     }
-    return answer.build();
+    return response.build();
   }
 
-  /**
-   * Returns whether the group is configured to consume in order.
-   */
+  /** Returns whether the group is configured to consume in order. */
   static boolean isOrdered(String group, GrpcCaller from) {
     return from.services()
         .operations()
@@ -93,23 +87,24 @@ final class RouteCalls {
         .orElse(false);
   }
 
-  /**
-   * A broker that has the topic and serves gRPC.
-   */
-  private record Served(String name, Endpoints endpoints, TopicConfig topic) {}
+  /** A broker that has the topic and serves gRPC. */
+  private record TopicBroker(String name, Endpoints endpoints, TopicConfig topic) {}
 
-  private static List<Served> brokers(Resource topic, Endpoints asked, GrpcCaller from) {
-    String name = Names.topic(topic);
+  private static List<TopicBroker> brokers(
+      Resource topic, Endpoints clientEndpoints, GrpcCaller from) {
+    String name = ResourceNames.topic(topic);
     List<Route> routes = from.routes().of(name);
     if (routes.isEmpty()) {
       // If sends create topics automatically, the template topic has a route.
       routes = from.routes().of(TEMPLATE);
     }
-    List<Served> found =
-        routes.size() == 1 && asked.getAddressesCount() > 0 && isHere(routes.getFirst(), from)
+    List<TopicBroker> found =
+        routes.size() == 1
+                && clientEndpoints.getAddressesCount() > 0
+                && isHere(routes.getFirst(), from)
             // The client has reached the only broker at these endpoints, so they work across any
             // network.
-            ? List.of(served(routes.getFirst(), asked))
+            ? List.of(served(routes.getFirst(), clientEndpoints))
             : routes.stream()
                 .flatMap(route -> endpoints(route.broker()).map(at -> served(route, at)).stream())
                 .toList();
@@ -123,9 +118,7 @@ final class RouteCalls {
     return found;
   }
 
-  /**
-   * Returns whether the broker is behind this listener, which may be only a name server.
-   */
+  /** Returns whether the broker is behind this listener, which may be only a name server. */
   private static boolean isHere(Route route, GrpcCaller from) {
     return route
         .broker()
@@ -133,8 +126,8 @@ final class RouteCalls {
         .equals(from.services().identity().address(GrpcProtocolProvider.ID));
   }
 
-  private static Served served(Route route, Endpoints endpoints) {
-    return new Served(route.broker().name(), endpoints, route.topic());
+  private static TopicBroker served(Route route, Endpoints endpoints) {
+    return new TopicBroker(route.broker().name(), endpoints, route.topic());
   }
 
   private static Optional<Endpoints> endpoints(BrokerIdentity broker) {
@@ -154,7 +147,7 @@ final class RouteCalls {
   }
 
   private static MessageQueue.Builder queue(
-      Resource topic, Served broker, int queue, Permission permission) {
+      Resource topic, TopicBroker broker, int queue, Permission permission) {
     return MessageQueue.newBuilder()
         .setTopic(topic)
         .setId(queue)

@@ -31,19 +31,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/**
- * The calls that send and recall messages and end transactions. Never blocks.
- */
+/** The calls that send and recall messages and end transactions. Never blocks. */
 final class SendCalls {
 
-  private final Clients clients;
+  private final GrpcClientRegistry grpcClientRegistry;
   private final Executor blocking;
   private final RecallRelay relay;
 
-  SendCalls(Clients clients) {
-    this.clients = clients;
-    this.blocking = clients.node().blocking();
-    this.relay = new RecallRelay(clients.node().settings());
+  SendCalls(GrpcClientRegistry grpcClientRegistry) {
+    this.grpcClientRegistry = grpcClientRegistry;
+    this.blocking = grpcClientRegistry.node().blocking();
+    this.relay = new RecallRelay(grpcClientRegistry.node().settings());
   }
 
   CompletionStage<SendMessageResponse> send(SendMessageRequest call, GrpcCaller from) {
@@ -62,15 +60,15 @@ final class SendCalls {
     }
     Message first = call.getMessages(0);
     Resource resource = first.getTopic();
-    String topic = Names.topic(resource);
+    String topic = ResourceNames.topic(resource);
     List<SendRequest> requests = new ArrayList<>(call.getMessagesCount());
-    SentBodies bodies = new SentBodies(topic, from);
+    SendBodyDecoder bodies = new SendBodyDecoder(topic, from);
     for (Message message : call.getMessagesList()) {
       if (!message.getTopic().equals(resource)) {
         throw new CallException(
             Code.MESSAGE_CORRUPTED, "the messages of one call must go to one topic");
       }
-      requests.add(SentMessage.of(message, topic, from, bodies));
+      requests.add(GrpcMessageDecoder.of(message, topic, from, bodies));
     }
     MessageType type = first.getSystemProperties().getMessageType();
     CompletionStage<SendMessageResponse> sent;
@@ -79,16 +77,16 @@ final class SendCalls {
           from.services()
               .sending()
               .sendBatch(BatchSendRequest.of(requests))
-              .thenApply(it -> told(it, requests));
+              .thenApply(it -> toResponse(it, requests));
     } else if (type == MessageType.TRANSACTION) {
       // Registers the producer first, because the server may have to send it a check-back.
       sent =
-          clients
+          grpcClientRegistry
               .producing(from, topic)
               .thenCompose(_ -> send(requests.getFirst(), from))
-              .thenApply(SendCalls::toldOfHalf);
+              .thenApply(SendCalls::toHalfResponse);
     } else {
-      sent = send(requests.getFirst(), from).thenApply(SendCalls::told);
+      sent = send(requests.getFirst(), from).thenApply(SendCalls::toResponse);
     }
     return sent.exceptionallyCompose(failure -> {
       throw refusal(failure, type, topic, from);
@@ -105,7 +103,7 @@ final class SendCalls {
    */
   private static RuntimeException refusal(
       Throwable failure, MessageType type, String topic, GrpcCaller from) {
-    Throwable cause = Refusals.cause(failure);
+    Throwable cause = GrpcStatuses.cause(failure);
     if (cause instanceof BrokerException refused && refused.code() == ErrorCode.MESSAGE_ILLEGAL) {
       boolean conflict =
           from.services()
@@ -120,32 +118,33 @@ final class SendCalls {
     return cause instanceof RuntimeException known ? known : new IllegalStateException(cause);
   }
 
-  private static SendMessageResponse told(SendReceipt receipt) {
+  private static SendMessageResponse toResponse(SendReceipt receipt) {
     SendResultEntry.Builder entry = entry(receipt.uniqueKey(), receipt.queueOffset());
     receipt.recallHandle().ifPresent(entry::setRecallHandle);
-    return SendMessageResponse.newBuilder().setStatus(Refusals.OK).addEntries(entry).build();
+    return SendMessageResponse.newBuilder().setStatus(GrpcStatuses.OK).addEntries(entry).build();
   }
 
-  private static SendMessageResponse toldOfHalf(SendReceipt receipt) {
+  private static SendMessageResponse toHalfResponse(SendReceipt receipt) {
     TransactionHandle handle =
         new TransactionHandle(receipt.queueOffset(), receipt.positions().getFirst());
     return SendMessageResponse.newBuilder()
-        .setStatus(Refusals.OK)
+        .setStatus(GrpcStatuses.OK)
         .addEntries(entry(receipt.uniqueKey(), 0).setTransactionId(TransactionIds.of(handle)))
         .build();
   }
 
-  private static SendMessageResponse told(SendReceipt receipt, List<SendRequest> requests) {
-    SendMessageResponse.Builder answer = SendMessageResponse.newBuilder().setStatus(Refusals.OK);
+  private static SendMessageResponse toResponse(SendReceipt receipt, List<SendRequest> requests) {
+    SendMessageResponse.Builder response =
+        SendMessageResponse.newBuilder().setStatus(GrpcStatuses.OK);
     for (int i = 0; i < requests.size(); i++) {
-      answer.addEntries(entry(SentMessage.id(requests.get(i)), receipt.queueOffset() + i));
+      response.addEntries(entry(GrpcMessageDecoder.id(requests.get(i)), receipt.queueOffset() + i));
     }
-    return answer.build();
+    return response.build();
   }
 
   private static SendResultEntry.Builder entry(String messageId, long offset) {
     return SendResultEntry.newBuilder()
-        .setStatus(Refusals.OK)
+        .setStatus(GrpcStatuses.OK)
         .setMessageId(messageId)
         .setOffset(offset);
   }
@@ -156,9 +155,9 @@ final class SendCalls {
     }
     return from.services()
         .sending()
-        .recall(Names.topic(call.getTopic()), call.getRecallHandle())
+        .recall(ResourceNames.topic(call.getTopic()), call.getRecallHandle())
         .thenApply(id ->
-            RecallMessageResponse.newBuilder().setStatus(Refusals.OK).setMessageId(id).build());
+            RecallMessageResponse.newBuilder().setStatus(GrpcStatuses.OK).setMessageId(id).build());
   }
 
   CompletionStage<EndTransactionResponse> end(EndTransactionRequest call, GrpcCaller from) {
@@ -173,7 +172,7 @@ final class SendCalls {
     EndRequest request =
         new EndRequest(
             TransactionIds.parse(call.getTransactionId()),
-            Names.topic(call.getTopic()),
+            ResourceNames.topic(call.getTopic()),
             from.decider(),
             call.getMessageId(),
             decision,
@@ -190,20 +189,20 @@ final class SendCalls {
   private static Status status(EndTransactionRequest call, Ended ended) {
     String transaction = "the transaction of message " + call.getMessageId();
     return switch (ended) {
-      case Ended.Decided _, Ended.StillOpen _ -> Refusals.OK;
+      case Ended.Decided _, Ended.StillOpen _ -> GrpcStatuses.OK;
       case Ended.Conflict conflict ->
-          Refusals.status(
+          GrpcStatuses.status(
               Code.PRECONDITION_FAILED,
               "%s was decided before as %s; a decision is final, nothing was changed"
                   .formatted(transaction, conflict.recorded()));
       case Ended.NotFound _ ->
-          Refusals.status(
+          GrpcStatuses.status(
               Code.INVALID_TRANSACTION_ID,
               "the server has no record of "
                   + transaction
                   + ", or it was decided longer ago than decisions are kept; nothing was changed");
       case Ended.WrongGroup _ ->
-          Refusals.status(
+          GrpcStatuses.status(
               Code.INVALID_TRANSACTION_ID,
               transaction + " is of another topic; nothing was changed");
     };

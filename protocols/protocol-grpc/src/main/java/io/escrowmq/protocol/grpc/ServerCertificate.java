@@ -1,7 +1,7 @@
 package io.escrowmq.protocol.grpc;
 
 import io.escrowmq.protocol.grpc.settings.GrpcSettings;
-import io.escrowmq.protocol.net.Certificates;
+import io.escrowmq.protocol.net.ReloadingSslContext;
 import io.escrowmq.protocol.net.TlsFiles;
 import io.escrowmq.protocol.net.TlsMode;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -24,7 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Provides the TLS context for clients: with the operator's certificate, or else a self-signed one. RocketMQ's Java client uses TLS by default and trusts any certificate. Thread-safe.
+ * Provides the TLS context for clients: with the operator's certificate, or else a self-signed one.
+ * RocketMQ's Java client uses TLS by default and trusts any certificate. Thread-safe.
  */
 final class ServerCertificate {
 
@@ -32,11 +33,12 @@ final class ServerCertificate {
 
   private final GrpcSettings settings;
   private final TimeSource time;
-  private final @Nullable Certificates files;
-  private @Nullable SslContext own;
+  private final @Nullable ReloadingSslContext files;
+  private @Nullable SslContext selfSigned;
 
   /**
    * Reads the operator's files, if there are any; blocks.
+   *
    * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} if the files cannot be used
    */
   ServerCertificate(GrpcSettings settings, TimeSource time) {
@@ -47,20 +49,16 @@ final class ServerCertificate {
             ? null
             : settings
                 .certificate()
-                .map(it -> new Certificates(it, ServerCertificate::http2))
+                .map(it -> new ReloadingSslContext(it, ServerCertificate::http2))
                 .orElse(null);
   }
 
-  /**
-   * Returns the operator's files, if they are in use.
-   */
+  /** Returns the operator's files, if they are in use. */
   Optional<TlsFiles> files() {
     return files == null ? Optional.empty() : settings.certificate();
   }
 
-  /**
-   * Reloads the files if they have changed; blocks.
-   */
+  /** Reloads the files if they have changed; blocks. */
   void refresh() {
     if (files != null) {
       files.refresh();
@@ -68,17 +66,19 @@ final class ServerCertificate {
   }
 
   /**
-   * Returns the context for new connections. A self-signed certificate is created at the first call.
+   * Returns the context for new connections. A self-signed certificate is created at the first
+   * call.
    */
   SslContext current() {
-    return files == null ? own() : files.current();
+    return files == null ? selfSigned() : files.current();
   }
 
-  private synchronized SslContext own() {
-    SslContext made = own;
+  private synchronized SslContext selfSigned() {
+    SslContext made = selfSigned;
     if (made == null) {
       try {
-        SelfSigned certificate = SelfSigned.create(settings.advertisedAddress(), time.nowMs());
+        SelfSignedCertificate certificate =
+            SelfSignedCertificate.create(settings.advertisedAddress(), time.nowMs());
         made =
             http2(
                     SslContextBuilder.forServer(certificate.key(), certificate.certificate())
@@ -91,9 +91,10 @@ final class ServerCertificate {
             "Set " + GrpcSettings.PREFIX + ".tls-certificate and tls-key",
             e);
       }
-      own = made;
+      selfSigned = made;
       LOG.info(
-          "gRPC clients that use TLS are shown a self-signed certificate; set" + " {}.tls-certificate and tls-key for one that they can verify",
+          "gRPC clients that use TLS are shown a self-signed certificate; set"
+              + " {}.tls-certificate and tls-key for one that they can verify",
           GrpcSettings.PREFIX);
     }
     return made;

@@ -21,155 +21,165 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Handles the telemetry streams, on which a client sends its settings any number of times and receives the server's response. The next command is read only after the previous one is answered, so a stream needs no queue and no thread.
+ * Handles the telemetry streams, on which a client sends its settings any number of times and
+ * receives the server's response. The next command is read only after the previous one is answered,
+ * so a stream needs no queue and no thread.
  */
 final class TelemetryCalls
-    implements ServerCallHandler<Request<TelemetryCommand>, TelemetryCommand> {
+    implements ServerCallHandler<RawGrpcRequest<TelemetryCommand>, TelemetryCommand> {
 
   /**
    * The retries for a group that the broker does not know, the same as for a group that it creates.
    */
   private static final int DEFAULT_RETRIES = 16;
 
-  private final GrpcNode node;
-  private final Admission admission;
-  private final Clients clients;
+  private final GrpcListenerContext node;
+  private final GrpcAuthenticator grpcAuthenticator;
+  private final GrpcClientRegistry grpcClientRegistry;
 
-  TelemetryCalls(GrpcNode node, Admission admission, Clients clients) {
+  TelemetryCalls(
+      GrpcListenerContext node,
+      GrpcAuthenticator grpcAuthenticator,
+      GrpcClientRegistry grpcClientRegistry) {
     this.node = node;
-    this.admission = admission;
-    this.clients = clients;
+    this.grpcAuthenticator = grpcAuthenticator;
+    this.grpcClientRegistry = grpcClientRegistry;
   }
 
   @Override
-  public ServerCall.Listener<Request<TelemetryCommand>> startCall(
-      ServerCall<Request<TelemetryCommand>, TelemetryCommand> call, Metadata headers) {
+  public ServerCall.Listener<RawGrpcRequest<TelemetryCommand>> startCall(
+      ServerCall<RawGrpcRequest<TelemetryCommand>, TelemetryCommand> call, Metadata headers) {
     node.traffic().count(TrafficMetric.CALLS_TOTAL);
     GrpcCaller caller;
     try {
-      caller = admission.caller(call, headers);
+      caller = grpcAuthenticator.caller(call, headers);
     } catch (CallException e) {
       call.close(status(e), new Metadata());
       return new ServerCall.Listener<>() {};
     }
     call.sendHeaders(new Metadata());
-    Client client = new Client(caller, call, node.traffic());
-    caller.memory().ifRefused(reason -> end(client, status(reason)));
+    GrpcClientSession grpcClientSession = new GrpcClientSession(caller, call, node.traffic());
+    caller.memory().ifRefused(reason -> end(grpcClientSession, status(reason)));
     node.blocking()
         .execute(() -> {
-          clients.opened(client);
+          grpcClientRegistry.opened(grpcClientSession);
           call.request(1);
         });
-    return new Listener(client, call);
+    return new Listener(grpcClientSession, call);
   }
 
-  /**
-   * Closes the client asynchronously, so that event loops can call this method.
-   */
-  private void end(Client client, Status status) {
-    node.blocking().execute(() -> clients.closed(client, status));
+  /** Closes the client asynchronously, so that event loops can call this method. */
+  private void end(GrpcClientSession grpcClientSession, Status status) {
+    node.blocking().execute(() -> grpcClientRegistry.closed(grpcClientSession, status));
   }
 
-  private final class Listener extends ServerCall.Listener<Request<TelemetryCommand>> {
-    private final Client client;
+  private final class Listener extends ServerCall.Listener<RawGrpcRequest<TelemetryCommand>> {
+    private final GrpcClientSession grpcClientSession;
     private final ServerCall<?, TelemetryCommand> call;
     private CompletableFuture<Void> working = CompletableFuture.completedFuture(null);
 
-    Listener(Client client, ServerCall<?, TelemetryCommand> call) {
-      this.client = client;
+    Listener(GrpcClientSession grpcClientSession, ServerCall<?, TelemetryCommand> call) {
+      this.grpcClientSession = grpcClientSession;
       this.call = call;
     }
 
     @Override
-    public void onMessage(Request<TelemetryCommand> request) {
-      working = CompletableFuture.runAsync(() -> answer(request), node.blocking());
+    public void onMessage(RawGrpcRequest<TelemetryCommand> rawGrpcRequest) {
+      working = CompletableFuture.runAsync(() -> respond(rawGrpcRequest), node.blocking());
     }
 
-    private void answer(Request<TelemetryCommand> request) {
+    private void respond(RawGrpcRequest<TelemetryCommand> rawGrpcRequest) {
       try {
-        CallMemory memory = client.origin().memory();
-        TelemetryCommand command = request.read(memory);
+        CallMemory memory = grpcClientSession.origin().memory();
+        TelemetryCommand command = rawGrpcRequest.read(memory);
         // Any other command is a reply to a request that this server never sends.
         if (command.hasSettings()) {
-          Settings answer = settings(client, command.getSettings());
-          TelemetryCalls.answer(client, TelemetryCommand.newBuilder().setSettings(answer).build());
+          Settings answer = settings(grpcClientSession, command.getSettings());
+          TelemetryCalls.respond(
+              grpcClientSession, TelemetryCommand.newBuilder().setSettings(answer).build());
         }
-        memory.keep(client.describedBytes());
+        memory.keep(grpcClientSession.describedBytes());
         call.request(1);
       } catch (Throwable e) {
         // Top-level handler: without a response, the client would keep waiting.
-        clients.closed(client, status(e));
+        grpcClientRegistry.closed(grpcClientSession, status(e));
       }
     }
 
     @Override
     public void onReady() {
-      client.origin().memory().unsent(0);
+      grpcClientSession.origin().memory().unsent(0);
     }
 
     @Override
     public void onHalfClose() {
       // The client first receives the response to its last command.
-      var _ = working.thenRunAsync(() -> clients.lost(client, Status.OK), node.blocking());
+      var _ =
+          working.thenRunAsync(
+              () -> grpcClientRegistry.onStreamLost(grpcClientSession, Status.OK), node.blocking());
     }
 
     @Override
     public void onCancel() {
-      node.blocking().execute(() -> clients.lost(client, Status.CANCELLED));
+      node.blocking()
+          .execute(() -> grpcClientRegistry.onStreamLost(grpcClientSession, Status.CANCELLED));
     }
   }
 
   /**
-   * The Node.js client (1.0.8) misses settings that arrive while it is still fetching its topic routes, and then waits for further settings before it starts.
+   * The Node.js client (1.0.8) misses settings that arrive while it is still fetching its topic
+   * routes, and then waits for further settings before it starts.
    */
-  private static void answer(Client client, TelemetryCommand settings) {
+  private static void respond(GrpcClientSession grpcClientSession, TelemetryCommand settings) {
     if (settings.getSettings().getUserAgent().getLanguage() == Language.NODE_JS) {
-      client.tellTwice(settings);
+      grpcClientSession.sendAndRepeat(settings);
     } else {
-      boolean _ = client.tell(settings);
+      boolean _ = grpcClientSession.send(settings);
     }
   }
 
-  /**
-   * A stream can end only with gRPC's own status.
-   */
+  /** A stream can end only with gRPC's own status. */
   private Status status(Throwable failure) {
-    io.escrowmq.protocol.grpc.v2.Status told = Refusals.of("Telemetry", failure);
+    io.escrowmq.protocol.grpc.v2.Status protocolStatus = GrpcStatuses.of("Telemetry", failure);
     node.traffic().count(TrafficMetric.CALLS_REFUSED_TOTAL);
     Status status =
-        switch (told.getCode()) {
+        switch (protocolStatus.getCode()) {
           case UNAUTHORIZED -> Status.UNAUTHENTICATED;
           case FORBIDDEN -> Status.PERMISSION_DENIED;
           case INTERNAL_SERVER_ERROR -> Status.INTERNAL;
           case TOO_MANY_REQUESTS, PAYLOAD_TOO_LARGE -> Status.RESOURCE_EXHAUSTED;
           default -> Status.INVALID_ARGUMENT;
         };
-    return status.withDescription(told.getCode() + ": " + told.getMessage());
+    return status.withDescription(protocolStatus.getCode() + ": " + protocolStatus.getMessage());
   }
 
-  private Settings settings(Client client, Settings asked) {
-    if (asked.hasRequestTimeout()) {
-      client.waitsForAnswers(Math.max(0, Times.ms(asked.getRequestTimeout())));
+  private Settings settings(GrpcClientSession grpcClientSession, Settings requested) {
+    if (requested.hasRequestTimeout()) {
+      grpcClientSession.setRequestTimeout(
+          Math.max(0, ProtobufTimes.ms(requested.getRequestTimeout())));
     }
-    return switch (asked.getPubSubCase()) {
+    return switch (requested.getPubSubCase()) {
       case PUBLISHING -> {
         Set<String> topics = new HashSet<>();
-        asked.getPublishing().getTopicsList().forEach(topic -> topics.add(Names.topic(topic)));
-        describe(client, topics, List.of());
-        yield SettingsAnswer.ofProducer(asked);
+        requested
+            .getPublishing()
+            .getTopicsList()
+            .forEach(topic -> topics.add(ResourceNames.topic(topic)));
+        describe(grpcClientSession, topics, List.of());
+        yield ClientSettingsFactory.ofProducer(requested);
       }
       case SUBSCRIPTION -> {
-        String group = Names.group(asked.getSubscription().getGroup());
-        describe(client, Set.of(), List.of(consumer(group, asked)));
+        String group = ResourceNames.group(requested.getSubscription().getGroup());
+        describe(grpcClientSession, Set.of(), List.of(consumer(group, requested)));
         GroupConfig config =
-            client
+            grpcClientSession
                 .origin()
                 .services()
                 .operations()
                 .groups()
                 .find(group)
                 .orElseGet(() -> GroupConfig.of(group, DEFAULT_RETRIES));
-        yield SettingsAnswer.ofConsumer(asked, config);
+        yield ClientSettingsFactory.ofConsumer(requested, config);
       }
       case PUBSUB_NOT_SET ->
           throw new CallException(
@@ -178,27 +188,32 @@ final class TelemetryCalls
     };
   }
 
-  private void describe(Client client, Set<String> topics, List<Heartbeat.Consumer> consumers) {
-    Set<String> left = client.describe(topics, consumers, node.settings().limits().subscriptions());
-    GrpcCaller from = client.origin();
+  private void describe(
+      GrpcClientSession grpcClientSession, Set<String> topics, List<Heartbeat.Consumer> consumers) {
+    Set<String> left =
+        grpcClientSession.describe(topics, consumers, node.settings().limits().subscriptions());
+    GrpcCaller from = grpcClientSession.origin();
     // Else the broker would keep whatever group a client ever named.
     if (from.services().isNameServer()) {
       return;
     }
-    left.forEach(group -> from.services().groups().unregister(client, from.clientId(), "", group));
-    clients.register(client);
+    left.forEach(group ->
+        from.services().groups().unregister(grpcClientSession, from.clientId(), "", group));
+    grpcClientRegistry.register(grpcClientSession);
   }
 
-  private Heartbeat.Consumer consumer(String group, Settings asked) {
+  private Heartbeat.Consumer consumer(String group, Settings requested) {
     Set<Subscription> subscriptions = new HashSet<>();
-    for (SubscriptionEntry entry : asked.getSubscription().getSubscriptionsList()) {
+    for (SubscriptionEntry entry : requested.getSubscription().getSubscriptionsList()) {
       subscriptions.add(
           subscription(
-              Names.topic(entry.getTopic()), entry.getExpression(), node.context().time().nowMs()));
+              ResourceNames.topic(entry.getTopic()),
+              entry.getExpression(),
+              node.context().time().nowMs()));
     }
     boolean pushed =
-        asked.getClientType() == ClientType.PUSH_CONSUMER
-            || asked.getClientType() == ClientType.LITE_PUSH_CONSUMER;
+        requested.getClientType() == ClientType.PUSH_CONSUMER
+            || requested.getClientType() == ClientType.LITE_PUSH_CONSUMER;
     return new Heartbeat.Consumer(
         group,
         pushed ? Heartbeat.ConsumeType.PASSIVELY : Heartbeat.ConsumeType.ACTIVELY,

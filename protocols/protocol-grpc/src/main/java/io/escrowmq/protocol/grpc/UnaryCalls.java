@@ -14,39 +14,35 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Handles the calls of one unary method.
- */
+/** Handles the calls of one unary method. */
 final class UnaryCalls<Q extends Message, A extends Message>
-    implements ServerCallHandler<Request<Q>, A> {
+    implements ServerCallHandler<RawGrpcRequest<Q>, A> {
 
-  private final CallEnds<Q, A> ends;
+  private final CallLifecycle<Q, A> ends;
   private final TrafficMetrics traffic;
   private final Executor blocking;
-  private final Answering<Q, A> answering;
+  private final Handler<Q, A> handler;
 
-  /**
-   * Handles a request. Called on an event loop, so it must not block.
-   */
+  /** Handles a request. Called on an event loop, so it must not block. */
   @FunctionalInterface
-  interface Answering<Q, A> {
-    CompletionStage<A> answer(Q request, GrpcCaller from);
+  interface Handler<Q, A> {
+    CompletionStage<A> handle(Q request, GrpcCaller from);
   }
 
   UnaryCalls(
       MethodDescriptor<Q, A> method,
-      Admission admission,
-      GrpcNode node,
-      Answering<Q, A> answering) {
-    this.ends = new CallEnds<>(method, admission, node.traffic());
+      GrpcAuthenticator grpcAuthenticator,
+      GrpcListenerContext node,
+      Handler<Q, A> handler) {
+    this.ends = new CallLifecycle<>(method, grpcAuthenticator, node.traffic());
     this.traffic = node.traffic();
     this.blocking = node.blocking();
-    this.answering = answering;
+    this.handler = handler;
   }
 
   @Override
-  public ServerCall.Listener<Request<Q>> startCall(
-      ServerCall<Request<Q>, A> call, Metadata headers) {
+  public ServerCall.Listener<RawGrpcRequest<Q>> startCall(
+      ServerCall<RawGrpcRequest<Q>, A> call, Metadata headers) {
     Optional<GrpcCaller> caller = ends.begin(call, headers);
     if (caller.isEmpty()) {
       return new ServerCall.Listener<>() {};
@@ -58,26 +54,24 @@ final class UnaryCalls<Q extends Message, A extends Message>
     return listener;
   }
 
-  private final class Listener extends ServerCall.Listener<Request<Q>> {
-    private final ServerCall<Request<Q>, A> call;
+  private final class Listener extends ServerCall.Listener<RawGrpcRequest<Q>> {
+    private final ServerCall<RawGrpcRequest<Q>, A> call;
     private final GrpcCaller caller;
-    private @Nullable Request<Q> request;
+    private @Nullable RawGrpcRequest<Q> rawGrpcRequest;
 
-    /**
-     * The thread that sets this flag ends the call.
-     */
-    private final AtomicBoolean over = new AtomicBoolean();
+    /** The thread that sets this flag ends the call. */
+    private final AtomicBoolean finished = new AtomicBoolean();
 
-    Listener(ServerCall<Request<Q>, A> call, GrpcCaller caller) {
+    Listener(ServerCall<RawGrpcRequest<Q>, A> call, GrpcCaller caller) {
       this.call = call;
       this.caller = caller;
     }
 
     @Override
-    public void onMessage(Request<Q> message) {
-      if (request == null) {
-        request = message;
-      } else if (over.compareAndSet(false, true)) {
+    public void onMessage(RawGrpcRequest<Q> message) {
+      if (rawGrpcRequest == null) {
+        rawGrpcRequest = message;
+      } else if (finished.compareAndSet(false, true)) {
         call.close(
             io.grpc.Status.INVALID_ARGUMENT.withDescription("this call takes one request"),
             new Metadata());
@@ -86,38 +80,38 @@ final class UnaryCalls<Q extends Message, A extends Message>
 
     @Override
     public void onHalfClose() {
-      if (!over.compareAndSet(false, true)) {
+      if (!finished.compareAndSet(false, true)) {
         return;
       }
-      Request<Q> asked = request;
-      if (asked == null) {
+      RawGrpcRequest<Q> received = rawGrpcRequest;
+      if (received == null) {
         call.close(
             io.grpc.Status.INVALID_ARGUMENT.withDescription("this call takes a request"),
             new Metadata());
         return;
       }
       traffic.add(TrafficMetric.CALLS_IN_FLIGHT, 1);
-      CompletionStage<A> answer;
+      CompletionStage<A> response;
       try {
-        answer =
-            asked.isPacked()
-                ? CompletableFuture.supplyAsync(() -> asked.read(caller.memory()), blocking)
-                    .thenCompose(it -> answering.answer(it, caller))
-                : answering.answer(asked.read(caller.memory()), caller);
+        response =
+            received.isCompressed()
+                ? CompletableFuture.supplyAsync(() -> received.read(caller.memory()), blocking)
+                    .thenCompose(it -> handler.handle(it, caller))
+                : handler.handle(received.read(caller.memory()), caller);
       } catch (Throwable e) {
         // Top-level handler: every failure must result in a response.
-        answer = CompletableFuture.failedFuture(e);
+        response = CompletableFuture.failedFuture(e);
       }
-      answer.whenComplete(this::answered);
+      response.whenComplete(this::onHandled);
     }
 
     private void refuse(CallException reason) {
-      if (over.compareAndSet(false, true)) {
+      if (finished.compareAndSet(false, true)) {
         ends.finish(call, caller.memory(), ends.refusal(reason));
       }
     }
 
-    private void answered(@Nullable A given, @Nullable Throwable failure) {
+    private void onHandled(@Nullable A given, @Nullable Throwable failure) {
       traffic.add(TrafficMetric.CALLS_IN_FLIGHT, -1);
       ends.finish(call, caller.memory(), given == null ? ends.refusal(failure) : given);
     }

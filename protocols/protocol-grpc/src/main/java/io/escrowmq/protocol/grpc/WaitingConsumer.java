@@ -8,15 +8,17 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Represents one long poll to the broker. It is closed when the client cancels the call, regardless of the client's other calls.
+ * Represents one long poll to the broker. It is closed when the client cancels the call, regardless
+ * of the client's other calls.
  */
 record WaitingConsumer(GrpcCaller from, BooleanSupplier open) implements ClientConnection {
 
   /**
-   * The consumer also counts as closed while too many response bytes are unread, so it is skipped before any message is leased to it.
+   * The consumer also counts as closed while too many response bytes are unread, so it is skipped
+   * before any message is leased to it.
    */
   static WaitingConsumer of(GrpcCaller from, StreamingCalls.Waiter<?> waiter) {
-    return new WaitingConsumer(from, () -> waiter.isOpen() && from.memory().hasRoomToAnswer(0));
+    return new WaitingConsumer(from, () -> waiter.isOpen() && from.memory().hasRoomToRespond(0));
   }
 
   @Override

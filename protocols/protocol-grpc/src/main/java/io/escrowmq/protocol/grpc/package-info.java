@@ -1,5 +1,14 @@
 /**
- * RocketMQ's gRPC protocol, version 2, which its clients for Java, Go, C++, C#, Rust, Python and Node.js use. The broker serves it directly, without a proxy. <p>Start at {@link io.escrowmq.protocol.grpc.GrpcEngine}, which lists the calls. {@link io.escrowmq.protocol.grpc.GrpcListener} accepts connections, {@link io.escrowmq.protocol.grpc.SentMessage} and {@link io.escrowmq.protocol.grpc.DeliveredMessage} convert messages, {@link io.escrowmq.protocol.grpc.Clients} tracks the clients, and {@link io.escrowmq.protocol.grpc.HeldMessages} renews the leases of push consumers. The package {@code v2} is generated from {@code src/main/protobuf}.
+ * RocketMQ's gRPC protocol, version 2, which its clients for Java, Go, C++, C#, Rust, Python and
+ * Node.js use. The broker serves it directly, without a proxy.
+ *
+ * <p>Start at {@link io.escrowmq.protocol.grpc.GrpcEngine}, which lists the calls. {@link
+ * io.escrowmq.protocol.grpc.GrpcListener} accepts connections, {@link
+ * io.escrowmq.protocol.grpc.GrpcMessageDecoder} and {@link
+ * io.escrowmq.protocol.grpc.GrpcMessageEncoder} convert messages, {@link
+ * io.escrowmq.protocol.grpc.GrpcClientRegistry} tracks the clients, and {@link
+ * io.escrowmq.protocol.grpc.LeaseRenewer} renews the leases of push consumers. The package {@code
+ * v2} is generated from {@code src/main/protobuf}.
  */
 @NullMarked
 package io.escrowmq.protocol.grpc;

@@ -92,7 +92,7 @@ final class CallsTest {
 
     assertThat(client.acknowledge("g", first).getStatus().getCode()).isEqualTo(Code.OK);
     ReceiveMessageResponse nothing =
-        client.first(client.receiving("g", "t").setLongPollingTimeout(Times.duration(1)));
+        client.first(client.receiving("g", "t").setLongPollingTimeout(ProtobufTimes.duration(1)));
     assertThat(nothing.getStatus().getCode()).isEqualTo(Code.MESSAGE_NOT_FOUND);
   }
 
@@ -101,7 +101,7 @@ final class CallsTest {
     client.send(client.message("t", "x"));
     Message first =
         client
-            .receive(client.receiving("g", "t").setInvisibleDuration(Times.duration(50)))
+            .receive(client.receiving("g", "t").setInvisibleDuration(ProtobufTimes.duration(50)))
             .getFirst();
     Message second = client.receive(client.receiving("g", "t")).getFirst();
     assertThat(second.getSystemProperties().getDeliveryAttempt()).isEqualTo(2);
@@ -124,7 +124,7 @@ final class CallsTest {
                     .setGroup(named("g"))
                     .setTopic(named("t"))
                     .setReceiptHandle(message.getSystemProperties().getReceiptHandle())
-                    .setInvisibleDuration(Times.duration(1))
+                    .setInvisibleDuration(ProtobufTimes.duration(1))
                     .build());
     assertThat(changed.getStatus().getCode()).isEqualTo(Code.OK);
     assertThat(changed.getReceiptHandle())
@@ -212,7 +212,7 @@ final class CallsTest {
                 .queryOffset(
                     query
                         .setQueryOffsetPolicy(QueryOffsetPolicy.TIMESTAMP)
-                        .setTimestamp(Times.timestamp(0))
+                        .setTimestamp(ProtobufTimes.timestamp(0))
                         .build())
                 .getOffset())
         .isZero();
@@ -246,7 +246,7 @@ final class CallsTest {
     nameless.getSystemPropertiesBuilder().clearMessageId();
     assertThat(client.send(nameless).getStatus().getCode()).isEqualTo(Code.ILLEGAL_MESSAGE_ID);
     fixture
-        .broker
+        .messageBroker
         .topics()
         .createOrUpdate(
             new TopicConfig("normal", 1, 1, 6, 0, false, Map.of("message.type", "NORMAL")));

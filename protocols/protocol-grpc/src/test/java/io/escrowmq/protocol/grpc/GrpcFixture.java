@@ -1,6 +1,6 @@
 package io.escrowmq.protocol.grpc;
 
-import io.escrowmq.broker.Broker;
+import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -26,7 +26,7 @@ final class GrpcFixture implements AutoCloseable {
 
   private static final Map<String, String> OPTIONS = Map.of("port", "0", "event-loops", "1");
 
-  final Broker broker;
+  final MessageBroker messageBroker;
   final ProtocolServer server;
   private final InMemoryStorage storage;
 
@@ -35,7 +35,7 @@ final class GrpcFixture implements AutoCloseable {
     storage =
         InMemoryStorage.openInline(
             StorageSettings.defaults(Path.of("unused")), new StorageContext(time, Disk.real()));
-    broker = Broker.start(settings, storage, time);
+    messageBroker = MessageBroker.start(settings, storage, time);
     Map<String, String> all = new HashMap<>(OPTIONS);
     all.putAll(options);
     GrpcProtocolProvider provider = new GrpcProtocolProvider();
@@ -44,10 +44,10 @@ final class GrpcFixture implements AutoCloseable {
             new ProtocolSettings("127.0.0.1", "127.0.0.1", all),
             CheckedBroker.context(
                 new ProtocolContext(
-                    broker,
-                    Routes.ofOne(broker),
+                    messageBroker,
+                    Routes.ofOne(messageBroker),
                     time,
-                    address -> broker.advertise(provider.id(), address))));
+                    address -> messageBroker.advertise(provider.id(), address))));
   }
 
   static GrpcFixture withDefaults() {
@@ -56,7 +56,7 @@ final class GrpcFixture implements AutoCloseable {
 
   /** Another listener, behind which there is nobody but who knows where topics are. */
   ProtocolServer nameServer() {
-    AtomicReference<BrokerIdentity> identity = new AtomicReference<>(broker.identity());
+    AtomicReference<BrokerIdentity> identity = new AtomicReference<>(messageBroker.identity());
     BrokerServices door =
         (BrokerServices)
             Proxy.newProxyInstance(
@@ -68,20 +68,20 @@ final class GrpcFixture implements AutoCloseable {
                       case "identity" -> identity.get();
                       case "groups", "sending", "consuming", "offsets" ->
                           throw new AssertionError("there is no broker here: " + method);
-                      default -> method.invoke(broker, arguments);
+                      default -> method.invoke(messageBroker, arguments);
                     });
     return new GrpcProtocolProvider()
         .start(
             new ProtocolSettings("127.0.0.1", "127.0.0.1", OPTIONS),
             new ProtocolContext(
                 door,
-                Routes.ofOne(broker),
+                Routes.ofOne(messageBroker),
                 TimeSource.system(),
                 address -> identity.updateAndGet(it -> it.with(GrpcProtocolProvider.ID, address))));
   }
 
   GrpcFixture topic(String name, int queues) {
-    broker.topics().createOrUpdate(TopicConfig.of(name, queues));
+    messageBroker.topics().createOrUpdate(TopicConfig.of(name, queues));
     return this;
   }
 
@@ -97,7 +97,7 @@ final class GrpcFixture implements AutoCloseable {
   @Override
   public void close() {
     server.close();
-    broker.close();
+    messageBroker.close();
     storage.close();
   }
 }

@@ -114,7 +114,7 @@ final class LimitsIT {
   void aRequestOfManySmallPartsIsRefused() {
     try (GrpcFixture fixture = with();
         WireClient client = fixture.client("c")) {
-      var parts = Collections.nCopies(RequestSize.MOST_VALUES + 1, Message.getDefaultInstance());
+      var parts = Collections.nCopies(RequestSize.MAX_VALUES + 1, Message.getDefaultInstance());
       SendMessageRequest request = SendMessageRequest.newBuilder().addAllMessages(parts).build();
       assertThat(client.calls().sendMessage(request).getStatus().getCode())
           .isEqualTo(Code.PAYLOAD_TOO_LARGE);
@@ -127,7 +127,7 @@ final class LimitsIT {
         WireClient client = fixture.client("c")) {
       Message.Builder[] three = new Message.Builder[3];
       for (int i = 0; i < three.length; i++) {
-        three[i] = client.packed("t", new byte[SettingsAnswer.MAX_BODY_BYTES / 2 - 1_000]);
+        three[i] = client.packed("t", new byte[ClientSettingsFactory.MAX_BODY_BYTES / 2 - 1_000]);
       }
       assertThat(client.send(three[0], three[1]).getStatus().getCode()).isEqualTo(Code.OK);
       assertThat(client.send(three).getStatus().getCode()).isEqualTo(Code.MESSAGE_BODY_TOO_LARGE);
@@ -145,7 +145,7 @@ final class LimitsIT {
           packing.write(new byte[mib << 20]);
         }
         fixture
-            .broker
+            .messageBroker
             .sending()
             .send(
                 new SendRequestBuilder("t")
@@ -179,7 +179,7 @@ final class LimitsIT {
       });
       await()
           .atMost(WireClient.PATIENCE)
-          .until(() -> fixture.broker.consuming().popping().waiting("g", "t2", -1) == 1);
+          .until(() -> fixture.messageBroker.consuming().popping().waiting("g", "t2", -1) == 1);
       assertThat(client.send(large).getStatus().getCode()).isEqualTo(Code.TOO_MANY_REQUESTS);
       MessagingServiceBlockingStub packed = client.calls().withCompression("gzip");
       assertThat(
@@ -207,8 +207,9 @@ final class LimitsIT {
           client.calls().receiveMessage(client.receiving("g", "t").build());
       await()
           .atMost(WireClient.PATIENCE)
-          .untilAsserted(
-              () -> assertThat(fixture.broker.consuming().popping().waiting("g", "t", -1)).isOne());
+          .untilAsserted(() ->
+              assertThat(fixture.messageBroker.consuming().popping().waiting("g", "t", -1))
+                  .isOne());
       fixture.server.drain(Duration.ofSeconds(30));
       assertThat(answer.next().getStatus().getCode()).isEqualTo(Code.MESSAGE_NOT_FOUND);
       assertThat(stream.end()).contains("UNAVAILABLE");
@@ -237,7 +238,7 @@ final class LimitsIT {
       await()
           .atMost(WireClient.PATIENCE)
           .untilAsserted(() ->
-              assertThat(fixture.broker.consuming().popping().waiting("g", "t", -1))
+              assertThat(fixture.messageBroker.consuming().popping().waiting("g", "t", -1))
                   .isEqualTo(asking));
       long begin = System.nanoTime();
       fixture.server.drain(Duration.ofSeconds(40));
@@ -253,7 +254,8 @@ final class LimitsIT {
     while (true) {
       try {
         ReceiveMessageResponse _ =
-            client.first(client.receiving("g", "t").setLongPollingTimeout(Times.duration(40_000)));
+            client.first(
+                client.receiving("g", "t").setLongPollingTimeout(ProtobufTimes.duration(40_000)));
       } catch (StatusRuntimeException e) {
         return e.getStatus().getCode();
       }
@@ -288,8 +290,8 @@ final class LimitsIT {
       consumer.next();
       consumer.say(consuming(ClientType.PUSH_CONSUMER, "g2", "t"));
       consumer.next();
-      assertThat(fixture.broker.groups().members("g1")).isEmpty();
-      assertThat(fixture.broker.groups().members("g2")).containsExactly("c");
+      assertThat(fixture.messageBroker.groups().members("g1")).isEmpty();
+      assertThat(fixture.messageBroker.groups().members("g2")).containsExactly("c");
     }
   }
 
@@ -302,7 +304,7 @@ final class LimitsIT {
               .flowControlWindow(1_000)
               .build();
       Metadata headers = new Metadata();
-      headers.put(Admission.text("x-mq-client-id"), "c");
+      headers.put(GrpcAuthenticator.headerKey("x-mq-client-id"), "c");
       ClientCall<QueryRouteRequest, QueryRouteResponse> deaf =
           channel.newCall(MessagingServiceGrpc.getQueryRouteMethod(), CallOptions.DEFAULT);
       deaf.start(new ClientCall.Listener<>() {}, headers);

@@ -63,7 +63,7 @@ final class NameServerTest {
   void assignmentsAreThoseOfTheBroker() {
     for (boolean ordered : List.of(false, true)) {
       fixture
-          .broker
+          .messageBroker
           .operations()
           .groups()
           .createOrUpdate(
@@ -113,7 +113,7 @@ final class NameServerTest {
       message
           .getSystemPropertiesBuilder()
           .setMessageType(MessageType.DELAY)
-          .setDeliveryTimestamp(Times.timestamp(System.currentTimeMillis() + 3_600_000));
+          .setDeliveryTimestamp(ProtobufTimes.timestamp(System.currentTimeMillis() + 3_600_000));
       RecallMessageRequest recall =
           RecallMessageRequest.newBuilder()
               .setTopic(named("t"))

@@ -107,7 +107,7 @@ final class RightsTableTest {
             case "entries" ->
                 List.of(AckMessageEntry.newBuilder().setReceiptHandle("1-0-0-1-1").build());
             case "receipt_handle" -> "1-0-0-1-1";
-            case "invisible_duration" -> Times.duration(1);
+            case "invisible_duration" -> ProtobufTimes.duration(1);
             case "batch_size" -> 1;
             case "resolution" -> TransactionResolution.COMMIT.getValueDescriptor();
             case "transaction_id" -> half(admin);

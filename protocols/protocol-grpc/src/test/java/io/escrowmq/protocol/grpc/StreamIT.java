@@ -79,13 +79,13 @@ final class StreamIT {
   @Test
   void aConsumerHearsHowItsGroupConsumes() throws Exception {
     GroupConfig group = GroupConfig.of("g", 5);
-    fixture.broker.operations().groups().createOrUpdate(group);
+    fixture.messageBroker.operations().groups().createOrUpdate(group);
     Settings settings =
         client.telemetry(consuming(ClientType.PUSH_CONSUMER, "g", "t")).next().getSettings();
     assertThat(settings.getBackoffPolicy().getMaxAttempts()).isEqualTo(6);
     assertThat(settings.getSubscription().getFifo()).isFalse();
     assertThat(settings.getSubscription().getReceiveBatchSize()).isPositive();
-    assertThat(fixture.broker.groups().members("g")).containsExactly("c");
+    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("c");
   }
 
   /** The client for Node.js: without a rule it gives an ordered message up at its first failure. */
@@ -97,7 +97,7 @@ final class StreamIT {
     asked.getUserAgentBuilder().setLanguage(Language.NODE_JS);
     RetryPolicy rule = client.telemetry(asked.build()).next().getSettings().getBackoffPolicy();
     assertThat(rule.getMaxAttempts()).isEqualTo(17);
-    assertThat(rule.getExponentialBackoff().getInitial()).isEqualTo(Times.duration(10_000));
+    assertThat(rule.getExponentialBackoff().getInitial()).isEqualTo(ProtobufTimes.duration(10_000));
   }
 
   @Test
@@ -177,7 +177,7 @@ final class StreamIT {
     }
     await()
         .atMost(WireClient.PATIENCE)
-        .untilAsserted(() -> assertThat(fixture.broker.groups().members("g")).isEmpty());
+        .untilAsserted(() -> assertThat(fixture.messageBroker.groups().members("g")).isEmpty());
   }
 
   /** As the clients for Go and C#, which open no other stream soon. */
@@ -189,9 +189,11 @@ final class StreamIT {
     client.send(client.message("t", "x"));
     var got = client.receive(client.receiving("g", "t").setAutoRenew(true));
     stream.lose();
-    await().atMost(WireClient.PATIENCE).until(() -> fixture.broker.groups().members("g").isEmpty());
+    await()
+        .atMost(WireClient.PATIENCE)
+        .until(() -> fixture.messageBroker.groups().members("g").isEmpty());
     assertThat(client.calls().heartbeat(beat).getStatus().getCode()).isEqualTo(Code.OK);
-    assertThat(fixture.broker.groups().members("g")).containsExactly("c");
+    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("c");
     assertThat(fixture.server.statistics())
         .containsEntry("clients", 0L)
         .containsEntry("messages-held", 1L);
@@ -200,7 +202,7 @@ final class StreamIT {
 
     client.telemetry(consuming(ClientType.PUSH_CONSUMER, "g", "t")).next();
     assertThat(fixture.server.statistics()).containsEntry("clients", 1L);
-    assertThat(fixture.broker.groups().members("g")).containsExactly("c");
+    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("c");
   }
 
   /** Client 5.0.3 says only by its deadline how long it waits. */
@@ -222,11 +224,14 @@ final class StreamIT {
       var answer =
           lost.calls()
               .receiveMessage(
-                  lost.receiving("g", "t").setInvisibleDuration(Times.duration(2_000)).build());
+                  lost.receiving("g", "t")
+                      .setInvisibleDuration(ProtobufTimes.duration(2_000))
+                      .build());
       await()
           .atMost(WireClient.PATIENCE)
-          .untilAsserted(
-              () -> assertThat(fixture.broker.consuming().popping().waiting("g", "t", -1)).isOne());
+          .untilAsserted(() ->
+              assertThat(fixture.messageBroker.consuming().popping().waiting("g", "t", -1))
+                  .isOne());
       lost.close();
       assertThat(answer).isNotNull();
     }

@@ -58,8 +58,8 @@ final class WireClient implements AutoCloseable {
     this.port = port;
     this.id = id;
     this.channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
-    headers.put(Admission.text("x-mq-client-id"), id);
-    more.forEach((name, value) -> headers.put(Admission.text(name), value));
+    headers.put(GrpcAuthenticator.headerKey("x-mq-client-id"), id);
+    more.forEach((name, value) -> headers.put(GrpcAuthenticator.headerKey(name), value));
   }
 
   MessagingServiceBlockingStub calls() {
@@ -101,8 +101,8 @@ final class WireClient implements AutoCloseable {
         .setMessageQueue(MessageQueue.newBuilder().setTopic(named(topic)).setId(-1))
         .setFilterExpression(FilterExpression.getDefaultInstance())
         .setBatchSize(16)
-        .setInvisibleDuration(Times.duration(300_000))
-        .setLongPollingTimeout(Times.duration(40_000));
+        .setInvisibleDuration(ProtobufTimes.duration(300_000))
+        .setLongPollingTimeout(ProtobufTimes.duration(40_000));
   }
 
   /** The messages, after the status that came first. */

@@ -1,10 +1,10 @@
 package io.escrowmq.protocol.http;
 
 import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.protocol.http.alibaba.AlibabaSendRequest;
 import io.escrowmq.protocol.http.alibaba.HalfDecisions;
-import io.escrowmq.protocol.http.alibaba.HalfMessages;
+import io.escrowmq.protocol.http.alibaba.HalfMessagePoller;
 import io.escrowmq.protocol.http.alibaba.ReceiptFault;
-import io.escrowmq.protocol.http.alibaba.SentMessage;
 import io.escrowmq.protocol.http.alibaba.SignedLogin;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.PopRequest;
@@ -23,7 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Handles the requests of Alibaba's published SDKs, which use one URL per topic. The wire format is in the package {@code alibaba}; the behavior is otherwise that of the other routes. Thread-safe.
+ * Handles the requests of Alibaba's published SDKs, which use one URL per topic. The wire format is
+ * in the package {@code alibaba}; the behavior is otherwise that of the other routes. Thread-safe.
  */
 final class AlibabaRoutes {
 
@@ -33,28 +34,25 @@ final class AlibabaRoutes {
   private static final Set<String> PARAMETERS =
       Set.of("consumer", "numOfMessages", "waitseconds", "tag", "trans", "ns");
 
-  /**
-   * The lease duration that the SDKs document to their users.
-   */
+  /** The lease duration that the SDKs document to their users. */
   private static final Duration LEASE = Duration.ofMinutes(5);
 
-  private final HttpNode node;
-  private final Receiving receiving;
-  private final Receipts receipts;
-  private final HalfMessages halfMessages;
-  private final AlibabaAnswers answers;
+  private final HttpListenerContext node;
+  private final ReceiveRoutes receiveRoutes;
+  private final ReceiptRoutes receiptRoutes;
+  private final HalfMessagePoller halfMessagePoller;
+  private final AlibabaResponses answers;
 
-  AlibabaRoutes(HttpNode node, Receiving receiving, Receipts receipts) {
+  AlibabaRoutes(
+      HttpListenerContext node, ReceiveRoutes receiveRoutes, ReceiptRoutes receiptRoutes) {
     this.node = node;
-    this.receiving = receiving;
-    this.receipts = receipts;
-    this.halfMessages = new HalfMessages(node.context().time(), node.blocking());
-    this.answers = new AlibabaAnswers(node.context().time());
+    this.receiveRoutes = receiveRoutes;
+    this.receiptRoutes = receiptRoutes;
+    this.halfMessagePoller = new HalfMessagePoller(node.context().time(), node.blocking());
+    this.answers = new AlibabaResponses(node.context().time());
   }
 
-  /**
-   * Returns whether the request is for one of these routes.
-   */
+  /** Returns whether the request is for one of these routes. */
   static boolean isFor(HttpRequest head) {
     return head.uri().startsWith(TOPICS);
   }
@@ -66,10 +64,10 @@ final class AlibabaRoutes {
     return isFor(head) ? SignedLogin.of(head, nowMs) : Optional.empty();
   }
 
-  CompletionStage<Answer> send(Request request, ByteBuffer body) {
-    request.query().refuseOthers(PARAMETERS, "");
-    SentMessage message = SentMessage.read(request.name("topic"), body);
-    HttpCaller caller = request.caller();
+  CompletionStage<RouteResponse> send(RoutedRequest routedRequest, ByteBuffer body) {
+    routedRequest.queryParameters().refuseOthers(PARAMETERS, "");
+    AlibabaSendRequest message = AlibabaSendRequest.read(routedRequest.pathVariable("topic"), body);
+    HttpCaller caller = routedRequest.caller();
     return caller
         .services()
         .sending()
@@ -79,20 +77,22 @@ final class AlibabaRoutes {
         .thenApply(receipt -> answers.sent(message, receipt));
   }
 
-  /**
-   * Returns messages to a consumer, or half messages to their producer.
-   */
-  CompletionStage<Answer> receive(Request request, ByteBuffer body) {
-    Query query = request.query();
-    query.refuseOthers(PARAMETERS, "");
-    int most = (int) query.number("numOfMessages", 1, 1, Receiving.MOST_MESSAGES);
-    Duration wait = Duration.ofSeconds(query.number("waitseconds", 0, 0, Receiving.MOST_WAIT_S));
-    String kind = query.one("trans").orElse("");
+  /** Returns messages to a consumer, or half messages to their producer. */
+  CompletionStage<RouteResponse> receive(RoutedRequest routedRequest, ByteBuffer body) {
+    QueryParameters queryParameters = routedRequest.queryParameters();
+    queryParameters.refuseOthers(PARAMETERS, "");
+    int maxMessages =
+        (int) queryParameters.number("numOfMessages", 1, 1, ReceiveRoutes.MAX_MESSAGES);
+    Duration wait =
+        Duration.ofSeconds(queryParameters.number("waitseconds", 0, 0, ReceiveRoutes.MAX_WAIT_S));
+    String kind = queryParameters.one("trans").orElse("");
     return switch (kind) {
       case "", "order" ->
-          receiving.receive(
-              request, answers, caller -> pop(request, caller, most, wait, !kind.isEmpty()));
-      case "pop" -> half(request, most, wait);
+          receiveRoutes.receive(
+              routedRequest,
+              answers,
+              caller -> pop(routedRequest, caller, maxMessages, wait, !kind.isEmpty()));
+      case "pop" -> half(routedRequest, maxMessages, wait);
       default -> throw unknown(kind);
     };
   }
@@ -104,80 +104,88 @@ final class AlibabaRoutes {
   }
 
   private static PopRequest pop(
-      Request request, HttpCaller caller, int most, Duration wait, boolean ordered) {
-    String topic = request.name("topic");
+      RoutedRequest routedRequest,
+      HttpCaller caller,
+      int maxMessages,
+      Duration wait,
+      boolean ordered) {
+    String topic = routedRequest.pathVariable("topic");
     return new PopRequest(
         caller,
-        group(request),
+        group(routedRequest),
         topic,
         PopRequest.ANY_QUEUE,
         QueueStride.ALL,
-        most,
+        maxMessages,
         LEASE.toMillis(),
         wait.toMillis(),
         false,
-        Receiving.filter(topic, request.query().one("tag"), Optional.empty()),
+        ReceiveRoutes.filter(topic, routedRequest.queryParameters().one("tag"), Optional.empty()),
         ordered,
         "");
   }
 
-  private static String group(Request request) {
-    return request
-        .query()
+  private static String group(RoutedRequest routedRequest) {
+    return routedRequest
+        .queryParameters()
         .one("consumer")
         .filter(name -> !name.isEmpty())
         .orElseThrow(() -> HttpProblemException.missing("consumer"));
   }
 
-  private CompletionStage<Answer> half(Request request, int most, Duration wait) {
-    HttpCaller caller = request.caller();
+  private CompletionStage<RouteResponse> half(
+      RoutedRequest routedRequest, int maxMessages, Duration wait) {
+    HttpCaller caller = routedRequest.caller();
     BrokerServices services = caller.services();
-    String topic = request.name("topic");
+    String topic = routedRequest.pathVariable("topic");
     // Otherwise an unauthorized caller would poll forever, because transactions that it may not
     // decide are filtered out.
     services.authority().require(new Need(Resource.topic(topic), Action.PUB));
-    HalfMessages.Wish wish =
-        new HalfMessages.Wish(services.operations().transactionDesk().pullChecks(), topic, most);
-    CompletableFuture<Answer> answer = new CompletableFuture<>();
-    receiving.await(answer, answers);
+    HalfMessagePoller.PollRequest query =
+        new HalfMessagePoller.PollRequest(
+            services.operations().transactionDesk().pullChecks(), topic, maxMessages);
+    CompletableFuture<RouteResponse> response = new CompletableFuture<>();
+    receiveRoutes.registerLongPoll(response, answers);
     var _ =
-        halfMessages
-            .await(wish, wait, () -> caller.isOpen() && !answer.isDone())
+        halfMessagePoller
+            .await(query, wait, () -> caller.isOpen() && !response.isDone())
             .thenApply(found -> answers.half(found, services.identity().name()))
             .whenComplete((given, failure) -> {
               if (given != null) {
-                answer.complete(given);
+                response.complete(given);
               } else {
-                answer.completeExceptionally(
+                response.completeExceptionally(
                     failure == null ? new IllegalStateException("no answer") : failure);
               }
             });
-    return answer;
+    return response;
   }
 
   /** Acknowledges messages, or decides half messages. */
-  CompletionStage<Answer> settle(Request request, ByteBuffer body) {
-    request.query().refuseOthers(PARAMETERS, "");
-    List<String> named = ReceiptFault.receipts(body);
-    String kind = request.query().one("trans").orElse("");
+  CompletionStage<RouteResponse> settle(RoutedRequest routedRequest, ByteBuffer body) {
+    routedRequest.queryParameters().refuseOthers(PARAMETERS, "");
+    List<String> receiptHandles = ReceiptFault.receipts(body);
+    String kind = routedRequest.queryParameters().one("trans").orElse("");
     CompletionStage<List<ReceiptFault>> faults =
         switch (kind) {
           case "" ->
-              receipts
-                  .acknowledge(request.caller(), group(request), named)
-                  .thenApply(outcomes -> ReceiptFault.of(named, outcomes));
-          case "commit" -> decide(request, Decision.COMMIT, named);
-          case "rollback" -> decide(request, Decision.ROLLBACK, named);
+              receiptRoutes
+                  .acknowledge(routedRequest.caller(), group(routedRequest), receiptHandles)
+                  .thenApply(outcomes -> ReceiptFault.of(receiptHandles, outcomes));
+          case "commit" -> decide(routedRequest, Decision.COMMIT, receiptHandles);
+          case "rollback" -> decide(routedRequest, Decision.ROLLBACK, receiptHandles);
           default -> throw unknown(kind);
         };
     return faults.thenApply(answers::settled);
   }
 
   private static CompletionStage<List<ReceiptFault>> decide(
-      Request request, Decision decision, List<String> handles) {
-    HttpCaller caller = request.caller();
+      RoutedRequest routedRequest, Decision decision, List<String> handles) {
+    HttpCaller caller = routedRequest.caller();
     return new HalfDecisions(
-            caller.services().sending().transactions(), request.name("topic"), caller.identity())
-        .take(decision, handles);
+            caller.services().sending().transactions(),
+            routedRequest.pathVariable("topic"),
+            caller.identity())
+        .decide(decision, handles);
   }
 }

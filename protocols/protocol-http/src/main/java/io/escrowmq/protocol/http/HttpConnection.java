@@ -11,9 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The state of an open connection, for any HTTP version. Thread-safe.
- */
+/** The state of an open connection, for any HTTP version. Thread-safe. */
 final class HttpConnection {
 
   private static final AttributeKey<HttpConnection> KEY =
@@ -22,22 +20,18 @@ final class HttpConnection {
   private final InetSocketAddress remoteAddress;
   private final AtomicLong unsentBytes = new AtomicLong();
   private final AtomicInteger requests = new AtomicInteger();
-  private volatile long quietSinceNanos;
+  private volatile long idleSinceNanos;
   private volatile @Nullable Login login;
 
-  /**
-   * The last authenticated user, and the header that authenticated the user.
-   */
+  /** The last authenticated user, and the header that authenticated the user. */
   private record Login(String header, Principal user) {}
 
   private HttpConnection(InetSocketAddress remoteAddress, long nowNanos) {
     this.remoteAddress = remoteAddress;
-    this.quietSinceNanos = nowNanos;
+    this.idleSinceNanos = nowNanos;
   }
 
-  /**
-   * Creates the state for a new channel.
-   */
+  /** Creates the state for a new channel. */
   static HttpConnection open(Channel channel, long nowNanos) {
     HttpConnection connection =
         new HttpConnection((InetSocketAddress) channel.remoteAddress(), nowNanos);
@@ -53,15 +47,13 @@ final class HttpConnection {
     return remoteAddress;
   }
 
-  /**
-   * Returns the response bytes that the client has not read yet.
-   */
+  /** Returns the response bytes that the client has not read yet. */
   long unsentBytes() {
     return unsentBytes.get();
   }
 
-  void unsent(long more) {
-    unsentBytes.addAndGet(more);
+  void unsent(long delta) {
+    unsentBytes.addAndGet(delta);
   }
 
   void requestBegan() {
@@ -69,30 +61,27 @@ final class HttpConnection {
   }
 
   void requestEnded(long nowNanos) {
-    quietSinceNanos = nowNanos;
+    idleSinceNanos = nowNanos;
     requests.decrementAndGet();
   }
 
-  /**
-   * Returns whether there has been no request for the given time and no response is pending.
-   */
+  /** Returns whether there has been no request for the given time and no response is pending. */
   boolean isIdle(long nowNanos, Duration time) {
     return requests.get() == 0
         && unsentBytes.get() == 0
-        && nowNanos - quietSinceNanos >= time.toNanos();
+        && nowNanos - idleSinceNanos >= time.toNanos();
   }
 
-  /**
-   * Returns whether a user has authenticated on this connection.
-   */
-  boolean isKnown() {
+  /** Returns whether a user has authenticated on this connection. */
+  boolean isAuthenticated() {
     return login != null;
   }
 
   /**
-   * Returns the last authenticated user, if the header is unchanged and the credentials are still valid.
+   * Returns the last authenticated user, if the header is unchanged and the credentials are still
+   * valid.
    */
-  Optional<Principal> known(String header, Authority authority) {
+  Optional<Principal> cachedUser(String header, Authority authority) {
     Login last = login;
     return last == null || !last.header().equals(header)
         ? Optional.empty()

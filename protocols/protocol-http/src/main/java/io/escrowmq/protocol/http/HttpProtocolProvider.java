@@ -1,9 +1,9 @@
 package io.escrowmq.protocol.http;
 
 import io.escrowmq.protocol.net.FrameMemory;
-import io.escrowmq.protocol.net.LaterProvider;
 import io.escrowmq.protocol.net.PortSettings;
 import io.escrowmq.protocol.net.ProtocolOptions;
+import io.escrowmq.protocol.net.SecondaryProtocolProvider;
 import io.escrowmq.spi.protocol.ListenerRules;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolServer;
@@ -13,18 +13,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Provides sending and consuming over HTTP/1.1 and HTTP/2. The settings are described in {@link HttpSettings}. Thread-safe.
+ * Provides sending and consuming over HTTP/1.1 and HTTP/2. The settings are described in {@link
+ * HttpSettings}. Thread-safe.
  */
-public final class HttpProtocolProvider implements LaterProvider {
+public final class HttpProtocolProvider implements SecondaryProtocolProvider {
 
-  /**
-   * The name of the protocol.
-   */
+  /** The name of the protocol. */
   static final String ID = "http";
 
-  /**
-   * Shared by all listeners of the process.
-   */
+  /** Shared by all listeners of the process. */
   private final FrameMemory requests = new FrameMemory();
 
   /** For {@link java.util.ServiceLoader}. */
@@ -42,7 +39,7 @@ public final class HttpProtocolProvider implements LaterProvider {
 
   @Override
   public ListenerRules listeners() {
-    return new HttpListeners();
+    return new HttpListenerRules();
   }
 
   @Override

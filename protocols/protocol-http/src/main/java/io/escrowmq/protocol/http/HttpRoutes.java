@@ -1,12 +1,10 @@
 package io.escrowmq.protocol.http;
 
-import io.escrowmq.protocol.http.Route.Handler;
-import io.escrowmq.protocol.http.Route.Kind;
+import io.escrowmq.protocol.http.HttpRoute.Handler;
+import io.escrowmq.protocol.http.HttpRoute.Kind;
 import java.util.List;
 
-/**
- * Defines the routes of this port, which {@code docs/http.md} describes. Stateless.
- */
+/** Defines the routes of this port, which {@code docs/http.md} describes. Stateless. */
 final class HttpRoutes {
 
   private static final String GET = "GET";
@@ -15,39 +13,46 @@ final class HttpRoutes {
 
   private HttpRoutes() {}
 
-  static RouteTable of(HttpNode node, Receiving receiving, Pushing pushing) {
-    Sending sending = new Sending(node);
-    Receipts receipts = pushing.receipts();
-    Transactions transactions = new Transactions(node);
-    AlibabaRoutes alibaba = new AlibabaRoutes(node, receiving, receipts);
+  static RouteTable of(
+      HttpListenerContext node, ReceiveRoutes receiveRoutes, PushRoutes pushRoutes) {
+    SendRoutes sendRoutes = new SendRoutes(node);
+    ReceiptRoutes receiptRoutes = pushRoutes.receiptRoutes();
+    TransactionRoutes transactionRoutes = new TransactionRoutes(node);
+    AlibabaRoutes alibaba = new AlibabaRoutes(node, receiveRoutes, receiptRoutes);
     return new RouteTable(
         List.of(
-            Route.of(POST, API + "messages?topic", Kind.QUICK, sending::one).withKey(),
-            Route.of(POST, API + "messages", Kind.BESIDE, sending::some).withKey(),
-            Route.of(POST, API + "groups/{group}/receive", Kind.WAITING, receiving::receive),
-            Route.of(GET, API + "groups/{group}/events", Kind.WAITING, pushing::events),
-            Route.of(GET, API + "groups/{group}/socket", Kind.WAITING, pushing::socket),
-            about(receipts::acknowledge, "ack"),
-            about(receipts::retry, "retry"),
-            about(receipts::extend, "extend"),
-            about(receipts::giveUp, "dead"),
-            Route.of(POST, AlibabaRoutes.PATH, Kind.BESIDE, alibaba::send),
-            Route.of(GET, AlibabaRoutes.PATH, Kind.WAITING, alibaba::receive),
-            Route.of("DELETE", AlibabaRoutes.PATH, Kind.BESIDE, alibaba::settle),
-            Route.of(POST, API + "transactions", Kind.BESIDE, transactions::open),
-            Route.of(POST, API + "transactions/{id}/messages", Kind.BESIDE, transactions::add),
-            Route.of(GET, API + "transactions/{id}/messages", Kind.BESIDE, transactions::messages),
-            Route.of(POST, API + "transactions/{id}/commit", Kind.BESIDE, transactions::commit),
-            Route.of(POST, API + "transactions/{id}/rollback", Kind.BESIDE, transactions::rollback),
-            Route.of(GET, API + "checks/{group}", Kind.BESIDE, transactions::openChecks),
-            Route.of(
-                POST, API + "checks/{group}/{handle}", Kind.BESIDE, transactions::answerCheck)));
+            HttpRoute.of(POST, API + "messages?topic", Kind.QUICK, sendRoutes::sendRaw).withKey(),
+            HttpRoute.of(POST, API + "messages", Kind.BESIDE, sendRoutes::sendJson).withKey(),
+            HttpRoute.of(
+                POST, API + "groups/{group}/receive", Kind.WAITING, receiveRoutes::receive),
+            HttpRoute.of(GET, API + "groups/{group}/events", Kind.WAITING, pushRoutes::events),
+            HttpRoute.of(GET, API + "groups/{group}/socket", Kind.WAITING, pushRoutes::socket),
+            receiptRoute(receiptRoutes::acknowledge, "ack"),
+            receiptRoute(receiptRoutes::retry, "retry"),
+            receiptRoute(receiptRoutes::extend, "extend"),
+            receiptRoute(receiptRoutes::deadLetter, "dead"),
+            HttpRoute.of(POST, AlibabaRoutes.PATH, Kind.BESIDE, alibaba::send),
+            HttpRoute.of(GET, AlibabaRoutes.PATH, Kind.WAITING, alibaba::receive),
+            HttpRoute.of("DELETE", AlibabaRoutes.PATH, Kind.BESIDE, alibaba::settle),
+            HttpRoute.of(POST, API + "transactions", Kind.BESIDE, transactionRoutes::open),
+            HttpRoute.of(
+                POST, API + "transactions/{id}/messages", Kind.BESIDE, transactionRoutes::add),
+            HttpRoute.of(
+                GET, API + "transactions/{id}/messages", Kind.BESIDE, transactionRoutes::messages),
+            HttpRoute.of(
+                POST, API + "transactions/{id}/commit", Kind.BESIDE, transactionRoutes::commit),
+            HttpRoute.of(
+                POST, API + "transactions/{id}/rollback", Kind.BESIDE, transactionRoutes::rollback),
+            HttpRoute.of(GET, API + "checks/{group}", Kind.BESIDE, transactionRoutes::openChecks),
+            HttpRoute.of(
+                POST,
+                API + "checks/{group}/{handle}",
+                Kind.BESIDE,
+                transactionRoutes::answerCheck)));
   }
 
-  /**
-   * Returns the route for an action on leased messages.
-   */
-  private static Route about(Handler handler, String word) {
-    return Route.of(POST, API + "groups/{group}/" + word, Kind.BESIDE, handler);
+  /** Returns the route for an action on leased messages. */
+  private static HttpRoute receiptRoute(Handler handler, String action) {
+    return HttpRoute.of(POST, API + "groups/{group}/" + action, Kind.BESIDE, handler);
   }
 }

@@ -1,10 +1,10 @@
 package io.escrowmq.protocol.http;
 
-import io.escrowmq.protocol.net.Certificates;
 import io.escrowmq.protocol.net.FrameMemory;
+import io.escrowmq.protocol.net.ReloadingSslContext;
 import io.escrowmq.protocol.net.TcpListener;
 import io.escrowmq.protocol.net.TrafficMetric;
-import io.escrowmq.protocol.net.UnsentAnswers;
+import io.escrowmq.protocol.net.UnsentResponseLimiter;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolServer;
 import io.netty.channel.Channel;
@@ -17,32 +17,28 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The HTTP listener and its connections. Thread-safe.
- */
+/** The HTTP listener and its connections. Thread-safe. */
 final class HttpServer implements ProtocolServer {
 
-  /**
-   * The role of this listener; {@code http} is already used by the operators' REST API.
-   */
+  /** The role of this listener; {@code http} is already used by the operators' REST API. */
   static final String ROLE = "httpMessages";
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
 
-  private static final int MOST_LOOPS = 8;
+  private static final int MAX_EVENT_LOOPS = 8;
 
-  private final HttpNode node;
-  private final Receiving receiving;
-  private final Pushing pushing;
-  private final @Nullable Certificates certificates;
+  private final HttpListenerContext node;
+  private final ReceiveRoutes receiveRoutes;
+  private final PushRoutes pushRoutes;
+  private final @Nullable ReloadingSslContext reloadingSslContext;
   private final TcpListener listener;
 
   private HttpServer(HttpSettings settings, ProtocolContext context, FrameMemory requests) {
-    this.certificates =
+    this.reloadingSslContext =
         settings
             .port()
             .certificate()
-            .map(files -> new Certificates(files, Pipelines::tls))
+            .map(files -> new ReloadingSslContext(files, HttpChannelInitializer::tls))
             .orElse(null);
     this.listener =
         new TcpListener(
@@ -50,20 +46,20 @@ final class HttpServer implements ProtocolServer {
                 HttpProtocolProvider.ID,
                 settings.port().bindAddress(),
                 settings.port().advertisedAddress(),
-                Math.min(MOST_LOOPS, Runtime.getRuntime().availableProcessors()),
+                Math.min(MAX_EVENT_LOOPS, Runtime.getRuntime().availableProcessors()),
                 settings.limits().connections(),
                 settings.limits().connectionsPerAddress()),
             LOG);
     this.node =
-        new HttpNode(
+        new HttpListenerContext(
             settings,
             context,
             listener.traffic(),
             listener.faults(),
-            requests.part(settings.limits().unfinishedBytes()),
+            requests.viewWithLimit(settings.limits().unfinishedBytes()),
             listener.threads().blocking());
-    this.receiving = new Receiving(node);
-    this.pushing = new Pushing(node);
+    this.receiveRoutes = new ReceiveRoutes(node);
+    this.pushRoutes = new PushRoutes(node);
   }
 
   static HttpServer start(HttpSettings settings, ProtocolContext context, FrameMemory requests) {
@@ -72,41 +68,42 @@ final class HttpServer implements ProtocolServer {
 
   private void listen() {
     HttpSettings settings = node.settings();
-    Pipelines pipelines =
-        new Pipelines(node, certificates, HttpRoutes.of(node, receiving, pushing));
-    int port = listener.bind(ROLE, "port", settings.port().number(), it -> connect(it, pipelines));
+    HttpChannelInitializer httpChannelInitializer =
+        new HttpChannelInitializer(
+            node, reloadingSslContext, HttpRoutes.of(node, receiveRoutes, pushRoutes));
+    int port =
+        listener.bind(
+            ROLE, "port", settings.port().number(), it -> connect(it, httpChannelInitializer));
     listener.advertise(node.context(), port);
     listener.limitUnsentBytes(
         listener.connections(),
         channel -> HttpConnection.of(channel).unsentBytes(),
-        new UnsentAnswers.Bound(
+        new UnsentResponseLimiter.Limit(
             settings.limits().unsentBytes(), HttpSettings.PREFIX + ".max-unsent-size"));
-    listener.threads().every(UnsentAnswers.ROUND, this::look);
-    if (certificates != null) {
-      certificates.scheduleRefresh(listener.threads());
+    listener.threads().every(UnsentResponseLimiter.CHECK_INTERVAL, this::checkConnections);
+    if (reloadingSslContext != null) {
+      reloadingSslContext.scheduleRefresh(listener.threads());
     }
     listener.startAccepting("HTTP for messages", settings.port().describeTls());
   }
 
-  private void connect(Channel channel, Pipelines pipelines) {
+  private void connect(Channel channel, HttpChannelInitializer httpChannelInitializer) {
     if (Epoll.isAvailable()) {
       // A consumer that loses power sends nothing; without this timeout, messages would keep being
       // pushed to it.
       int idleMs = (int) Math.min(Integer.MAX_VALUE, node.settings().limits().idle().toMillis());
       channel.config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, idleMs);
     }
-    pipelines.initChannel(channel);
+    httpChannelInitializer.initChannel(channel);
   }
 
-  /**
-   * Closes idle and stalled connections, and returns the credits of expired leases.
-   */
-  private void look() {
-    pushing.look();
+  /** Closes idle and stalled connections, and returns the credits of expired leases. */
+  private void checkConnections() {
+    pushRoutes.expireLeases();
     long now = node.context().time().nanos();
-    Duration most = node.settings().limits().idle();
+    Duration idleTimeout = node.settings().limits().idle();
     for (Channel channel : listener.connections()) {
-      if (HttpConnection.of(channel).isIdle(now, most)) {
+      if (HttpConnection.of(channel).isIdle(now, idleTimeout)) {
         node.traffic().count(TrafficMetric.CONNECTIONS_IDLE_CLOSED_TOTAL);
         var _ = channel.close();
       }
@@ -137,16 +134,16 @@ final class HttpServer implements ProtocolServer {
   }
 
   @Override
-  public void drain(Duration atMost) {
+  public void drain(Duration timeout) {
     stopServing();
-    listener.drain(atMost);
+    listener.drain(timeout);
   }
 
   /** Stops accepting, and ends long polls and streaming responses. */
   private void stopServing() {
     listener.stopAccepting();
-    receiving.endWaiting();
-    pushing.end();
+    receiveRoutes.endWaiting();
+    pushRoutes.end();
   }
 
   @Override

@@ -9,17 +9,13 @@ import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
 import java.util.List;
 
-/**
- * The operator's settings for HTTP.
- */
+/** The operator's settings for HTTP. */
 record HttpSettings(PortSettings port, Limits limits) {
 
-  /**
-   * The prefix of every key, without the trailing dot.
-   */
+  /** The prefix of every key, without the trailing dot. */
   static final String PREFIX = "escrowmq.http";
 
-  private static final int MOST = 1_000_000;
+  private static final int MAX_COUNT = 1_000_000;
   private static final String MEMORY =
       "a quarter of the direct memory, which is as large as the heap";
 
@@ -27,22 +23,30 @@ record HttpSettings(PortSettings port, Limits limits) {
       StorageOption.port(
           "port",
           8082,
-          "Port for HTTP applications; 0 picks a free one. If it is not set and another" + " program uses 8082, the server starts without HTTP and logs that. If it is not" + " set and `remoting.port` is 0, a free port is used. With" + " `cluster.more-broker-names` or `cluster.shards`, HTTP is off until it is set;" + " each broker then uses the next port.");
+          "Port for HTTP applications; 0 picks a free one. If it is not set and another"
+              + " program uses 8082, the server starts without HTTP and logs that. If it is not"
+              + " set and `remoting.port` is 0, a free port is used. With"
+              + " `cluster.more-broker-names` or `cluster.shards`, HTTP is off until it is set;"
+              + " each broker then uses the next port.");
 
   private static final StorageOption REQUEST =
       StorageOption.size(
-          "max-request-size", 25L << 20, "Maximum size of a request body; a larger one is refused.");
+          "max-request-size",
+          25L << 20,
+          "Maximum size of a request body; a larger one is refused.");
 
   private static final StorageOption UNFINISHED =
       StorageOption.size(
               "max-unfinished-size",
-              "Memory for requests from their first byte to their response, across all" + " connections; a request that does not fit is refused as overload.")
+              "Memory for requests from their first byte to their response, across all"
+                  + " connections; a request that does not fit is refused as overload.")
           .ifUnset(MEMORY);
 
   private static final StorageOption UNSENT =
       StorageOption.size(
               "max-unsent-size",
-              "Memory for unsent responses, across all connections; beyond it, consumers" + " are refused, and connections whose clients do not read are closed.")
+              "Memory for unsent responses, across all connections; beyond it, consumers"
+                  + " are refused, and connections whose clients do not read are closed.")
           .ifUnset(MEMORY);
 
   private static final StorageOption REQUEST_TIMEOUT =
@@ -55,15 +59,16 @@ record HttpSettings(PortSettings port, Limits limits) {
       StorageOption.duration(
           "idle-timeout",
           Duration.ofMinutes(2),
-          "A connection is closed after this long without a request, or without its client" + " reading any of a response.");
+          "A connection is closed after this long without a request, or without its client"
+              + " reading any of a response.");
 
-  /**
-   * All options, in the order of the manual.
-   */
+  /** All options, in the order of the manual. */
   static final List<StorageOption> OPTIONS =
       PortSettings.options(
           PORT,
-          "Comma-separated host names by which clients may address the server when" + " authentication is off, and whose web pages may send requests; `*.name` matches" + " every subdomain.",
+          "Comma-separated host names by which clients may address the server when"
+              + " authentication is off, and whose web pages may send requests; `*.name` matches"
+              + " every subdomain.",
           REQUEST,
           UNFINISHED,
           UNSENT,
@@ -72,6 +77,7 @@ record HttpSettings(PortSettings port, Limits limits) {
 
   /**
    * The limits per server and per connection.
+   *
    * @param requestBytes the maximum size of a body
    * @param unfinishedBytes the memory for the requests of all connections
    * @param unsentBytes the memory for the responses of all connections
@@ -95,8 +101,8 @@ record HttpSettings(PortSettings port, Limits limits) {
     return new HttpSettings(
         PortSettings.parse(HttpProtocolProvider.ID, settings, options, PORT),
         new Limits(
-            options.number(ListenerOptions.MAX_CONNECTIONS, 1, MOST),
-            options.number(ListenerOptions.MAX_CONNECTIONS_PER_ADDRESS, 1, MOST),
+            options.number(ListenerOptions.MAX_CONNECTIONS, 1, MAX_COUNT),
+            options.number(ListenerOptions.MAX_CONNECTIONS_PER_ADDRESS, 1, MAX_COUNT),
             options.size(REQUEST),
             options.size(UNFINISHED.key(), quarter, 1L << 40),
             options.size(UNSENT.key(), quarter, 1L << 40),

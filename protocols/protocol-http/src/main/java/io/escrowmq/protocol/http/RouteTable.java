@@ -8,17 +8,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/**
- * Matches requests to routes. Immutable.
- */
+/** Matches requests to routes. Immutable. */
 final class RouteTable {
 
-  private static final int MOST_STEPS = 16;
+  private static final int MAX_SEGMENTS = 16;
 
-  private final List<Route> routes;
+  private final List<HttpRoute> httpRoutes;
 
-  RouteTable(List<Route> routes) {
-    this.routes = List.copyOf(routes);
+  RouteTable(List<HttpRoute> httpRoutes) {
+    this.httpRoutes = List.copyOf(httpRoutes);
   }
 
   /**
@@ -27,34 +25,33 @@ final class RouteTable {
    * @param address path and parameters, with or without the server before them
    * @throws HttpProblemException if there is no such route
    */
-  Request find(String method, String address, HttpCaller caller) {
+  RoutedRequest find(String method, String address, HttpCaller caller) {
     String target = withoutServer(address);
     int end = target.indexOf('?');
     String path = end < 0 ? target : target.substring(0, end);
-    Query query = Query.parse(end < 0 ? "" : target.substring(end + 1));
-    List<String> steps = steps(path);
+    QueryParameters queryParameters =
+        QueryParameters.parse(end < 0 ? "" : target.substring(end + 1));
+    List<String> segments = segments(path);
     TreeSet<String> methods = new TreeSet<>();
-    for (Route route : routes) {
-      Optional<Map<String, String>> names = route.names(steps);
-      if (names.isPresent() && !route.method().equals(method)) {
-        methods.add(route.method());
+    for (HttpRoute httpRoute : httpRoutes) {
+      Optional<Map<String, String>> names = httpRoute.match(segments);
+      if (names.isPresent() && !httpRoute.method().equals(method)) {
+        methods.add(httpRoute.method());
       } else if (names.isPresent()
-          && (route.parameter().isEmpty() || query.has(route.parameter()))) {
-        return new Request(route, names.get(), query, caller, Optional.empty());
+          && (httpRoute.parameter().isEmpty() || queryParameters.has(httpRoute.parameter()))) {
+        return new RoutedRequest(httpRoute, names.get(), queryParameters, caller, Optional.empty());
       }
     }
     throw methods.isEmpty() ? unknown(path) : otherMethod(method, methods);
   }
 
-  private static List<String> steps(String path) {
-    return Arrays.stream(path.split("/", MOST_STEPS))
-        .map(step -> Query.decode(step, false))
+  private static List<String> segments(String path) {
+    return Arrays.stream(path.split("/", MAX_SEGMENTS))
+        .map(step -> QueryParameters.decode(step, false))
         .toList();
   }
 
-  /**
-   * Clients send an absolute URL when they treat the server as a proxy.
-   */
+  /** Clients send an absolute URL when they treat the server as a proxy. */
   private static String withoutServer(String address) {
     if (address.startsWith("/")) {
       return address;
@@ -64,17 +61,17 @@ final class RouteTable {
     return path < 0 ? address : address.substring(path);
   }
 
-  private static Refusal unknown(String path) {
-    return new Refusal(
+  private static HttpRequestException unknown(String path) {
+    return new HttpRequestException(
         404,
         "NO_SUCH_ROUTE",
         "There is nothing at " + path.substring(0, Math.min(path.length(), 200)),
         "docs/http.md lists the routes of this port. Operators use the REST API, on another one.");
   }
 
-  private static Refusal otherMethod(String method, Set<String> methods) {
+  private static HttpRequestException otherMethod(String method, Set<String> methods) {
     String allowed = String.join(", ", methods);
-    return new Refusal(
+    return new HttpRequestException(
             405,
             "METHOD_NOT_ALLOWED",
             "This route does not take " + method,

@@ -8,22 +8,22 @@ import io.netty.handler.codec.http2.Http2CodecUtil;
 import java.util.List;
 
 /**
- * Detects the HTTP version from the first bytes of a connection, after TLS if there is any. HTTP/2 always begins with the same preface (RFC 9113, section 3.4), even if the version was negotiated before.
+ * Detects the HTTP version from the first bytes of a connection, after TLS if there is any. HTTP/2
+ * always begins with the same preface (RFC 9113, section 3.4), even if the version was negotiated
+ * before.
  */
 final class VersionDetector extends ByteToMessageDecoder {
 
   private final Versions versions;
 
-  /**
-   * Adds the handlers for the detected version.
-   */
+  /** Adds the handlers for the detected version. */
   interface Versions {
 
     /** HTTP/1.1. */
-    void first(ChannelPipeline pipeline);
+    void http1(ChannelPipeline pipeline);
 
     /** HTTP/2. */
-    void second(ChannelPipeline pipeline);
+    void http2(ChannelPipeline pipeline);
   }
 
   VersionDetector(Versions versions) {
@@ -35,15 +35,15 @@ final class VersionDetector extends ByteToMessageDecoder {
     ByteBuf preface = Http2CodecUtil.connectionPrefaceBuf();
     try {
       int length = Math.min(in.readableBytes(), preface.readableBytes());
-      boolean second =
+      boolean isHttp2 =
           in.slice(in.readerIndex(), length).equals(preface.slice(preface.readerIndex(), length));
-      if (second && length < preface.readableBytes()) {
+      if (isHttp2 && length < preface.readableBytes()) {
         return; // either version is still possible
       }
-      if (second) {
-        versions.second(context.pipeline());
+      if (isHttp2) {
+        versions.http2(context.pipeline());
       } else {
-        versions.first(context.pipeline());
+        versions.http1(context.pipeline());
       }
       context.pipeline().remove(this);
     } finally {

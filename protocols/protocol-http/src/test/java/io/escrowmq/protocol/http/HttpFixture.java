@@ -1,6 +1,6 @@
 package io.escrowmq.protocol.http;
 
-import io.escrowmq.broker.Broker;
+import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.SecuritySettings;
 import io.escrowmq.spi.protocol.ProtocolContext;
@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 /** A real broker over a store in memory, behind this protocol's listener. */
 final class HttpFixture implements AutoCloseable {
 
-  final Broker broker;
+  final MessageBroker messageBroker;
   final ProtocolContext context;
   final ProtocolServer server;
   private final InMemoryStorage storage;
@@ -41,17 +41,17 @@ final class HttpFixture implements AutoCloseable {
     storage =
         InMemoryStorage.openInline(
             StorageSettings.defaults(Path.of("unused")), new StorageContext(time, Disk.real()));
-    broker = Broker.start(settings, storage, time);
+    messageBroker = MessageBroker.start(settings, storage, time);
     Map<String, String> all = new HashMap<>(Map.of("port", "0"));
     all.putAll(options);
     HttpProtocolProvider provider = new HttpProtocolProvider();
     context =
         CheckedBroker.context(
             new ProtocolContext(
-                broker,
-                Routes.ofOne(broker),
+                messageBroker,
+                Routes.ofOne(messageBroker),
                 time,
-                address -> broker.advertise(provider.id(), address)));
+                address -> messageBroker.advertise(provider.id(), address)));
     server = provider.start(new ProtocolSettings("127.0.0.1", "127.0.0.1", all), context);
   }
 
@@ -73,7 +73,7 @@ final class HttpFixture implements AutoCloseable {
 
   /** Adds a user who may do this to the topic {@code t} and the group {@code g}. */
   ApiClient user(String name, Action... actions) {
-    broker.authority().users().create(named(name, User.Type.NORMAL));
+    messageBroker.authority().users().create(named(name, User.Type.NORMAL));
     if (actions.length > 0) {
       List<PolicyEntry> entries =
           Stream.of("Topic:t", "Group:g")
@@ -84,7 +84,7 @@ final class HttpFixture implements AutoCloseable {
                       List.of(),
                       PolicyEntry.Decision.ALLOW))
               .toList();
-      broker.authority().acls().put(new Acl(name, entries, List.of()));
+      messageBroker.authority().acls().put(new Acl(name, entries, List.of()));
     }
     return client().as(name, "secret-of-" + name);
   }
@@ -100,7 +100,7 @@ final class HttpFixture implements AutoCloseable {
   @Override
   public void close() {
     server.close();
-    broker.close();
+    messageBroker.close();
     storage.close();
   }
 }

@@ -9,7 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.escrowmq.protocol.net.FrameMemory;
-import io.escrowmq.protocol.net.PeerFaults;
+import io.escrowmq.protocol.net.PeerFaultLog;
 import io.escrowmq.protocol.net.TrafficMetrics;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ProtocolSettings;
@@ -51,10 +51,10 @@ import org.slf4j.LoggerFactory;
 final class StreamTest {
 
   private static final HttpFixture FIXTURE = HttpFixture.with(Map.of());
-  private static final Pipelines PIPELINES = pipelines(FIXTURE);
+  private static final HttpChannelInitializer PIPELINES = pipelines(FIXTURE);
 
   private static final HttpFixture WITH_USERS = HttpFixture.withUsers();
-  private static final Pipelines WITH_LOGIN = pipelines(WITH_USERS);
+  private static final HttpChannelInitializer WITH_LOGIN = pipelines(WITH_USERS);
   private static final RouteTable REAL_ROUTES = realRoutes();
   private static final HttpCaller WITHOUT_RIGHTS = withoutRights();
 
@@ -64,29 +64,30 @@ final class StreamTest {
     WITH_USERS.close();
   }
 
-  private static HttpNode node(HttpFixture fixture) {
-    return new HttpNode(
+  private static HttpListenerContext node(HttpFixture fixture) {
+    return new HttpListenerContext(
         HttpSettings.parse(new ProtocolSettings("127.0.0.1", "127.0.0.1", Map.of())),
         fixture.context,
         new TrafficMetrics(),
-        new PeerFaults(_ -> {}, _ -> {}),
-        new FrameMemory().part(1 << 20),
+        new PeerFaultLog(_ -> {}, _ -> {}),
+        new FrameMemory().viewWithLimit(1 << 20),
         Runnable::run);
   }
 
-  private static Pipelines pipelines(HttpFixture fixture) {
-    HttpNode node = node(fixture);
+  private static HttpChannelInitializer pipelines(HttpFixture fixture) {
+    HttpListenerContext node = node(fixture);
     RouteTable routes =
         new RouteTable(
             List.of(
-                Route.of("POST", "/quick/{name}", Route.Kind.QUICK, StreamTest::echo).withKey(),
-                Route.of("POST", "/beside/{name}", Route.Kind.BESIDE, StreamTest::echo)));
-    return new Pipelines(node, null, routes);
+                HttpRoute.of("POST", "/quick/{name}", HttpRoute.Kind.QUICK, StreamTest::echo)
+                    .withKey(),
+                HttpRoute.of("POST", "/beside/{name}", HttpRoute.Kind.BESIDE, StreamTest::echo)));
+    return new HttpChannelInitializer(node, null, routes);
   }
 
   private static RouteTable realRoutes() {
-    HttpNode node = node(WITH_USERS);
-    return HttpRoutes.of(node, new Receiving(node), new Pushing(node));
+    HttpListenerContext node = node(WITH_USERS);
+    return HttpRoutes.of(node, new ReceiveRoutes(node), new PushRoutes(node));
   }
 
   /** His requests are read and then refused, so the store stays empty and nothing waits. */
@@ -102,16 +103,22 @@ final class StreamTest {
   }
 
   /** Says what it was asked. */
-  private static CompletionStage<Answer> echo(Request request, ByteBuffer body) {
+  private static CompletionStage<RouteResponse> echo(RoutedRequest routedRequest, ByteBuffer body) {
     String text = ISO_8859_1.decode(body).toString();
-    return CompletableFuture.completedFuture(Answer.json(200, List.of(request.name("name"), text)));
+    return CompletableFuture.completedFuture(
+        RouteResponse.json(200, List.of(routedRequest.pathVariable("name"), text)));
   }
 
   /** The server's end of a connection. */
   private static final class Served extends EmbeddedChannel {
 
-    Served(Pipelines pipelines) {
-      super(new LocalServerChannel(), DefaultChannelId.newInstance(), true, false, pipelines);
+    Served(HttpChannelInitializer httpChannelInitializer) {
+      super(
+          new LocalServerChannel(),
+          DefaultChannelId.newInstance(),
+          true,
+          false,
+          httpChannelInitializer);
     }
 
     @Override
@@ -129,9 +136,10 @@ final class StreamTest {
     return say(PIPELINES, bytes, lengths);
   }
 
-  private static String say(Pipelines pipelines, byte[] bytes, IntSupplier lengths) {
+  private static String say(
+      HttpChannelInitializer httpChannelInitializer, byte[] bytes, IntSupplier lengths) {
     UnpooledByteBufAllocator memory = new UnpooledByteBufAllocator(false);
-    Served channel = new Served(pipelines);
+    Served channel = new Served(httpChannelInitializer);
     channel.config().setAllocator(memory);
     int from = 0;
     while (from < bytes.length && channel.isOpen()) {
@@ -156,7 +164,7 @@ final class StreamTest {
   /** The log tells of internal errors: an answer may repeat whatever the client has said. */
   @FuzzTest(maxDuration = "60s")
   void connection(byte[] bytes) {
-    Logger problems = (Logger) LoggerFactory.getLogger(Problems.class);
+    Logger problems = (Logger) LoggerFactory.getLogger(ProblemResponses.class);
     ListAppender<ILoggingEvent> logged = new ListAppender<>();
     logged.start();
     problems.addAppender(logged);
@@ -207,7 +215,7 @@ final class StreamTest {
               ("POST " + path + " HTTP/1.1\r\n").getBytes(ISO_8859_1),
               bytes,
               "\r\n\r\n".getBytes(ISO_8859_1));
-      for (Pipelines server : List.of(PIPELINES, WITH_LOGIN)) {
+      for (HttpChannelInitializer server : List.of(PIPELINES, WITH_LOGIN)) {
         String answer = say(server, request, () -> request.length);
         Assertions.assertFalse(answer.startsWith("HTTP/1.1 500"), answer);
       }
@@ -243,10 +251,10 @@ final class StreamTest {
       FullHttpResponse answer =
           CompletableFuture.completedFuture(ByteBuffer.wrap(parts[2].getBytes(ISO_8859_1)))
               .thenCompose(body -> {
-                Request request = REAL_ROUTES.find(parts[0], parts[1], WITHOUT_RIGHTS);
-                return request.route().handler().answer(request, body);
+                RoutedRequest routedRequest = REAL_ROUTES.find(parts[0], parts[1], WITHOUT_RIGHTS);
+                return routedRequest.httpRoute().handler().handle(routedRequest, body);
               })
-              .exceptionally(Problems::answer)
+              .exceptionally(ProblemResponses::answer)
               .join()
               .response(true);
       int status = answer.status().code();
@@ -259,12 +267,14 @@ final class StreamTest {
   @FuzzTest(maxDuration = "60s")
   void words(byte[] bytes) {
     HttpCaller caller =
-        new HttpCaller(FIXTURE.address(), "", Optional.empty(), FIXTURE.broker, () -> true);
-    Route socket = Route.of("GET", "/socket", Route.Kind.WAITING, StreamTest::echo);
-    Request opened =
-        new Request(socket, Map.of("group", "g"), Query.parse(""), caller, Optional.empty());
-    Words words = new Words(new Receipts(new Credits(TimeSource.system())));
-    String answer = new String(words.hear(opened, _ -> {}, bytes).json(), UTF_8);
+        new HttpCaller(FIXTURE.address(), "", Optional.empty(), FIXTURE.messageBroker, () -> true);
+    HttpRoute socket = HttpRoute.of("GET", "/socket", HttpRoute.Kind.WAITING, StreamTest::echo);
+    RoutedRequest opened =
+        new RoutedRequest(
+            socket, Map.of("group", "g"), QueryParameters.parse(""), caller, Optional.empty());
+    WebSocketCommands webSocketCommands =
+        new WebSocketCommands(new ReceiptRoutes(new PushCreditTracker(TimeSource.system())));
+    String answer = new String(webSocketCommands.execute(opened, _ -> {}, bytes).json(), UTF_8);
     Assertions.assertFalse(answer.contains("\"code\":\"INTERNAL\""), answer);
   }
 

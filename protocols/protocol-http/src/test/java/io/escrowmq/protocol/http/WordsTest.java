@@ -67,12 +67,13 @@ final class WordsTest {
     Random random = new Random(Seeds.seed("WordsTest"));
     for (int i = 0; i < 1_000; i++) {
       PlainMessage sent = message(random);
-      ByteBuffer json = ByteBuffer.wrap(Json.write(HttpUnderTest.json(sent)));
-      JsonObject members = Json.readObject(json);
-      assertThat(Described.by(members, NOW_MS).message()).isEqualTo(sent);
+      ByteBuffer json = ByteBuffer.wrap(HttpJson.write(HttpUnderTest.json(sent)));
+      JsonObject members = HttpJson.readObject(json);
+      assertThat(SendRequestBody.parse(members, NOW_MS).message()).isEqualTo(sent);
       members.rejectUnknownMembers();
-      Query query = Query.parse(HttpUnderTest.parameters(sent));
-      assertThat(Described.by(query, sent.body(), NOW_MS).message()).isEqualTo(sent);
+      QueryParameters queryParameters = QueryParameters.parse(HttpUnderTest.parameters(sent));
+      assertThat(SendRequestBody.parse(queryParameters, sent.body(), NOW_MS).message())
+          .isEqualTo(sent);
     }
   }
 
@@ -80,24 +81,24 @@ final class WordsTest {
   @Test
   void bytesBeyondAsciiAreUtf8() {
     String typed = new String("tag=größe&key=注文".getBytes(UTF_8), ISO_8859_1);
-    Query query = Query.parse(typed);
-    assertThat(query.one("tag")).contains("größe");
-    assertThat(query.one("key")).contains("注文");
+    QueryParameters queryParameters = QueryParameters.parse(typed);
+    assertThat(queryParameters.one("tag")).contains("größe");
+    assertThat(queryParameters.one("key")).contains("注文");
   }
 
   @Test
   void aReceiptNamesOneDelivery() {
     Random random = new Random(Seeds.seed("WordsTest"));
     for (int i = 0; i < 1_000; i++) {
-      Receipt receipt =
-          new Receipt(
+      HttpReceipt httpReceipt =
+          new HttpReceipt(
               new Delivery(
                   new QueueId("%DLQ%a-b_" + i, random.nextInt(4_096)),
                   random.nextLong(Long.MAX_VALUE),
                   random.nextLong(Long.MAX_VALUE),
                   random.nextInt(Integer.MAX_VALUE)),
               "broker.with-dots." + i);
-      assertThat(Receipt.parse(receipt.text())).contains(receipt);
+      assertThat(HttpReceipt.parse(httpReceipt.text())).contains(httpReceipt);
     }
   }
 
@@ -105,7 +106,7 @@ final class WordsTest {
   @Test
   void jsonHasSoManyParts() {
     byte[] numbers = ("[" + "0,".repeat(1_000_000) + "0]").getBytes(UTF_8);
-    assertThatThrownBy(() -> Json.read(ByteBuffer.wrap(numbers)))
+    assertThatThrownBy(() -> HttpJson.read(ByteBuffer.wrap(numbers)))
         .isInstanceOf(HttpProblemException.class)
         .hasMessageContaining("1000000");
   }
@@ -118,40 +119,40 @@ final class WordsTest {
       packing.write(new byte[16 << 20]);
     }
     ByteBuffer body = ByteBuffer.wrap(packed.toByteArray());
-    Unpacking unpacking = new Unpacking();
+    BodyDecompressor bodyDecompressor = new BodyDecompressor();
     for (int i = 0; i < 4; i++) {
-      assertThat(unpacking.unpack(body).remaining()).isEqualTo(16 << 20);
+      assertThat(bodyDecompressor.decompress(body).remaining()).isEqualTo(16 << 20);
     }
-    assertThat(unpacking.unpack(body)).isNull();
-    assertThat(Unpacking.name(body)).isEqualTo("zlib");
+    assertThat(bodyDecompressor.decompress(body)).isNull();
+    assertThat(BodyDecompressor.formatName(body)).isEqualTo("zlib");
   }
 
   @FuzzTest(maxDuration = "60s")
   void packedBodies(byte[] bytes) {
     ByteBuffer body = ByteBuffer.wrap(bytes);
-    ByteBuffer _ = new Unpacking().unpack(body);
-    Assertions.assertFalse(Unpacking.name(body).isEmpty());
+    ByteBuffer _ = new BodyDecompressor().decompress(body);
+    Assertions.assertFalse(BodyDecompressor.formatName(body).isEmpty());
     Assertions.assertEquals(bytes.length, body.remaining());
   }
 
   @FuzzTest(maxDuration = "60s")
   void receipts(byte[] bytes) {
-    Optional<Receipt> receipt = Receipt.parse(new String(bytes, UTF_8));
-    receipt.ifPresent(it -> Assertions.assertEquals(receipt, Receipt.parse(it.text())));
+    Optional<HttpReceipt> httpReceipt = HttpReceipt.parse(new String(bytes, UTF_8));
+    httpReceipt.ifPresent(it -> Assertions.assertEquals(httpReceipt, HttpReceipt.parse(it.text())));
   }
 
   @FuzzTest(maxDuration = "60s")
   void parameters(byte[] bytes) {
     String text = new String(bytes, ISO_8859_1);
     try {
-      Query query = Query.parse(text);
-      query
+      QueryParameters queryParameters = QueryParameters.parse(text);
+      queryParameters
           .startingWith("")
           .forEach((name, value) -> {
             String written = URLEncoder.encode(name, UTF_8) + "=" + URLEncoder.encode(value, UTF_8);
-            Assertions.assertEquals(Optional.of(value), Query.parse(written).one(name));
+            Assertions.assertEquals(Optional.of(value), QueryParameters.parse(written).one(name));
           });
-      Described _ = Described.by(query, ByteBuffer.allocate(0), NOW_MS);
+      SendRequestBody _ = SendRequestBody.parse(queryParameters, ByteBuffer.allocate(0), NOW_MS);
     } catch (HttpProblemException | BrokerException expected) {
       Assertions.assertNotNull(expected.getMessage());
     }
@@ -160,10 +161,11 @@ final class WordsTest {
   @FuzzTest(maxDuration = "60s")
   void json(byte[] bytes) {
     try {
-      JsonObject members = Json.readObject(ByteBuffer.wrap(bytes));
-      PlainMessage message = Described.by(members, NOW_MS).message();
-      JsonObject again = Json.readObject(ByteBuffer.wrap(Json.write(HttpUnderTest.json(message))));
-      Assertions.assertEquals(message, Described.by(again, NOW_MS).message());
+      JsonObject members = HttpJson.readObject(ByteBuffer.wrap(bytes));
+      PlainMessage message = SendRequestBody.parse(members, NOW_MS).message();
+      JsonObject again =
+          HttpJson.readObject(ByteBuffer.wrap(HttpJson.write(HttpUnderTest.json(message))));
+      Assertions.assertEquals(message, SendRequestBody.parse(again, NOW_MS).message());
     } catch (HttpProblemException | BrokerException expected) {
       Assertions.assertNotNull(expected.getMessage());
     }

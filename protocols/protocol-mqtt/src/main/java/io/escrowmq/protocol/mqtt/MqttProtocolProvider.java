@@ -1,9 +1,9 @@
 package io.escrowmq.protocol.mqtt;
 
 import io.escrowmq.protocol.net.FrameMemory;
-import io.escrowmq.protocol.net.LaterProvider;
 import io.escrowmq.protocol.net.PortSettings;
 import io.escrowmq.protocol.net.ProtocolOptions;
+import io.escrowmq.protocol.net.SecondaryProtocolProvider;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePlace;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -15,19 +15,13 @@ import io.escrowmq.spi.storage.StorageOption;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Provides the MQTT protocol. The settings are described in {@link MqttSettings}. Thread-safe.
- */
-public final class MqttProtocolProvider implements LaterProvider {
+/** Provides the MQTT protocol. The settings are described in {@link MqttSettings}. Thread-safe. */
+public final class MqttProtocolProvider implements SecondaryProtocolProvider {
 
-  /**
-   * The name of the protocol, and the role of its listener.
-   */
+  /** The name of the protocol, and the role of its listener. */
   static final String ID = "mqtt";
 
-  /**
-   * Shared by all listeners of the process.
-   */
+  /** Shared by all listeners of the process. */
   private final FrameMemory packets = new FrameMemory();
 
   /** For {@link java.util.ServiceLoader}. */
@@ -45,7 +39,7 @@ public final class MqttProtocolProvider implements LaterProvider {
 
   @Override
   public ListenerRules listeners() {
-    return new MqttListeners();
+    return new MqttListenerRules();
   }
 
   @Override
@@ -68,7 +62,8 @@ public final class MqttProtocolProvider implements LaterProvider {
             .orElseThrow(() ->
                 new BrokerException(
                     ErrorCode.INVALID_PARAMETER,
-                    "MQTT is served by the first broker only, and this is not the first" + " broker",
+                    "MQTT is served by the first broker only, and this is not the first"
+                        + " broker",
                     "Set " + MqttSettings.PREFIX + ".enabled=false for this broker.")));
   }
 }

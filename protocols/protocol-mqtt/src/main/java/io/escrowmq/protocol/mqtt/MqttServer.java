@@ -2,13 +2,13 @@ package io.escrowmq.protocol.mqtt;
 
 import io.escrowmq.device.topics.DeviceRandomness;
 import io.escrowmq.device.topics.DeviceTopics;
-import io.escrowmq.protocol.mqtt.relay.RelayGate;
+import io.escrowmq.protocol.mqtt.relay.RelayAuthenticator;
 import io.escrowmq.protocol.mqtt.relay.RelayProof;
 import io.escrowmq.protocol.mqtt.wire.PacketDecoder;
-import io.escrowmq.protocol.mqtt.wire.Reason;
-import io.escrowmq.protocol.net.Certificates;
+import io.escrowmq.protocol.mqtt.wire.ReasonCode;
 import io.escrowmq.protocol.net.FrameMemory;
 import io.escrowmq.protocol.net.PortSettings;
+import io.escrowmq.protocol.net.ReloadingSslContext;
 import io.escrowmq.protocol.net.TcpListener;
 import io.escrowmq.protocol.net.TlsDetector;
 import io.escrowmq.protocol.net.TrafficMetric;
@@ -32,21 +32,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The MQTT server on the device broker: its listener and its sessions. Thread-safe.
- */
+/** The MQTT server on the device broker: its listener and its sessions. Thread-safe. */
 final class MqttServer implements ProtocolServer {
 
   private static final Logger LOG = LoggerFactory.getLogger(MqttServer.class);
-  private static final Duration LOOK = Duration.ofSeconds(1);
-  private static final Duration CLUSTER_LOOK = Duration.ofSeconds(20);
-  private static final AttributeKey<Connection> CONNECTION =
-      AttributeKey.valueOf(Connection.class, "connection");
+  private static final Duration HEALTH_CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration CLUSTER_POLL_INTERVAL = Duration.ofSeconds(20);
+  private static final AttributeKey<MqttConnection> CONNECTION =
+      AttributeKey.valueOf(MqttConnection.class, "connection");
 
   private final TcpListener listener;
-  private final MqttNode node;
-  private final FrameMemory.Part packets;
-  private final @Nullable Certificates certificates;
+  private final MqttContext node;
+  private final FrameMemory.ListenerView packets;
+  private final @Nullable ReloadingSslContext reloadingSslContext;
   private final PageRules pages;
   private final Optional<byte[]> relayKey;
   private final DeviceRandomness random = new DeviceRandomness();
@@ -54,22 +52,26 @@ final class MqttServer implements ProtocolServer {
   private MqttServer(MqttSettings settings, ProtocolContext context, FrameMemory memory) {
     DevicePlace place = context.devices();
     Authority authority = context.services().authority();
-    this.certificates =
-        settings.port().certificate().map(files -> new Certificates(files, it -> it)).orElse(null);
+    this.reloadingSslContext =
+        settings
+            .port()
+            .certificate()
+            .map(files -> new ReloadingSslContext(files, it -> it))
+            .orElse(null);
     this.relayKey = place.cluster().map(MqttServer::keyOf);
-    this.packets = memory.part(settings.limits().unfinishedBytes());
+    this.packets = memory.viewWithLimit(settings.limits().unfinishedBytes());
     this.pages = settings.port().pages(authority.enforced());
     this.listener = new TcpListener(settings.listener(relayKey.isPresent()), LOG);
     DeviceTopics topics =
         new DeviceTopics(
             MqttProtocolProvider.ID, place, context.time(), settings.limits().sessionsPerUser());
     this.node =
-        new MqttNode(
+        new MqttContext(
             settings,
             context.time(),
             topics,
-            new Admission(
-                authority, new LoginPace(context.time()), random, topics.mostExpirySeconds()),
+            new MqttAuthenticator(
+                authority, new LoginPace(context.time()), random, topics.maxExpirySeconds()),
             listener.faults(),
             listener.traffic());
   }
@@ -80,7 +82,8 @@ final class MqttServer implements ProtocolServer {
         .orElseThrow(() ->
             new BrokerException(
                 ErrorCode.NOT_SERVING,
-                "the key with which the servers of the cluster authenticate each other" + " cannot be read yet",
+                "the key with which the servers of the cluster authenticate each other"
+                    + " cannot be read yet",
                 "The shard is opened again in a moment."));
   }
 
@@ -92,13 +95,13 @@ final class MqttServer implements ProtocolServer {
     PortSettings port = node.settings().port();
     listener.advertise(
         context, listener.bind(MqttProtocolProvider.ID, "port", port.number(), this::serve));
-    listener.threads().every(LOOK, this::look);
+    listener.threads().every(HEALTH_CHECK_INTERVAL, this::checkConnections);
     if (relayKey.isPresent()) {
-      listener.threads().everyBlocking(CLUSTER_LOOK, node.topics()::watchCluster);
+      listener.threads().everyBlocking(CLUSTER_POLL_INTERVAL, node.topics()::watchCluster);
     }
     node.topics().start();
-    if (certificates != null) {
-      certificates.scheduleRefresh(listener.threads());
+    if (reloadingSslContext != null) {
+      reloadingSslContext.scheduleRefresh(listener.threads());
     }
     String peers = relayKey.isPresent() ? ", for the servers of the cluster" : "";
     listener.startAccepting("MQTT", port.describeTls() + peers);
@@ -106,30 +109,32 @@ final class MqttServer implements ProtocolServer {
 
   private void serve(Channel channel) {
     MqttSettings settings = node.settings();
-    Client client = new Client((InetSocketAddress) channel.remoteAddress(), node.time().nanos());
+    MqttClientState mqttClientState =
+        new MqttClientState((InetSocketAddress) channel.remoteAddress(), node.time().nanos());
     PacketDecoder decoder = new PacketDecoder(settings.limits().packetBytes());
-    Connection connection = new Connection(node, channel, client);
-    channel.attr(CONNECTION).set(connection);
+    MqttConnection mqttConnection = new MqttConnection(node, channel, mqttClientState);
+    channel.attr(CONNECTION).set(mqttConnection);
     ChannelPipeline pipeline = channel.pipeline();
-    relayKey.ifPresent(
-        key -> pipeline.addLast(new RelayGate(key, random, node.faults(), client::relayedFrom)));
+    relayKey.ifPresent(key ->
+        pipeline.addLast(
+            new RelayAuthenticator(key, random, node.faults(), mqttClientState::relayedFrom)));
     pipeline.addLast(
-        new Intake(node, packets, client, decoder, connection),
+        new InboundByteCounter(node, packets, mqttClientState, decoder, mqttConnection),
         new TlsDetector(
-            certificates == null ? null : certificates::current,
+            reloadingSslContext == null ? null : reloadingSslContext::current,
             !settings.port().plain(),
             node.faults(),
             MqttSettings.PREFIX,
             settings.limits().connect()),
         new WebSocketDetector(pages, node),
         decoder,
-        connection);
+        mqttConnection);
   }
 
-  private void look() {
+  private void checkConnections() {
     long now = node.time().nanos();
     for (Channel channel : listener.connections()) {
-      channel.attr(CONNECTION).get().look(now);
+      channel.attr(CONNECTION).get().checkHealth(now);
     }
   }
 
@@ -154,19 +159,20 @@ final class MqttServer implements ProtocolServer {
   }
 
   @Override
-  public void drain(Duration atMost) {
-    listener.drain(atMost);
+  public void drain(Duration timeout) {
+    listener.drain(timeout);
   }
 
-  /**
-   * Closes the sessions first, so that disconnecting the clients does not trigger their wills.
-   */
+  /** Closes the sessions first, so that disconnecting the clients does not trigger their wills. */
   @Override
   public void close() {
     listener.stopAccepting();
     node.topics().close();
     for (Channel channel : listener.connections()) {
-      channel.attr(CONNECTION).get().endSoon(Reason.SHUTTING_DOWN, "the server is shutting down");
+      channel
+          .attr(CONNECTION)
+          .get()
+          .closeAsync(ReasonCode.SHUTTING_DOWN, "the server is shutting down");
     }
     listener.close();
   }

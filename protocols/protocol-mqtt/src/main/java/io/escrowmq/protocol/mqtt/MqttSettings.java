@@ -10,22 +10,16 @@ import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
 import java.util.List;
 
-/**
- * The operator's settings for MQTT.
- */
+/** The operator's settings for MQTT. */
 record MqttSettings(PortSettings port, int eventLoops, Limits limits) {
 
-  /**
-   * The prefix of every key, without the trailing dot.
-   */
+  /** The prefix of every key, without the trailing dot. */
   static final String PREFIX = "escrowmq.mqtt";
 
-  private static final int MOST = 10_000_000;
+  private static final int MAX_COUNT = 10_000_000;
 
-  /**
-   * The largest value that the length field of a packet can encode.
-   */
-  private static final int LARGEST_PACKET = 0x0FFF_FFFF;
+  /** The largest value that the length field of a packet can encode. */
+  private static final int MAX_PACKET_BYTES = 0x0FFF_FFFF;
 
   private static final String MEMORY =
       "an eighth of the direct memory, which is as large as the heap";
@@ -34,7 +28,11 @@ record MqttSettings(PortSettings port, int eventLoops, Limits limits) {
       StorageOption.port(
           "port",
           1883,
-          "Port for MQTT, including MQTT over WebSocket; 0 picks a free one. If it is not" + " set and another program uses 1883, the server starts without MQTT and logs" + " that. If it is not set and `remoting.port` is 0, a free port is used. With" + " `cluster.more-broker-names` or `cluster.shards`, MQTT is off until it is set;" + " with shards, servers relay connections to each other on the next port.");
+          "Port for MQTT, including MQTT over WebSocket; 0 picks a free one. If it is not"
+              + " set and another program uses 1883, the server starts without MQTT and logs"
+              + " that. If it is not set and `remoting.port` is 0, a free port is used. With"
+              + " `cluster.more-broker-names` or `cluster.shards`, MQTT is off until it is set;"
+              + " with shards, servers relay connections to each other on the next port.");
   private static final StorageOption PACKET =
       StorageOption.size(
           "max-packet-size",
@@ -44,16 +42,19 @@ record MqttSettings(PortSettings port, int eventLoops, Limits limits) {
       StorageOption.number(
           "max-sessions-per-user",
           10_000,
-          "Maximum number of persistent sessions per user; without authentication, for all" + " clients together.");
+          "Maximum number of persistent sessions per user; without authentication, for all"
+              + " clients together.");
   private static final StorageOption UNFINISHED =
       StorageOption.size(
               "max-unfinished-size",
-              "Memory for partially received packets, across all connections; a connection" + " that would exceed it is closed.")
+              "Memory for partially received packets, across all connections; a connection"
+                  + " that would exceed it is closed.")
           .ifUnset(MEMORY);
   private static final StorageOption UNSENT =
       StorageOption.size(
               "max-unsent-size",
-              "Memory for unsent messages, across all connections; beyond it, delivery" + " pauses, and connections whose clients do not read are closed.")
+              "Memory for unsent messages, across all connections; beyond it, delivery"
+                  + " pauses, and connections whose clients do not read are closed.")
           .ifUnset(MEMORY);
   private static final StorageOption CONNECT_TIMEOUT =
       StorageOption.duration(
@@ -61,13 +62,13 @@ record MqttSettings(PortSettings port, int eventLoops, Limits limits) {
           Duration.ofSeconds(30),
           "A connection that has no session this long after it was opened is closed.");
 
-  /**
-   * All options, in the order of the manual.
-   */
+  /** All options, in the order of the manual. */
   static final List<StorageOption> OPTIONS =
       PortSettings.options(
           PORT,
-          "Comma-separated host names whose web pages may open a WebSocket when" + " authentication is off, and by which those pages may address the server;" + " `*.name` matches every subdomain.",
+          "Comma-separated host names whose web pages may open a WebSocket when"
+              + " authentication is off, and by which those pages may address the server;"
+              + " `*.name` matches every subdomain.",
           SESSIONS,
           PACKET,
           UNFINISHED,
@@ -76,6 +77,7 @@ record MqttSettings(PortSettings port, int eventLoops, Limits limits) {
 
   /**
    * The limits per server and per connection.
+   *
    * @param unfinishedBytes the memory for inbound data of all connections
    * @param unsentBytes the memory for outbound data of all connections
    * @param connect the timeout for a connection to establish its session
@@ -113,10 +115,10 @@ record MqttSettings(PortSettings port, int eventLoops, Limits limits) {
         PortSettings.parse(MqttProtocolProvider.ID, settings, options, PORT),
         options.eventLoops(),
         new Limits(
-            options.number(ListenerOptions.MAX_CONNECTIONS, 1, MOST),
-            options.number(ListenerOptions.MAX_CONNECTIONS_PER_ADDRESS, 1, MOST),
-            options.number(SESSIONS, 1, MOST),
-            Math.min(LARGEST_PACKET, options.size(PACKET)),
+            options.number(ListenerOptions.MAX_CONNECTIONS, 1, MAX_COUNT),
+            options.number(ListenerOptions.MAX_CONNECTIONS_PER_ADDRESS, 1, MAX_COUNT),
+            options.number(SESSIONS, 1, MAX_COUNT),
+            Math.min(MAX_PACKET_BYTES, options.size(PACKET)),
             options.size(UNFINISHED.key(), eighth, 1L << 40),
             options.size(UNSENT.key(), eighth, 1L << 40),
             options.duration(CONNECT_TIMEOUT)));

@@ -1,6 +1,6 @@
 package io.escrowmq.protocol.mqtt;
 
-import io.escrowmq.protocol.mqtt.relay.Relay;
+import io.escrowmq.protocol.mqtt.relay.ConnectionRelay;
 import io.escrowmq.protocol.net.TcpListener;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolServer;
@@ -12,28 +12,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The MQTT listener of a server in a cluster, which relays every connection to the device broker. Thread-safe.
+ * The MQTT listener of a server in a cluster, which relays every connection to the device broker.
+ * Thread-safe.
  */
-record RelayServer(TcpListener listener, Relay relay) implements ProtocolServer {
+record RelayServer(TcpListener listener, ConnectionRelay connectionRelay)
+    implements ProtocolServer {
 
   private static final Logger LOG = LoggerFactory.getLogger(RelayServer.class);
-  private static final Duration FOLLOW = Duration.ofSeconds(1);
+  private static final Duration BROKER_POLL_INTERVAL = Duration.ofSeconds(1);
 
   static RelayServer start(MqttSettings settings, ProtocolContext context, DeviceCluster cluster) {
     TcpListener listener = new TcpListener(settings.listener(false), LOG);
     try {
-      Relay relay =
-          new Relay(
+      ConnectionRelay connectionRelay =
+          new ConnectionRelay(
               MqttProtocolProvider.ID,
               cluster,
               listener.threads().blocking(),
               settings.limits().connect());
       int port =
-          listener.bind(MqttProtocolProvider.ID, "port", settings.port().number(), relay::pass);
+          listener.bind(
+              MqttProtocolProvider.ID, "port", settings.port().number(), connectionRelay::relay);
       listener.advertise(context, port);
-      listener.threads().everyBlocking(FOLLOW, relay::follow);
+      listener
+          .threads()
+          .everyBlocking(BROKER_POLL_INTERVAL, connectionRelay::closeStaleConnections);
       listener.startAccepting("MQTT", ", and relays connections to the first broker");
-      return new RelayServer(listener, relay);
+      return new RelayServer(listener, connectionRelay);
     } catch (RuntimeException e) {
       listener.close();
       throw e;
@@ -48,12 +53,12 @@ record RelayServer(TcpListener listener, Relay relay) implements ProtocolServer 
   @Override
   public Map<String, Long> statistics() {
     Map<String, Long> statistics = listener.statistics();
-    statistics.put("connections-without-broker-total", relay.turnedAway());
+    statistics.put("connections-without-broker-total", connectionRelay.rejectedConnections());
     return statistics;
   }
 
   @Override
-  public void drain(Duration atMost) {
+  public void drain(Duration timeout) {
     listener.stopAccepting();
   }
 

@@ -11,16 +11,17 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import java.util.List;
 
 /**
- * Detects a WebSocket handshake by its first byte: no valid first MQTT packet begins with the G of {@code GET}.
+ * Detects a WebSocket handshake by its first byte: no valid first MQTT packet begins with the G of
+ * {@code GET}.
  */
 final class WebSocketDetector extends ByteToMessageDecoder {
 
-  private static final int LONGEST_HEAD = 16 * 1024;
+  private static final int MAX_HEADER_BYTES = 16 * 1024;
 
   private final PageRules pages;
-  private final MqttNode node;
+  private final MqttContext node;
 
-  WebSocketDetector(PageRules pages, MqttNode node) {
+  WebSocketDetector(PageRules pages, MqttContext node) {
     this.pages = pages;
     this.node = node;
   }
@@ -31,11 +32,11 @@ final class WebSocketDetector extends ByteToMessageDecoder {
     if (in.getByte(in.readerIndex()) == 'G') {
       HttpDecoderConfig limits =
           new HttpDecoderConfig()
-              .setMaxInitialLineLength(LONGEST_HEAD)
-              .setMaxHeaderSize(LONGEST_HEAD);
+              .setMaxInitialLineLength(MAX_HEADER_BYTES)
+              .setMaxHeaderSize(MAX_HEADER_BYTES);
       pipeline.addAfter(context.name(), "http", new HttpServerCodec(limits));
       pipeline.addAfter("http", "request", new HttpObjectAggregator(0));
-      pipeline.addAfter("request", "socket", new WebSocketBytes(pages, node));
+      pipeline.addAfter("request", "socket", new WebSocketStreamAdapter(pages, node));
     }
     pipeline.remove(this);
   }

@@ -3,10 +3,10 @@ package io.escrowmq.protocol.mqtt;
 import static io.escrowmq.protocol.mqtt.MqttFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.dev.mqtt.Device;
-import io.escrowmq.dev.mqtt.Frame;
-import io.escrowmq.dev.mqtt.Greeting;
-import io.escrowmq.dev.mqtt.Wire;
+import io.escrowmq.dev.mqtt.ConnectBuilder;
+import io.escrowmq.dev.mqtt.MqttTestClient;
+import io.escrowmq.dev.mqtt.PacketBytes;
+import io.escrowmq.dev.mqtt.ServerPacket;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,90 +21,104 @@ final class ConnectTest extends WithServer {
 
   @Test
   void theAnswerSaysTheLimitsAndNothingElse() {
-    Frame answer = server.greet(Greeting.of("limits").with(0x19, 1, USER, "a", "b")).next();
+    ServerPacket answer =
+        server.greet(ConnectBuilder.of("limits").with(0x19, 1, USER, "a", "b")).next();
 
-    assertThat(answer.type()).isEqualTo(Frame.CONNACK);
+    assertThat(answer.type()).isEqualTo(ServerPacket.CONNACK);
     assertThat(answer.flags()).isZero();
     assertThat(answer.code()).isZero();
-    assertThat(answer.resumed()).isFalse();
+    assertThat(answer.sessionPresent()).isFalse();
     assertThat(answer.properties()).containsExactly(RECEIVE_MAXIMUM, 0x22, PACKET_SIZE);
     assertThat(answer.property(RECEIVE_MAXIMUM)).containsExactly(100L);
   }
 
   @Test
   void aClientWithoutAnIdGetsOneOfItsOwn() {
-    Object first = server.greet(Greeting.of("").durable()).welcome().property(0x12).getFirst();
-    Object second = server.greet(Greeting.of("")).welcome().property(0x12).getFirst();
+    Object first =
+        server.greet(ConnectBuilder.of("").durable()).expectAccepted().property(0x12).getFirst();
+    Object second = server.greet(ConnectBuilder.of("")).expectAccepted().property(0x12).getFirst();
 
     assertThat(first).isNotEqualTo(second);
-    assertThat(server.greet(Greeting.of((String) first).durable()).welcome().resumed()).isTrue();
-    assertThat(server.greet(new Greeting(4, "")).next().code()).isZero();
-    assertThat(server.greet(new Greeting(4, "").durable()).next().code()).isEqualTo(2);
+    assertThat(
+            server
+                .greet(ConnectBuilder.of((String) first).durable())
+                .expectAccepted()
+                .sessionPresent())
+        .isTrue();
+    assertThat(server.greet(new ConnectBuilder(4, "")).next().code()).isZero();
+    assertThat(server.greet(new ConnectBuilder(4, "").durable()).next().code()).isEqualTo(2);
   }
 
   @Test
   void idsAreAnyTextUpToALimit() {
-    assertThat(server.greet(Greeting.of("Zähler 7/\uFEFF" + "x".repeat(200))).next().code())
+    assertThat(server.greet(ConnectBuilder.of("Zähler 7/\uFEFF" + "x".repeat(200))).next().code())
         .isZero();
-    Device refused = server.greet(Greeting.of("x".repeat(257)));
+    MqttTestClient refused = server.greet(ConnectBuilder.of("x".repeat(257)));
     assertThat(refused.next().code()).isEqualTo(0x85);
     assertThat(refused.read()).isEmpty();
   }
 
   @Test
   void otherVersionsAreToldSo() {
-    for (byte[] start : List.of(Wire.bytes("MQIsdp", 3), Wire.bytes("MQTT", 6))) {
-      Device device = server.closing(Device.at(server.address(), 4));
-      assertThat(device.send(Wire.packet(0x10, start, 2, (short) 0, "old")).next().code())
+    for (byte[] start : List.of(PacketBytes.bytes("MQIsdp", 3), PacketBytes.bytes("MQTT", 6))) {
+      MqttTestClient mqttTestClient = server.closing(MqttTestClient.at(server.address(), 4));
+      assertThat(
+              mqttTestClient
+                  .send(PacketBytes.packet(0x10, start, 2, (short) 0, "old"))
+                  .next()
+                  .code())
           .isEqualTo(1);
-      assertThat(device.read()).isEmpty();
+      assertThat(mqttTestClient.read()).isEmpty();
     }
   }
 
   @Test
   void nothingIsAnsweredBeforeAConnect() {
-    for (byte[] first : List.of(Wire.packet(0xC0), Wire.packet(0x10, "HTTP", 5, 2))) {
-      assertThat(server.closing(Device.at(server.address(), 5)).send(first).read()).isEmpty();
+    for (byte[] first : List.of(PacketBytes.packet(0xC0), PacketBytes.packet(0x10, "HTTP", 5, 2))) {
+      assertThat(server.closing(MqttTestClient.at(server.address(), 5)).send(first).read())
+          .isEmpty();
     }
   }
 
   @Test
   void whatFollowsARefusedConnectIsNotDone() {
-    Device device = server.closing(Device.at(server.address(), 5));
-    device.send(
-        Greeting.of("auth").with(0x15, "SCRAM").bytes(), device.message(2, 1, "unconnected", "x"));
+    MqttTestClient mqttTestClient = server.closing(MqttTestClient.at(server.address(), 5));
+    mqttTestClient.send(
+        ConnectBuilder.of("auth").with(0x15, "SCRAM").bytes(),
+        mqttTestClient.message(2, 1, "unconnected", "x"));
 
-    Frame answer = device.next();
+    ServerPacket answer = mqttTestClient.next();
     assertThat(answer.code()).isEqualTo(0x8C);
-    assertThat(answer.resumed()).isFalse();
-    assertThat(device.read()).isEmpty();
+    assertThat(answer.sessionPresent()).isFalse();
+    assertThat(mqttTestClient.read()).isEmpty();
     assertThat(server.stored("unconnected")).isEmpty();
   }
 
   @Test
   void aClientNeedNotWaitForAnyAnswer() {
-    Device device = server.closing(Device.at(server.address(), 5));
-    device.send(
-        Greeting.of("hasty").durable().bytes(),
-        Wire.packet(0x82, (short) 7, 0, "hasty", 0),
-        device.message(0, 0, "hasty", "one"));
-    assertThat(List.of(device.next().type(), device.next().type()))
-        .containsExactly(Frame.CONNACK, Frame.SUBACK);
-    assertThat(device.next().text()).isEqualTo("one");
+    MqttTestClient mqttTestClient = server.closing(MqttTestClient.at(server.address(), 5));
+    mqttTestClient.send(
+        ConnectBuilder.of("hasty").durable().bytes(),
+        PacketBytes.packet(0x82, (short) 7, 0, "hasty", 0),
+        mqttTestClient.message(0, 0, "hasty", "one"));
+    assertThat(List.of(mqttTestClient.next().type(), mqttTestClient.next().type()))
+        .containsExactly(ServerPacket.CONNACK, ServerPacket.SUBACK);
+    assertThat(mqttTestClient.next().text()).isEqualTo("one");
 
-    Device gone = Device.at(server.address(), 5);
-    gone.send(Greeting.of("gone").durable().bytes(), gone.message(0, 0, "hasty", "two"))
+    MqttTestClient gone = MqttTestClient.at(server.address(), 5);
+    gone.send(ConnectBuilder.of("gone").durable().bytes(), gone.message(0, 0, "hasty", "two"))
         .disconnect();
-    assertThat(device.next().text()).isEqualTo("two");
+    assertThat(mqttTestClient.next().text()).isEqualTo("two");
   }
 
   @Test
   void aSilentClientIsClosedAfterOneAndAHalfOfItsTime() throws Exception {
     try (MqttFixture own = MqttFixture.plain()) {
-      Device watcher = own.subscriber("silent/#", 1);
-      Device silent =
-          own.connect(Greeting.of("silent").keepAlive(1000).will("silent/will", "gone", false));
-      Device stranger = own.closing(Device.at(own.address(), 5));
+      MqttTestClient watcher = own.subscriber("silent/#", 1);
+      MqttTestClient silent =
+          own.connect(
+              ConnectBuilder.of("silent").keepAlive(1000).will("silent/will", "gone", false));
+      MqttTestClient stranger = own.closing(MqttTestClient.at(own.address(), 5));
       await().until(() -> own.figure("connections") == 3);
 
       own.later(Duration.ofSeconds(1400));
@@ -120,9 +134,9 @@ final class ConnectTest extends WithServer {
   @Test
   void aServerThatStopsSaysSo() throws Exception {
     try (MqttFixture own = MqttFixture.plain()) {
-      Device device = own.device();
+      MqttTestClient mqttTestClient = own.device();
       own.restart();
-      assertThat(device.next().code()).isEqualTo(0x8B);
+      assertThat(mqttTestClient.next().code()).isEqualTo(0x8B);
     }
   }
 
@@ -131,7 +145,7 @@ final class ConnectTest extends WithServer {
   }
 
   private static byte[] connect(int flags, Object... rest) {
-    return Wire.packet(0x10, "MQTT", 5, flags, (short) 0, rest);
+    return PacketBytes.packet(0x10, "MQTT", 5, flags, (short) 0, rest);
   }
 
   Stream<Arguments> badConnects() {
@@ -149,100 +163,119 @@ final class ConnectTest extends WithServer {
         bad("a field without its flag", 0x81, connect(2, 0, "a", "user")),
         bad("no client id", 0x81, connect(2, 0)),
         bad("a client id that is no UTF-8", 0x81, connect(2, 0, (short) 1, 0xFF)),
-        bad("a window of 0", 0x82, connect(2, Wire.counted(RECEIVE_MAXIMUM, (short) 0), "a")),
-        bad("a largest packet of 0", 0x82, connect(2, Wire.counted(PACKET_SIZE, 0L), "a")),
+        bad(
+            "a window of 0",
+            0x82,
+            connect(2, PacketBytes.lengthPrefixed(RECEIVE_MAXIMUM, (short) 0), "a")),
+        bad(
+            "a largest packet of 0",
+            0x82,
+            connect(2, PacketBytes.lengthPrefixed(PACKET_SIZE, 0L), "a")),
         bad(
             "a property twice",
             0x82,
-            connect(2, Wire.counted(SESSION_EXPIRY, 1L, SESSION_EXPIRY, 1L), "a")));
+            connect(2, PacketBytes.lengthPrefixed(SESSION_EXPIRY, 1L, SESSION_EXPIRY, 1L), "a")));
   }
 
   @ParameterizedTest
   @MethodSource("badConnects")
   void aBadConnectIsRefused(byte[] packet, int code) {
-    Device device = server.closing(Device.at(server.address(), 5)).send(packet);
-    assertThat(device.expect(Frame.CONNACK).code()).isEqualTo(code);
-    assertThat(device.read()).isEmpty();
+    MqttTestClient mqttTestClient =
+        server.closing(MqttTestClient.at(server.address(), 5)).send(packet);
+    assertThat(mqttTestClient.expect(ServerPacket.CONNACK).code()).isEqualTo(code);
+    assertThat(mqttTestClient.read()).isEmpty();
   }
 
   Stream<Arguments> badPackets() {
     short id = 1;
     return Stream.of(
-        bad("a second CONNECT", 0x82, Greeting.of("again").bytes()),
-        bad("an AUTH", 0x82, Wire.packet(0xF0)),
-        bad("type 0", 0x81, Wire.packet(0)),
-        bad("a length of five bytes", 0x81, Wire.bytes(0x30, 0x80, 0x80, 0x80, 0x80, 1)),
-        bad("a length with a needless byte", 0x81, Wire.bytes(0xC0, 0x80, 0)),
-        bad("a length beyond the limit", 0x95, Wire.bytes(0x30, 0xFF, 0xFF, 0xFF, 0x7F)),
-        bad("QoS 3", 0x81, Wire.packet(0x36, "t", id, 0)),
-        bad("DUP with QoS 0", 0x81, Wire.packet(0x38, "t", 0)),
-        bad("the packet id 0", 0x82, Wire.packet(0x32, "t", (short) 0, 0)),
-        bad("no length of properties", 0x81, Wire.packet(0x30, "t")),
-        bad("half a surrogate pair", 0x81, Wire.packet(0x30, (short) 3, 0xED, 0xA0, 0x80, 0)),
-        bad("the null character", 0x81, Wire.packet(0x30, "a\0", 0)),
-        bad("a wildcard in a topic", 0x90, Wire.packet(0x30, "a/+", 0)),
-        bad("no topic", 0x82, Wire.packet(0x30, "", 0)),
+        bad("a second CONNECT", 0x82, ConnectBuilder.of("again").bytes()),
+        bad("an AUTH", 0x82, PacketBytes.packet(0xF0)),
+        bad("type 0", 0x81, PacketBytes.packet(0)),
+        bad("a length of five bytes", 0x81, PacketBytes.bytes(0x30, 0x80, 0x80, 0x80, 0x80, 1)),
+        bad("a length with a needless byte", 0x81, PacketBytes.bytes(0xC0, 0x80, 0)),
+        bad("a length beyond the limit", 0x95, PacketBytes.bytes(0x30, 0xFF, 0xFF, 0xFF, 0x7F)),
+        bad("QoS 3", 0x81, PacketBytes.packet(0x36, "t", id, 0)),
+        bad("DUP with QoS 0", 0x81, PacketBytes.packet(0x38, "t", 0)),
+        bad("the packet id 0", 0x82, PacketBytes.packet(0x32, "t", (short) 0, 0)),
+        bad("no length of properties", 0x81, PacketBytes.packet(0x30, "t")),
+        bad(
+            "half a surrogate pair",
+            0x81,
+            PacketBytes.packet(0x30, (short) 3, 0xED, 0xA0, 0x80, 0)),
+        bad("the null character", 0x81, PacketBytes.packet(0x30, "a\0", 0)),
+        bad("a wildcard in a topic", 0x90, PacketBytes.packet(0x30, "a/+", 0)),
+        bad("no topic", 0x82, PacketBytes.packet(0x30, "", 0)),
         bad(
             "a user property that is no UTF-8",
             0x81,
-            Wire.packet(0x30, "t", Wire.counted(USER, "a", (short) 1, 0xFF))),
+            PacketBytes.packet(0x30, "t", PacketBytes.lengthPrefixed(USER, "a", (short) 1, 0xFF))),
         bad(
             "a content type that is no UTF-8",
             0x81,
-            Wire.packet(0x30, "t", Wire.counted(3, (short) 1, 0xFF))),
+            PacketBytes.packet(0x30, "t", PacketBytes.lengthPrefixed(3, (short) 1, 0xFF))),
         bad(
             "a response topic that is no UTF-8",
             0x81,
-            Wire.packet(0x30, "t", Wire.counted(8, (short) 1, 0xFF))),
-        bad("a response topic with a wildcard", 0x82, Wire.packet(0x30, "t", Wire.counted(8, "#"))),
+            PacketBytes.packet(0x30, "t", PacketBytes.lengthPrefixed(8, (short) 1, 0xFF))),
+        bad(
+            "a response topic with a wildcard",
+            0x82,
+            PacketBytes.packet(0x30, "t", PacketBytes.lengthPrefixed(8, "#"))),
         bad(
             "a subscription id in a PUBLISH",
             0x81,
-            Wire.packet(0x30, "t", Wire.counted(SUBSCRIPTION_ID, 1))),
-        bad("the alias 0", 0x94, Wire.packet(0x30, "t", Wire.counted(ALIAS, (short) 0))),
+            PacketBytes.packet(0x30, "t", PacketBytes.lengthPrefixed(SUBSCRIPTION_ID, 1))),
+        bad(
+            "the alias 0",
+            0x94,
+            PacketBytes.packet(0x30, "t", PacketBytes.lengthPrefixed(ALIAS, (short) 0))),
         bad(
             "an alias beyond the limit",
             0x94,
-            Wire.packet(0x30, "t", Wire.counted(ALIAS, (short) 33))),
-        bad("flags of PUBREL", 0x81, Wire.packet(0x60, id)),
-        bad("flags of SUBSCRIBE", 0x81, Wire.packet(0x80, id, 0, "t", 0)),
-        bad("flags of UNSUBSCRIBE", 0x81, Wire.packet(0xA0, id, 0, "t")),
-        bad("flags of DISCONNECT", 0x81, Wire.packet(0xE1)),
-        bad("a code that PUBACK has not", 0x82, Wire.packet(0x40, id, 1)),
-        bad("a code that PUBREC has not", 0x82, Wire.packet(0x50, id, 1)),
-        bad("a code that PUBREL has not", 0x82, Wire.packet(0x62, id, 0x80)),
-        bad("a code that PUBCOMP has not", 0x82, Wire.packet(0x70, id, 0x80)),
-        bad("a code that DISCONNECT has not", 0x82, Wire.packet(0xE0, 3)),
-        bad("a SUBSCRIBE without a filter", 0x82, Wire.packet(0x82, id, 0)),
-        bad("an UNSUBSCRIBE without a filter", 0x82, Wire.packet(0xA2, id, 0)),
-        bad("a filter that is no UTF-8", 0x81, Wire.packet(0x82, id, 0, (short) 1, 0xFF, 0)),
-        bad("a filter to remove that is no UTF-8", 0x81, Wire.packet(0xA2, id, 0, (short) 1, 0xFF)),
-        bad("reserved options", 0x81, Wire.packet(0x82, id, 0, "t", 0x40)),
-        bad("retain handling 3", 0x82, Wire.packet(0x82, id, 0, "t", 0x30)),
-        bad("no local for a shared one", 0x82, Wire.packet(0x82, id, 0, "$share/g/t", 4)),
+            PacketBytes.packet(0x30, "t", PacketBytes.lengthPrefixed(ALIAS, (short) 33))),
+        bad("flags of PUBREL", 0x81, PacketBytes.packet(0x60, id)),
+        bad("flags of SUBSCRIBE", 0x81, PacketBytes.packet(0x80, id, 0, "t", 0)),
+        bad("flags of UNSUBSCRIBE", 0x81, PacketBytes.packet(0xA0, id, 0, "t")),
+        bad("flags of DISCONNECT", 0x81, PacketBytes.packet(0xE1)),
+        bad("a code that PUBACK has not", 0x82, PacketBytes.packet(0x40, id, 1)),
+        bad("a code that PUBREC has not", 0x82, PacketBytes.packet(0x50, id, 1)),
+        bad("a code that PUBREL has not", 0x82, PacketBytes.packet(0x62, id, 0x80)),
+        bad("a code that PUBCOMP has not", 0x82, PacketBytes.packet(0x70, id, 0x80)),
+        bad("a code that DISCONNECT has not", 0x82, PacketBytes.packet(0xE0, 3)),
+        bad("a SUBSCRIBE without a filter", 0x82, PacketBytes.packet(0x82, id, 0)),
+        bad("an UNSUBSCRIBE without a filter", 0x82, PacketBytes.packet(0xA2, id, 0)),
+        bad("a filter that is no UTF-8", 0x81, PacketBytes.packet(0x82, id, 0, (short) 1, 0xFF, 0)),
+        bad(
+            "a filter to remove that is no UTF-8",
+            0x81,
+            PacketBytes.packet(0xA2, id, 0, (short) 1, 0xFF)),
+        bad("reserved options", 0x81, PacketBytes.packet(0x82, id, 0, "t", 0x40)),
+        bad("retain handling 3", 0x82, PacketBytes.packet(0x82, id, 0, "t", 0x30)),
+        bad("no local for a shared one", 0x82, PacketBytes.packet(0x82, id, 0, "$share/g/t", 4)),
         bad(
             "an expiry only at the end",
             0x82,
-            Wire.packet(0xE0, 0, Wire.counted(SESSION_EXPIRY, 5L))));
+            PacketBytes.packet(0xE0, 0, PacketBytes.lengthPrefixed(SESSION_EXPIRY, 5L))));
   }
 
   @ParameterizedTest
   @MethodSource("badPackets")
   void aBadPacketEndsItsConnection(byte[] packet, int code) {
-    Device device = server.device().send(packet);
+    MqttTestClient mqttTestClient = server.device().send(packet);
 
-    Frame last = device.expect(Frame.DISCONNECT);
+    ServerPacket last = mqttTestClient.expect(ServerPacket.DISCONNECT);
     assertThat(last.code()).isEqualTo(code);
     assertThat(last.properties()).containsExactly(REASON);
-    assertThat(device.read()).isEmpty();
+    assertThat(mqttTestClient.read()).isEmpty();
   }
 
   @Test
   void theOlderVersionIsClosedWithoutAWord() {
     assertThat(
             server
-                .connect(new Greeting(4, "wordless"))
-                .send(Wire.packet(0x36, "t", (short) 1))
+                .connect(new ConnectBuilder(4, "wordless"))
+                .send(PacketBytes.packet(0x36, "t", (short) 1))
                 .read())
         .isEmpty();
   }

@@ -3,11 +3,11 @@ package io.escrowmq.protocol.mqtt;
 import static io.escrowmq.protocol.mqtt.MqttFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.dev.mqtt.Collector;
-import io.escrowmq.dev.mqtt.Device;
-import io.escrowmq.dev.mqtt.Greeting;
-import io.escrowmq.dev.mqtt.Meter;
-import io.escrowmq.dev.mqtt.Persistent;
+import io.escrowmq.dev.mqtt.ConnectBuilder;
+import io.escrowmq.dev.mqtt.MqttTestClient;
+import io.escrowmq.dev.mqtt.ReconnectingClient;
+import io.escrowmq.dev.mqtt.SequencePublisher;
+import io.escrowmq.dev.mqtt.SequenceSubscriber;
 import io.escrowmq.spi.storage.Bytes;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -27,9 +27,9 @@ final class CrashIT {
   @Test
   void anIdleSessionWritesNothingAndStillGoesOnWhereItWas() throws Exception {
     try (MqttFixture server = MqttFixture.plain()) {
-      Device idle = server.connect(Greeting.of("idle").durable());
+      MqttTestClient idle = server.connect(ConnectBuilder.of("idle").durable());
       idle.subscribe("t/idle", 0x21);
-      Device busy = server.connect(Greeting.of("busy").durable());
+      MqttTestClient busy = server.connect(ConnectBuilder.of("busy").durable());
       busy.subscribe("t/busy", 1);
       Bytes key = Bytes.utf8("\0idle");
       long version = server.storage.tables().get("device-sessions", key).orElseThrow().version();
@@ -45,9 +45,9 @@ final class CrashIT {
       server.subscriber("t/#", 1);
       server.restart();
 
-      assertThat(server.connect(Greeting.of("idle").durable()).take().text())
+      assertThat(server.connect(ConnectBuilder.of("idle").durable()).take().text())
           .isEqualTo("meanwhile");
-      assertThat(server.connect(Greeting.of("busy").durable()).take().id()).isEqualTo(id);
+      assertThat(server.connect(ConnectBuilder.of("busy").durable()).take().id()).isEqualTo(id);
     }
   }
 
@@ -58,43 +58,47 @@ final class CrashIT {
     Random random = new Random(seed);
     try (MqttFixture server = new MqttFixture(MqttFixture.queues(3), Map.of(), Optional.empty())) {
       AtomicReference<InetSocketAddress> at = new AtomicReference<>(server.address());
-      Collector exact =
-          new Collector(at::get, Greeting.of("exact").durable().with(0x21, (short) 5), "m/#", 2);
-      Collector wide = new Collector(at::get, new Greeting(4, "wide").durable(), "#", 1);
-      Meter once = new Meter(at::get, new Greeting(4, "once").durable(), "m/once", 2);
-      Meter often = new Meter(at::get, Greeting.of("often").durable(), "m/often", 1);
-      List<Persistent> all = List.of(exact, wide, once, often);
+      SequenceSubscriber exact =
+          new SequenceSubscriber(
+              at::get, ConnectBuilder.of("exact").durable().with(0x21, (short) 5), "m/#", 2);
+      SequenceSubscriber wide =
+          new SequenceSubscriber(at::get, new ConnectBuilder(4, "wide").durable(), "#", 1);
+      SequencePublisher once =
+          new SequencePublisher(at::get, new ConnectBuilder(4, "once").durable(), "m/once", 2);
+      SequencePublisher often =
+          new SequencePublisher(at::get, ConnectBuilder.of("often").durable(), "m/often", 1);
+      List<ReconnectingClient> all = List.of(exact, wide, once, often);
       all.forEach(server::closing);
-      List.of(exact, wide).forEach(Persistent::start);
+      List.of(exact, wide).forEach(ReconnectingClient::start);
       await().until(() -> exact.isSubscribed() && wide.isSubscribed());
       server.later(Duration.ofMillis(1));
-      List.of(once, often).forEach(Persistent::start);
+      List.of(once, often).forEach(ReconnectingClient::start);
 
       for (int round = Integer.getInteger("escrowmq.rounds", 12); round > 0; round--) {
         int goal = once.acknowledged() + random.nextInt(40);
         server.later(Duration.ofSeconds(random.nextInt(2)));
         await().until(() -> once.acknowledged() >= goal || !once.faults().isEmpty());
         if (random.nextInt(3) == 0) {
-          all.get(random.nextInt(all.size())).cut();
+          all.get(random.nextInt(all.size())).dropConnection();
         } else {
           server.crash();
           at.set(server.address());
-          all.forEach(Persistent::cut);
+          all.forEach(ReconnectingClient::dropConnection);
         }
       }
 
       List<Integer> ofOnce = IntStream.range(0, once.finish()).boxed().toList();
       List<Integer> ofOften = IntStream.range(0, often.finish()).boxed().toList();
-      for (Collector collector : List.of(exact, wide)) {
+      for (SequenceSubscriber sequenceSubscriber : List.of(exact, wide)) {
         await()
             .until(() ->
-                collector.has("m/once", ofOnce.getLast())
-                    && collector.has("m/often", ofOften.getLast()));
-        assertThat(collector.numbers("m/once").stream().distinct()).isEqualTo(ofOnce);
-        assertThat(collector.numbers("m/often").stream().distinct()).isEqualTo(ofOften);
+                sequenceSubscriber.has("m/once", ofOnce.getLast())
+                    && sequenceSubscriber.has("m/often", ofOften.getLast()));
+        assertThat(sequenceSubscriber.numbers("m/once").stream().distinct()).isEqualTo(ofOnce);
+        assertThat(sequenceSubscriber.numbers("m/often").stream().distinct()).isEqualTo(ofOften);
       }
       assertThat(exact.numbers("m/once")).isEqualTo(ofOnce);
-      assertThat(all).flatMap(Persistent::faults).isEmpty();
+      assertThat(all).flatMap(ReconnectingClient::faults).isEmpty();
     }
   }
 }

@@ -1,8 +1,8 @@
 package io.escrowmq.protocol.mqtt;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.escrowmq.dev.mqtt.Greeting;
-import io.escrowmq.dev.mqtt.Wire;
+import io.escrowmq.dev.mqtt.ConnectBuilder;
+import io.escrowmq.dev.mqtt.PacketBytes;
 import org.junit.jupiter.api.Tag;
 
 /** Targets for fuzzing; {@link DecoderTest} makes the same checks in every build. */
@@ -17,7 +17,7 @@ final class DecoderFuzzTest {
   /** What follows a CONNECT. */
   @FuzzTest(maxDuration = "60s")
   void packets(byte[] bytes) {
-    DecoderTest.check(Wire.bytes(Greeting.of("a").bytes(), bytes));
-    DecoderTest.check(Wire.bytes(new Greeting(4, "a").bytes(), bytes));
+    DecoderTest.check(PacketBytes.bytes(ConnectBuilder.of("a").bytes(), bytes));
+    DecoderTest.check(PacketBytes.bytes(new ConnectBuilder(4, "a").bytes(), bytes));
   }
 }

@@ -2,9 +2,9 @@ package io.escrowmq.protocol.mqtt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.dev.mqtt.Greeting;
-import io.escrowmq.dev.mqtt.Wire;
-import io.escrowmq.protocol.mqtt.wire.Packet;
+import io.escrowmq.dev.mqtt.ConnectBuilder;
+import io.escrowmq.dev.mqtt.PacketBytes;
+import io.escrowmq.protocol.mqtt.wire.MqttPacket;
 import io.escrowmq.protocol.mqtt.wire.PacketDecoder;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -21,25 +21,26 @@ final class DecoderTest {
     Object none = level == 5 ? 0 : new byte[0];
     Object properties =
         level == 5
-            ? Wire.counted(1, 1, 2, 60L, 3, "t", 8, "r", 9, "c", 0x23, (short) 1, 0x26, "n", "ü")
+            ? PacketBytes.lengthPrefixed(
+                1, 1, 2, 60L, 3, "t", 8, "r", 9, "c", 0x23, (short) 1, 0x26, "n", "ü")
             : none;
-    return Wire.bytes(
-        new Greeting(level, "id")
+    return PacketBytes.bytes(
+        new ConnectBuilder(level, "id")
             .durable()
             .keepAlive(9)
             .will("w", "x", true, 0x18, 5L)
             .as("u", "p")
             .bytes(),
-        Wire.packet(0x3D, "a/ü", (short) 1, properties, new byte[200]),
-        Wire.packet(0x30, "a", none),
-        Wire.packet(0x40, (short) 2),
-        Wire.packet(0x50, (short) 3),
-        Wire.packet(0x62, (short) 4),
-        Wire.packet(0x70, (short) 5),
-        Wire.packet(0x82, (short) 6, none, "a/#", 1, "$share/g/b", 2),
-        Wire.packet(0xA2, (short) 7, none, "a/#"),
-        Wire.packet(0xC0),
-        Wire.packet(0xE0));
+        PacketBytes.packet(0x3D, "a/ü", (short) 1, properties, new byte[200]),
+        PacketBytes.packet(0x30, "a", none),
+        PacketBytes.packet(0x40, (short) 2),
+        PacketBytes.packet(0x50, (short) 3),
+        PacketBytes.packet(0x62, (short) 4),
+        PacketBytes.packet(0x70, (short) 5),
+        PacketBytes.packet(0x82, (short) 6, none, "a/#", 1, "$share/g/b", 2),
+        PacketBytes.packet(0xA2, (short) 7, none, "a/#"),
+        PacketBytes.packet(0xC0),
+        PacketBytes.packet(0xE0));
   }
 
   /** What the decoder makes of bytes that come in pieces which end at these places. */
@@ -52,7 +53,8 @@ final class DecoderTest {
     }
     channel.finish();
     return channel.inboundMessages().stream()
-        .map(it -> it instanceof Packet.Broken broken ? broken.violation().text() : it)
+        .map(it ->
+            it instanceof MqttPacket.Malformed malformed ? malformed.mqttException().text() : it)
         .toList();
   }
 
@@ -62,7 +64,7 @@ final class DecoderTest {
     byte[] bytes = conversation(level);
     List<Object> whole = decode(bytes, IntStream.empty());
 
-    assertThat(whole).hasSize(11).allMatch(Packet.class::isInstance);
+    assertThat(whole).hasSize(11).allMatch(MqttPacket.class::isInstance);
     for (int at = 1; at < bytes.length; at++) {
       assertThat(decode(bytes, IntStream.of(at))).as("split at %s", at).isEqualTo(whole);
     }
@@ -87,6 +89,7 @@ final class DecoderTest {
 
     assertThat(decode(bytes, IntStream.iterate(3, at -> at < bytes.length, at -> at + 3)))
         .isEqualTo(whole);
-    assertThat(whole.subList(0, Math.max(0, whole.size() - 1))).allMatch(Packet.class::isInstance);
+    assertThat(whole.subList(0, Math.max(0, whole.size() - 1)))
+        .allMatch(MqttPacket.class::isInstance);
   }
 }

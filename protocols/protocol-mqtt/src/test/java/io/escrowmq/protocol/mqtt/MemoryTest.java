@@ -3,10 +3,10 @@ package io.escrowmq.protocol.mqtt;
 import static io.escrowmq.protocol.mqtt.MqttFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.dev.mqtt.Device;
-import io.escrowmq.dev.mqtt.Frame;
-import io.escrowmq.dev.mqtt.Greeting;
-import io.escrowmq.dev.mqtt.Wire;
+import io.escrowmq.dev.mqtt.ConnectBuilder;
+import io.escrowmq.dev.mqtt.MqttTestClient;
+import io.escrowmq.dev.mqtt.PacketBytes;
+import io.escrowmq.dev.mqtt.ServerPacket;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.messages.PlainMessage;
@@ -24,19 +24,19 @@ final class MemoryTest {
   @Test
   void packetsThatWaitForTheirTurnCountUntilItComes() throws Exception {
     try (MqttFixture own = MqttFixture.with(Map.of("max-unfinished-size", "64KB"))) {
-      Device stuck = own.connect(Greeting.of("stuck").durable());
-      Device other = own.device();
+      MqttTestClient stuck = own.connect(ConnectBuilder.of("stuck").durable());
+      MqttTestClient other = own.device();
       byte[] packet = stuck.message(2, 2, "long", "x".repeat(30_000));
       own.trouble = new BrokerException(ErrorCode.STORE_UNAVAILABLE, "the store is away", "Wait.");
 
-      stuck.send(Wire.packet(0x82, (short) 1, 0, "unanswered", 1), packet);
+      stuck.send(PacketBytes.packet(0x82, (short) 1, 0, "unanswered", 1), packet);
 
       await().until(() -> own.figure("unfinished-bytes") >= packet.length);
       WithServer.assertEnds(other.send(Arrays.copyOf(packet, 20_000)), 0x89);
       other.close();
       own.trouble = null;
       assertThat(List.of(stuck.next().type(), stuck.next().type()))
-          .containsExactly(Frame.SUBACK, Frame.PUBACK);
+          .containsExactly(ServerPacket.SUBACK, ServerPacket.PUBACK);
       await().until(() -> own.figure("unfinished-bytes") == 0);
     }
   }
@@ -45,14 +45,15 @@ final class MemoryTest {
   void aMemberThatDoesNotReadHasFewMessagesInMemoryAndMissesNone() throws Exception {
     int bytes = 300_000;
     try (MqttFixture own = MqttFixture.plain()) {
-      Device publisher = own.device();
+      MqttTestClient publisher = own.device();
       List<String> numbers = IntStream.range(10, 40).mapToObj(Integer::toString).toList();
       numbers.forEach(number -> publisher.publish("bulk", number + "x".repeat(bytes)));
       Socket socket = new Socket();
       socket.setReceiveBufferSize(64 << 10);
       socket.connect(own.address());
-      Device member = own.closing(new Device(socket, 5)).send(Greeting.of("").bytes());
-      member.welcome();
+      MqttTestClient member =
+          own.closing(new MqttTestClient(socket, 5)).send(ConnectBuilder.of("").bytes());
+      member.expectAccepted();
 
       member.subscribe("$share/g/bulk/#", 1);
 
@@ -70,10 +71,10 @@ final class MemoryTest {
     int sessions = 8;
     try (MqttFixture own = MqttFixture.plain()) {
       own.device().publish("bulk", "makes the topic");
-      List<Device> devices = new ArrayList<>();
+      List<MqttTestClient> mqttTestClients = new ArrayList<>();
       for (int number = 0; number < sessions; number++) {
-        devices.add(own.connect(Greeting.of("d" + number).durable()));
-        devices.getLast().subscribe("bulk", 2);
+        mqttTestClients.add(own.connect(ConnectBuilder.of("d" + number).durable()));
+        mqttTestClients.getLast().subscribe("bulk", 2);
       }
       own.trouble = new BrokerException(ErrorCode.STORE_UNAVAILABLE, "the store is away", "Wait.");
       own.send(PlainMessage.of("bulk", new byte[4_000_000]));
@@ -83,7 +84,8 @@ final class MemoryTest {
       assertThat(own.figure("messages-delivered-total")).isEqualTo(5);
 
       own.trouble = null;
-      devices.forEach(device -> assertThat(device.take().text()).hasSize(4_000_000));
+      mqttTestClients.forEach(
+          mqttTestClient -> assertThat(mqttTestClient.take().text()).hasSize(4_000_000));
     }
   }
 }

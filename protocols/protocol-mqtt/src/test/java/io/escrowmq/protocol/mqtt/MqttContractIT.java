@@ -9,7 +9,6 @@ import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperty;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.escrowmq.device.topics.Wish;
 import io.escrowmq.spi.protocol.messages.PlainMessage;
 import io.escrowmq.spi.protocol.testkit.Login;
 import io.escrowmq.spi.protocol.testkit.MessageKind;

@@ -2,11 +2,11 @@ package io.escrowmq.protocol.mqtt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.broker.Broker;
+import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.SecuritySettings;
-import io.escrowmq.dev.mqtt.Device;
-import io.escrowmq.dev.mqtt.Greeting;
+import io.escrowmq.dev.mqtt.ConnectBuilder;
+import io.escrowmq.dev.mqtt.MqttTestClient;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.Delivery;
@@ -61,7 +61,7 @@ import org.jspecify.annotations.Nullable;
 /** A real broker over a store in memory, behind this protocol's listener, whose clock can leap. */
 final class MqttFixture implements AutoCloseable {
 
-  final Broker broker;
+  final MessageBroker messageBroker;
   final InMemoryStorage storage;
 
   /** Makes every write of the protocol fail with this, while it is there. */
@@ -80,7 +80,7 @@ final class MqttFixture implements AutoCloseable {
     this.storage =
         InMemoryStorage.openInline(
             StorageSettings.defaults(Path.of("unused")), new StorageContext(time, Disk.real()));
-    this.broker = Broker.start(settings, storage, time);
+    this.messageBroker = MessageBroker.start(settings, storage, time);
     this.cluster = cluster;
     options.putAll(more);
     start();
@@ -112,7 +112,7 @@ final class MqttFixture implements AutoCloseable {
   }
 
   private void start() {
-    life = new Life(broker.devices());
+    life = new Life(messageBroker.devices());
     TimeSource time =
         new TimeSource() {
           @Override
@@ -127,8 +127,8 @@ final class MqttFixture implements AutoCloseable {
         };
     ProtocolContext context =
         new ProtocolContext(
-            broker,
-            Routes.ofOne(broker),
+            messageBroker,
+            Routes.ofOne(messageBroker),
             time,
             _ -> {},
             new DevicePlace(Optional.of(life), cluster));
@@ -174,12 +174,12 @@ final class MqttFixture implements AutoCloseable {
   }
 
   DeviceDesk desk() {
-    return broker.operations().deviceDesk();
+    return messageBroker.operations().deviceDesk();
   }
 
   /** Has sent its CONNECT. */
-  Device greet(Greeting greeting) {
-    return closing(Device.greeting(address(), greeting));
+  MqttTestClient greet(ConnectBuilder connectBuilder) {
+    return closing(MqttTestClient.connect(address(), connectBuilder));
   }
 
   <T extends AutoCloseable> T closing(T client) {
@@ -187,26 +187,26 @@ final class MqttFixture implements AutoCloseable {
     return client;
   }
 
-  Device connect(Greeting greeting) {
-    Device device = greet(greeting);
-    device.welcome();
-    return device;
+  MqttTestClient connect(ConnectBuilder connectBuilder) {
+    MqttTestClient mqttTestClient = greet(connectBuilder);
+    mqttTestClient.expectAccepted();
+    return mqttTestClient;
   }
 
   /** Any client of 5.0. */
-  Device device() {
-    return connect(Greeting.of(""));
+  MqttTestClient device() {
+    return connect(ConnectBuilder.of(""));
   }
 
-  Device subscriber(String filter, int options) {
-    Device device = device();
-    assertThat(device.subscribe(filter, options).code()).isEqualTo(options & 3);
-    return device;
+  MqttTestClient subscriber(String filter, int options) {
+    MqttTestClient mqttTestClient = device();
+    assertThat(mqttTestClient.subscribe(filter, options).code()).isEqualTo(options & 3);
+    return mqttTestClient;
   }
 
   /** The messages in the first queue of a topic. */
   List<Message> stored(String topic) {
-    return broker
+    return messageBroker
         .devices()
         .log()
         .read(new QueueId(topic, 0), 0, new ReadLimits(1_000, 1 << 24))
@@ -215,7 +215,11 @@ final class MqttFixture implements AutoCloseable {
 
   /** Sends as a client of another protocol does. */
   void send(PlainMessage message) {
-    broker.sending().send(message.request("others", "", address(), 0)).toCompletableFuture().join();
+    messageBroker
+        .sending()
+        .send(message.request("others", "", address(), 0))
+        .toCompletableFuture()
+        .join();
   }
 
   int rows(String table) {
@@ -236,7 +240,7 @@ final class MqttFixture implements AutoCloseable {
       client.close();
     }
     server.close();
-    broker.close();
+    messageBroker.close();
     storage.close();
   }
 

@@ -3,10 +3,10 @@ package io.escrowmq.protocol.mqtt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.dev.mqtt.Device;
-import io.escrowmq.dev.mqtt.Frame;
-import io.escrowmq.dev.mqtt.Greeting;
-import io.escrowmq.dev.mqtt.Wire;
+import io.escrowmq.dev.mqtt.ConnectBuilder;
+import io.escrowmq.dev.mqtt.MqttTestClient;
+import io.escrowmq.dev.mqtt.PacketBytes;
+import io.escrowmq.dev.mqtt.ServerPacket;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.messages.PlainMessage;
@@ -37,7 +37,7 @@ final class PublishIT extends WithServer {
 
   @Test
   void messagesOfOtherProtocolsComeByTheirTag() {
-    Device device = server.subscriber("valve/+/set", 2);
+    MqttTestClient mqttTestClient = server.subscriber("valve/+/set", 2);
 
     server.send(PlainMessage.of("valve", new byte[1]).withTag("7/get"));
     server.send(
@@ -46,7 +46,7 @@ final class PublishIT extends WithServer {
             .withKeys(List.of("k"))
             .withProperties(Map.of("by", "ann")));
 
-    Frame message = device.take();
+    ServerPacket message = mqttTestClient.take();
     assertThat(List.of(message.path(), message.text(), message.qos()))
         .containsExactly("valve/a%2Bb/set", "open", 2);
     assertThat(message.property(USER)).containsExactly("by=ann", "mq-keys=k");
@@ -56,16 +56,16 @@ final class PublishIT extends WithServer {
   @CsvSource({"0,0", "0,1", "0,2", "1,0", "1,1", "1,2", "2,0", "2,1", "2,2"})
   void theLowerQosCounts(int sent, int wanted) {
     String path = "lower/" + sent + wanted;
-    Device subscriber = server.subscriber(path, wanted);
-    Device publisher = server.device();
+    MqttTestClient subscriber = server.subscriber(path, wanted);
+    MqttTestClient publisher = server.device();
 
     publisher.send(publisher.message(sent << 1 | (sent > 0 ? 8 : 0), 77, path, "x"));
 
     if (sent > 0) {
-      Frame answer = publisher.expect(sent == 1 ? Frame.PUBACK : Frame.PUBREC);
+      ServerPacket answer = publisher.expect(sent == 1 ? ServerPacket.PUBACK : ServerPacket.PUBREC);
       assertThat(List.of(answer.id(), answer.code())).containsExactly(77, 0);
     }
-    Frame message = subscriber.take();
+    ServerPacket message = subscriber.take();
     assertThat(message.qos()).isEqualTo(Math.min(sent, wanted));
     assertThat(message.dup()).isFalse();
     assertThat(message.id() > 0).isEqualTo(message.qos() > 0);
@@ -73,8 +73,8 @@ final class PublishIT extends WithServer {
 
   @Test
   void propertiesArriveAsTheyWereSent() {
-    Device subscriber = server.subscriber("described/#", 1);
-    Device old = server.connect(new Greeting(4, "described"));
+    MqttTestClient subscriber = server.subscriber("described/#", 1);
+    MqttTestClient old = server.connect(new ConnectBuilder(4, "described"));
     old.subscribe("described/#", 1);
 
     server
@@ -103,7 +103,7 @@ final class PublishIT extends WithServer {
             "",
             "");
 
-    Frame message = subscriber.take();
+    ServerPacket message = subscriber.take();
     assertThat(message.path()).isEqualTo("described/\uFEFF/");
     assertThat(Stream.of(1, 3, 8, 9).map(id -> message.property(id).getFirst()))
         .containsExactly(1L, "text/plain", "answers/7", "question-1");
@@ -115,63 +115,72 @@ final class PublishIT extends WithServer {
   @ValueSource(booleans = {false, true})
   void qos2IsStoredOnceUntilItsIdIsReleased(boolean durable) {
     String path = "once-" + durable;
-    Device device = server.connect(durable ? Greeting.of(path).durable() : Greeting.of(path));
+    MqttTestClient mqttTestClient =
+        server.connect(durable ? ConnectBuilder.of(path).durable() : ConnectBuilder.of(path));
 
     for (int flags : List.of(4, 12, 12)) {
-      assertThat(device.send(device.message(flags, 5, path, "first")).expect(Frame.PUBREC).code())
+      assertThat(
+              mqttTestClient
+                  .send(mqttTestClient.message(flags, 5, path, "first"))
+                  .expect(ServerPacket.PUBREC)
+                  .code())
           .isZero();
     }
     assertThat(server.stored(path)).hasSize(1);
-    assertThat(device.say(Frame.PUBREL, 5).expect(Frame.PUBCOMP).id()).isEqualTo(5);
-    device.send(device.message(4, 5, path, "second")).expect(Frame.PUBREC);
+    assertThat(mqttTestClient.sendAck(ServerPacket.PUBREL, 5).expect(ServerPacket.PUBCOMP).id())
+        .isEqualTo(5);
+    mqttTestClient.send(mqttTestClient.message(4, 5, path, "second")).expect(ServerPacket.PUBREC);
 
     assertThat(server.stored(path)).hasSize(2);
   }
 
   @Test
   void anIdIsFreeAfterItsAcknowledgement() {
-    Device device = server.device();
+    MqttTestClient mqttTestClient = server.device();
     for (int flags : List.of(2, 10)) {
-      device.send(device.message(flags, 9, "reused", "x")).expect(Frame.PUBACK);
+      mqttTestClient
+          .send(mqttTestClient.message(flags, 9, "reused", "x"))
+          .expect(ServerPacket.PUBACK);
     }
     assertThat(server.stored("reused")).hasSize(2);
   }
 
   @Test
   void manyAtOnceAreAnsweredAndDeliveredInTheirOrder() {
-    Device subscriber = server.subscriber("many", 1);
-    Device publisher = server.device();
+    MqttTestClient subscriber = server.subscriber("many", 1);
+    MqttTestClient publisher = server.device();
     List<Integer> ids = IntStream.rangeClosed(1, 500).boxed().toList();
 
     publisher.send(
         ids.stream().map(id -> publisher.message(2, id, "many", id.toString())).toArray());
 
-    assertThat(Stream.generate(() -> publisher.expect(Frame.PUBACK).id()).limit(500))
+    assertThat(Stream.generate(() -> publisher.expect(ServerPacket.PUBACK).id()).limit(500))
         .isEqualTo(ids);
     assertThat(take(subscriber, 500)).isEqualTo(ids.stream().map(Object::toString).toList());
   }
 
   @Test
   void aSubscriberGetsNoMoreThanItsWindow() {
-    Device subscriber = server.connect(Greeting.of("window").with(RECEIVE_MAXIMUM, (short) 2));
+    MqttTestClient subscriber =
+        server.connect(ConnectBuilder.of("window").with(RECEIVE_MAXIMUM, (short) 2));
     subscriber.subscribe("window", 1);
-    Device witness = server.subscriber("window", 1);
-    Device publisher = server.device();
+    MqttTestClient witness = server.subscriber("window", 1);
+    MqttTestClient publisher = server.device();
     List.of("a", "b", "c").forEach(text -> publisher.publish("window", text));
     take(witness, 3);
 
-    Frame first = subscriber.next();
+    ServerPacket first = subscriber.next();
     assertThat(subscriber.next().id()).isNotEqualTo(first.id());
-    assertThat(subscriber.send(0xC0, 0).next().type()).isEqualTo(Frame.PINGRESP);
-    assertThat(subscriber.say(Frame.PUBACK, first.id()).next().text()).isEqualTo("c");
+    assertThat(subscriber.send(0xC0, 0).next().type()).isEqualTo(ServerPacket.PINGRESP);
+    assertThat(subscriber.sendAck(ServerPacket.PUBACK, first.id()).next().text()).isEqualTo("c");
   }
 
   @Test
   void aSubscriberThatReadsNothingHoldsLittleAndMissesNothing() throws Exception {
     try (MqttFixture own = MqttFixture.plain()) {
-      Device slow = own.subscriber("slow", 0);
-      Device quick = own.subscriber("slow", 0);
-      Device publisher = own.device();
+      MqttTestClient slow = own.subscriber("slow", 0);
+      MqttTestClient quick = own.subscriber("slow", 0);
+      MqttTestClient publisher = own.device();
       String load = "x".repeat(200_000);
       for (int i = 0; i < 100; i++) {
         publisher.publish("slow", i + load);
@@ -187,8 +196,9 @@ final class PublishIT extends WithServer {
 
   @Test
   void whatIsTooLargeForAClientIsLeftOut() {
-    Device small =
-        server.connect(Greeting.of("small").with(PACKET_SIZE, 40L, RECEIVE_MAXIMUM, (short) 1));
+    MqttTestClient small =
+        server.connect(
+            ConnectBuilder.of("small").with(PACKET_SIZE, 40L, RECEIVE_MAXIMUM, (short) 1));
     small.subscribe("sized", 1);
 
     server.device().publish("sized", "x".repeat(29));
@@ -197,42 +207,46 @@ final class PublishIT extends WithServer {
     assertThat(small.take().text()).startsWith("y");
     assertThat(small.publish("sized/" + "/".repeat(20), "").properties()).isEmpty();
     assertThat(small.subscribe("#/x", 0).properties()).isEmpty();
-    assertThat(small.send(Wire.packet(0)).expect(Frame.DISCONNECT).code()).isEqualTo(0x81);
+    assertThat(small.send(PacketBytes.packet(0)).expect(ServerPacket.DISCONNECT).code())
+        .isEqualTo(0x81);
   }
 
   @Test
   void anAliasLastsAsLongAsItsConnection() {
-    Device subscriber = server.subscriber("alias/#", 1);
-    Device publisher = server.connect(Greeting.of("alias").durable());
+    MqttTestClient subscriber = server.subscriber("alias/#", 1);
+    MqttTestClient publisher = server.connect(ConnectBuilder.of("alias").durable());
 
     publisher.publish("alias/a", "1", ALIAS, (short) 32);
     publisher.publish("", "2", ALIAS, (short) 32);
     publisher.publish("alias/b", "3", ALIAS, (short) 32);
     publisher.publish("", "4", ALIAS, (short) 32);
 
-    List<Frame> got = Stream.generate(subscriber::take).limit(4).toList();
+    List<ServerPacket> got = Stream.generate(subscriber::take).limit(4).toList();
     assertThat(got)
-        .extracting(Frame::path)
+        .extracting(ServerPacket::path)
         .containsExactly("alias/a", "alias/a", "alias/b", "alias/b");
     assertThat(got).allMatch(it -> it.properties().isEmpty());
-    Device next = server.connect(Greeting.of("alias").durable());
+    MqttTestClient next = server.connect(ConnectBuilder.of("alias").durable());
     assertEnds(next.send(next.message(2, 1, "", "5", ALIAS, (short) 32)), 0x82);
   }
 
   @Test
   void aRefusalSaysWhyAndFreesTheId() {
-    Device device = server.connect(Greeting.of("refused").durable());
+    MqttTestClient mqttTestClient = server.connect(ConnectBuilder.of("refused").durable());
 
-    Frame deep = device.publish("a" + "/b".repeat(16), "x");
-    Frame system = device.send(device.message(4, 3, "EMQ_SAGA", "{}")).expect(Frame.PUBREC);
-    device.send(device.message(4, 3, "refused", "x")).expect(Frame.PUBREC);
+    ServerPacket deep = mqttTestClient.publish("a" + "/b".repeat(16), "x");
+    ServerPacket system =
+        mqttTestClient
+            .send(mqttTestClient.message(4, 3, "EMQ_SAGA", "{}"))
+            .expect(ServerPacket.PUBREC);
+    mqttTestClient.send(mqttTestClient.message(4, 3, "refused", "x")).expect(ServerPacket.PUBREC);
 
     assertThat(List.of(deep.code(), system.code())).containsExactly(0x90, 0x87);
     assertThat(deep.property(REASON).toString()).contains("17 levels", "at most 16");
     assertThat(server.stored("refused")).hasSize(1);
     assertThat(
             server
-                .connect(Greeting.of("terse").with(0x17, 0))
+                .connect(ConnectBuilder.of("terse").with(0x17, 0))
                 .publish("EMQ_SAGA", "x")
                 .properties())
         .isEmpty();
@@ -240,8 +254,8 @@ final class PublishIT extends WithServer {
 
   @Test
   void whereNothingCanSayNoTheConnectionEnds() {
-    Device old = server.connect(new Greeting(4, "no-codes"));
-    Device unanswered = server.device();
+    MqttTestClient old = server.connect(new ConnectBuilder(4, "no-codes"));
+    MqttTestClient unanswered = server.device();
 
     assertThat(old.send(old.message(2, 1, "EMQ_SAGA", "x")).read()).isEmpty();
     assertEnds(unanswered.send(unanswered.message(0, 0, "EMQ_SAGA", "x")), 0x87);
@@ -249,9 +263,9 @@ final class PublishIT extends WithServer {
 
   @Test
   void whatFollowsSuchAMessageAtOnceDoesNotCount() {
-    Device hasty = server.device();
-    byte[] ping = Wire.packet(0xC0);
-    byte[] disconnect = Wire.packet(0xE0);
+    MqttTestClient hasty = server.device();
+    byte[] ping = PacketBytes.packet(0xC0);
+    byte[] disconnect = PacketBytes.packet(0xE0);
 
     assertEnds(hasty.send(hasty.message(0, 0, "EMQ_SAGA", "x"), ping, disconnect), 0x87);
   }
@@ -259,12 +273,12 @@ final class PublishIT extends WithServer {
   @Test
   void whatMayPassIsNotAnswered() throws Exception {
     try (MqttFixture own = MqttFixture.plain()) {
-      Device device = own.device();
+      MqttTestClient mqttTestClient = own.device();
       own.trouble = new BrokerException(ErrorCode.STORE_FULL, "the disk is full", "Make room.");
 
-      Frame last = device.send(device.message(2, 1, "full", "x")).next();
+      ServerPacket last = mqttTestClient.send(mqttTestClient.message(2, 1, "full", "x")).next();
 
-      assertThat(List.of(last.type(), last.code())).containsExactly(Frame.DISCONNECT, 0x97);
+      assertThat(List.of(last.type(), last.code())).containsExactly(ServerPacket.DISCONNECT, 0x97);
       assertThat(last.property(REASON)).containsExactly("the disk is full. Make room.");
       own.trouble = null;
     }
@@ -272,20 +286,22 @@ final class PublishIT extends WithServer {
 
   @Test
   void aDelayedMessageIsHeldOnce() {
-    Device subscriber = server.subscriber("delayed", 1);
-    Device device = server.connect(Greeting.of("delayed").durable());
+    MqttTestClient subscriber = server.subscriber("delayed", 1);
+    MqttTestClient mqttTestClient = server.connect(ConnectBuilder.of("delayed").durable());
     long at = System.currentTimeMillis() + 500;
 
     for (int flags : List.of(4, 12)) {
-      device
-          .send(device.message(flags, 1, "delayed", "x", USER, "mq-deliver-at", Long.toString(at)))
-          .expect(Frame.PUBREC);
+      mqttTestClient
+          .send(
+              mqttTestClient.message(
+                  flags, 1, "delayed", "x", USER, "mq-deliver-at", Long.toString(at)))
+          .expect(ServerPacket.PUBREC);
     }
 
     subscriber.take();
     assertThat(System.currentTimeMillis()).isGreaterThanOrEqualTo(at);
     assertThat(server.stored("delayed")).hasSize(1);
-    assertThat(device.publish("delayed", "x", USER, "mq-deliver-at", "soon").code())
+    assertThat(mqttTestClient.publish("delayed", "x", USER, "mq-deliver-at", "soon").code())
         .isEqualTo(0x83);
   }
 }

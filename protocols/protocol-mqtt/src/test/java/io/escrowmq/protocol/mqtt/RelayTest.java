@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.escrowmq.dev.mqtt.Device;
-import io.escrowmq.dev.mqtt.Greeting;
+import io.escrowmq.dev.mqtt.ConnectBuilder;
+import io.escrowmq.dev.mqtt.MqttTestClient;
 import io.escrowmq.spi.protocol.DevicePlace;
 import io.escrowmq.spi.protocol.ListenerPlace;
 import io.escrowmq.spi.protocol.ListenerRules;
@@ -75,8 +75,8 @@ final class RelayTest {
   private ProtocolServer relay(Cluster known) {
     ProtocolContext context =
         new ProtocolContext(
-            broker.broker,
-            Routes.ofOne(broker.broker),
+            broker.messageBroker,
+            Routes.ofOne(broker.messageBroker),
             TimeSource.system(),
             _ -> {},
             new DevicePlace(Optional.empty(), Optional.of(known)));
@@ -88,10 +88,10 @@ final class RelayTest {
     return broker.closing(new MqttProtocolProvider().start(settings, context));
   }
 
-  private Device connect(InetSocketAddress front, Greeting greeting) {
-    Device device = broker.closing(Device.greeting(front, greeting));
-    device.welcome();
-    return device;
+  private MqttTestClient connect(InetSocketAddress front, ConnectBuilder connectBuilder) {
+    MqttTestClient mqttTestClient = broker.closing(MqttTestClient.connect(front, connectBuilder));
+    mqttTestClient.expectAccepted();
+    return mqttTestClient;
   }
 
   @AfterEach
@@ -104,11 +104,12 @@ final class RelayTest {
     cluster.address = Optional.of(broker.address());
     InetSocketAddress one = front(cluster);
     InetSocketAddress two = front(cluster);
-    Device subscriber = connect(one, Greeting.of("roaming").durable());
+    MqttTestClient subscriber = connect(one, ConnectBuilder.of("roaming").durable());
     subscriber.subscribe("t/#", 1);
     Socket socket = new Socket(two.getAddress(), two.getPort());
-    Device publisher = broker.closing(new Device(socket, 5)).send(Greeting.of("").bytes());
-    publisher.welcome();
+    MqttTestClient publisher =
+        broker.closing(new MqttTestClient(socket, 5)).send(ConnectBuilder.of("").bytes());
+    publisher.expectAccepted();
     String large = "x".repeat(3_000_000);
 
     publisher.publish("t/a", large);
@@ -116,9 +117,9 @@ final class RelayTest {
     assertThat(subscriber.take().text().equals(large)).isTrue();
     assertThat(broker.stored("t").getFirst().bornHost()).isEqualTo(socket.getLocalSocketAddress());
     subscriber.ping();
-    Device moved = connect(two, Greeting.of("roaming").durable());
+    MqttTestClient moved = connect(two, ConnectBuilder.of("roaming").durable());
     WithServer.assertEnds(subscriber, 0x8E);
-    try (Device hasty = Device.greeting(one, Greeting.of(""))) {
+    try (MqttTestClient hasty = MqttTestClient.connect(one, ConnectBuilder.of(""))) {
       hasty.send(hasty.message(0, 0, "t/a", "sent and gone")).disconnect();
     }
     assertThat(moved.take().text()).isEqualTo("sent and gone");
@@ -128,14 +129,14 @@ final class RelayTest {
   void connectionsEndWhenTheBrokerIsAwayOrHasMoved() {
     ProtocolServer relay = relay(cluster);
     InetSocketAddress front = relay.endpoints().get("mqtt");
-    assertThat(broker.closing(Device.at(front, 5)).read()).isEmpty();
+    assertThat(broker.closing(MqttTestClient.at(front, 5)).read()).isEmpty();
     assertThat(relay.statistics()).containsEntry("connections-without-broker-total", 1L);
     cluster.address = Optional.of(broker.address());
-    Device device = connect(front, Greeting.of(""));
+    MqttTestClient mqttTestClient = connect(front, ConnectBuilder.of(""));
 
     cluster.address = Optional.of(front);
 
-    assertThat(device.read()).isEmpty();
+    assertThat(mqttTestClient.read()).isEmpty();
   }
 
   @Test
@@ -144,10 +145,11 @@ final class RelayTest {
     try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       busy.setSoTimeout(60_000);
       cluster.address = Optional.of((InetSocketAddress) busy.getLocalSocketAddress());
-      Device device = broker.closing(Device.greeting(front(cluster), Greeting.of("")));
-      Device passed = broker.closing(new Device(busy.accept(), 5));
+      MqttTestClient mqttTestClient =
+          broker.closing(MqttTestClient.connect(front(cluster), ConnectBuilder.of("")));
+      MqttTestClient passed = broker.closing(new MqttTestClient(busy.accept(), 5));
 
-      device.close();
+      mqttTestClient.close();
 
       assertThat(passed.read()).isEmpty();
     }
@@ -157,10 +159,10 @@ final class RelayTest {
   void theBrokerTakesOnlyWhomItsOwnClusterVouchesFor() throws Exception {
     Cluster other = new Cluster("another");
     other.address = Optional.of(broker.address());
-    assertThat(broker.closing(Device.at(front(other), 5)).read()).isEmpty();
+    assertThat(broker.closing(MqttTestClient.at(front(other), 5)).read()).isEmpty();
 
     try (Socket direct = new Socket(broker.address().getAddress(), broker.address().getPort())) {
-      direct.getOutputStream().write(Greeting.of("direct").bytes());
+      direct.getOutputStream().write(ConnectBuilder.of("direct").bytes());
       assertThat(direct.getInputStream().readAllBytes()).as("a challenge, and no more").hasSize(16);
     }
   }
@@ -169,14 +171,14 @@ final class RelayTest {
   void aFilterThatWouldMissAPartIsRefused() {
     cluster.address = Optional.of(broker.address());
     cluster.elsewhere.add("spread");
-    Device device = connect(front(cluster), Greeting.of(""));
+    MqttTestClient mqttTestClient = connect(front(cluster), ConnectBuilder.of(""));
 
     assertThat(
             Stream.of("spread/a", "$share/g/spread/#", "#")
-                .map(it -> device.subscribe(it, 1).code()))
+                .map(it -> mqttTestClient.subscribe(it, 1).code()))
         .containsOnly(0x83);
-    assertThat(device.subscribe("whole/a", 1).code()).isEqualTo(1);
-    assertThat(broker.broker.topics().configured("whole")).isPresent();
+    assertThat(mqttTestClient.subscribe("whole/a", 1).code()).isEqualTo(1);
+    assertThat(broker.messageBroker.topics().configured("whole")).isPresent();
   }
 
   @Test

@@ -3,9 +3,9 @@ package io.escrowmq.protocol.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.escrowmq.dev.mqtt.Device;
-import io.escrowmq.dev.mqtt.Frame;
-import io.escrowmq.dev.mqtt.Greeting;
+import io.escrowmq.dev.mqtt.ConnectBuilder;
+import io.escrowmq.dev.mqtt.MqttTestClient;
+import io.escrowmq.dev.mqtt.ServerPacket;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -23,27 +23,27 @@ final class RetainedTest extends WithServer {
 
   @Test
   void onlyTheLastRetainedOneGreets() {
-    Device publisher = server.device();
+    MqttTestClient publisher = server.device();
     publisher.retain("last/a", "old");
     publisher.retain("last/a", "new", USER, "n", "v");
     publisher.publish("last/a", "not retained");
     publisher.retain("last/b", "deleted");
     publisher.retain("last/b", "");
 
-    Device device = server.subscriber("last/#", 2);
-    Frame greeting = device.take();
+    MqttTestClient mqttTestClient = server.subscriber("last/#", 2);
+    ServerPacket greeting = mqttTestClient.take();
     publisher.publish("last/b", "live");
 
     assertThat(List.of(greeting.text(), greeting.retain(), greeting.qos()))
         .containsExactly("new", true, 1);
     assertThat(greeting.property(USER)).containsExactly("n=v");
-    assertThat(device.take().text()).isEqualTo("live");
+    assertThat(mqttTestClient.take().text()).isEqualTo("live");
   }
 
   @Test
   void liveMessagesSayThatTheyAreRetainedOnlyOnRequest() {
-    Device plain = server.subscriber("flag", 0x21);
-    Device asking = server.subscriber("flag", 0x29);
+    MqttTestClient plain = server.subscriber("flag", 0x21);
+    MqttTestClient asking = server.subscriber("flag", 0x29);
 
     server.device().retain("flag", "x");
     server.device().retain("flag", "");
@@ -57,33 +57,34 @@ final class RetainedTest extends WithServer {
   @CsvSource({"0x00,2", "0x10,1", "0x20,0"})
   void aSubscriptionSaysWhenItIsGreeted(int handling, int greetings) {
     String path = "handling/" + handling;
-    Device publisher = server.device();
+    MqttTestClient publisher = server.device();
     publisher.retain(path, "greeting");
-    Device device = server.device();
+    MqttTestClient mqttTestClient = server.device();
 
     for (int round = 0; round < 2; round++) {
-      device.subscribe(path, handling | 1);
+      mqttTestClient.subscribe(path, handling | 1);
       if (round < greetings) {
-        assertThat(device.take().text()).isEqualTo("greeting");
+        assertThat(mqttTestClient.take().text()).isEqualTo("greeting");
       }
       publisher.publish(path, "live");
-      assertThat(device.take().text()).isEqualTo("live");
+      assertThat(mqttTestClient.take().text()).isEqualTo("live");
     }
   }
 
   @Test
   void manyComeAtTheClientsPaceAlsoAcrossConnections() {
-    Device publisher = server.device();
+    MqttTestClient publisher = server.device();
     List<String> texts = IntStream.range(1000, 1450).mapToObj(Integer::toString).toList();
     texts.forEach(text -> publisher.retain("pace/" + text + "/state", text));
     publisher.retain("pace/1200/other", "unwanted");
-    Greeting greeting = Greeting.of("pace").durable().with(RECEIVE_MAXIMUM, (short) 3);
-    Device first = server.connect(greeting);
+    ConnectBuilder connectBuilder =
+        ConnectBuilder.of("pace").durable().with(RECEIVE_MAXIMUM, (short) 3);
+    MqttTestClient first = server.connect(connectBuilder);
     first.subscribe("pace/+/state", 1);
 
     List<String> got = new ArrayList<>(take(first, 250));
-    first.hangUp();
-    got.addAll(take(server.connect(greeting), 200));
+    first.closeWithoutDisconnect();
+    got.addAll(take(server.connect(connectBuilder), 200));
 
     assertThat(got).isEqualTo(texts);
   }
@@ -91,22 +92,23 @@ final class RetainedTest extends WithServer {
   @Test
   void oneThatIsNewerThanTheSubscriptionComesOnce() throws Exception {
     try (MqttFixture own = MqttFixture.plain()) {
-      Device publisher = own.device();
+      MqttTestClient publisher = own.device();
       publisher.retain("newer/a", "old");
       publisher.retain("newer/b", "replaced");
-      Device device = own.connect(Greeting.of("").with(RECEIVE_MAXIMUM, (short) 1));
-      device.subscribe("newer/#", 1);
+      MqttTestClient mqttTestClient =
+          own.connect(ConnectBuilder.of("").with(RECEIVE_MAXIMUM, (short) 1));
+      mqttTestClient.subscribe("newer/#", 1);
       own.later(Duration.ofMillis(1));
       publisher.retain("newer/b", "new");
       publisher.publish("newer/c", "last");
 
-      assertThat(take(device, 3)).containsExactly("old", "new", "last");
+      assertThat(take(mqttTestClient, 3)).containsExactly("old", "new", "last");
     }
   }
 
   @Test
   void aLargeOneIsRefused() {
-    Frame answer = server.device().retain("large", "x".repeat(256 * 1024 + 1));
+    ServerPacket answer = server.device().retain("large", "x".repeat(256 * 1024 + 1));
 
     assertThat(answer.code()).isEqualTo(0x83);
     assertThat(server.stored("large")).isEmpty();
@@ -124,54 +126,54 @@ final class RetainedTest extends WithServer {
       own.crash();
       own.later(Duration.ofSeconds(1000));
 
-      Frame greeting = own.subscriber("kept/#", 1).take();
+      ServerPacket greeting = own.subscriber("kept/#", 1).take();
 
       assertThat(greeting.text()).isEqualTo("lasting");
       assertThat((Long) greeting.property(EXPIRY).getFirst()).isBetween(3800L, 4000L);
     }
   }
 
-  private static void retainOnce(Device publisher, String path, String text) {
-    publisher.send(publisher.message(5, 1, path, text)).expect(Frame.PUBREC);
-    publisher.say(Frame.PUBREL, 1).expect(Frame.PUBCOMP);
+  private static void retainOnce(MqttTestClient publisher, String path, String text) {
+    publisher.send(publisher.message(5, 1, path, text)).expect(ServerPacket.PUBREC);
+    publisher.sendAck(ServerPacket.PUBREL, 1).expect(ServerPacket.PUBCOMP);
   }
 
   @Test
   void oneThatReplacesAnUnfinishedOneComesOnce() {
-    Device publisher = server.device();
+    MqttTestClient publisher = server.device();
     retainOnce(publisher, "swap/a", "old");
     retainOnce(publisher, "swap/b", "unchanged");
-    Device first = server.connect(Greeting.of("swap").durable());
+    MqttTestClient first = server.connect(ConnectBuilder.of("swap").durable());
     first.subscribe("swap/#", 2);
     assertThat(List.of(first.next().text(), first.next().text()))
         .containsExactly("old", "unchanged");
-    first.hangUp();
+    first.closeWithoutDisconnect();
     retainOnce(publisher, "swap/a", "new");
     publisher.publish("swap/a", "last");
 
-    Device second = server.connect(Greeting.of("swap").durable());
+    MqttTestClient second = server.connect(ConnectBuilder.of("swap").durable());
 
     assertThat(Stream.generate(second::next).limit(4).toList())
-        .extracting(Frame::type, Frame::text)
+        .extracting(ServerPacket::type, ServerPacket::text)
         .containsExactly(
-            tuple(Frame.PUBREL, ""),
-            tuple(Frame.PUBLISH, "unchanged"),
-            tuple(Frame.PUBLISH, "new"),
-            tuple(Frame.PUBLISH, "last"));
+            tuple(ServerPacket.PUBREL, ""),
+            tuple(ServerPacket.PUBLISH, "unchanged"),
+            tuple(ServerPacket.PUBLISH, "new"),
+            tuple(ServerPacket.PUBLISH, "last"));
   }
 
   @Test
   void oneWithQos0ThatReplacesAnUnfinishedOneComesInItsPlace() {
-    Device publisher = server.device();
+    MqttTestClient publisher = server.device();
     retainOnce(publisher, "trade/a", "old");
-    Device first = server.connect(Greeting.of("trade").durable());
+    MqttTestClient first = server.connect(ConnectBuilder.of("trade").durable());
     first.subscribe("trade/#", 1);
     assertThat(first.next().text()).isEqualTo("old");
-    first.hangUp();
+    first.closeWithoutDisconnect();
     publisher.send(publisher.message(1, 0, "trade/a", "new"));
     publisher.publish("trade/b", "last");
 
-    Device second = server.connect(Greeting.of("trade").durable());
+    MqttTestClient second = server.connect(ConnectBuilder.of("trade").durable());
 
     assertThat(List.of(second.next().text(), second.next().text())).containsExactly("new", "last");
   }

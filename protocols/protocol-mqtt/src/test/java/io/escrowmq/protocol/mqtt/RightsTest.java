@@ -3,9 +3,9 @@ package io.escrowmq.protocol.mqtt;
 import static io.escrowmq.protocol.mqtt.MqttFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.dev.mqtt.Device;
-import io.escrowmq.dev.mqtt.Frame;
-import io.escrowmq.dev.mqtt.Greeting;
+import io.escrowmq.dev.mqtt.ConnectBuilder;
+import io.escrowmq.dev.mqtt.MqttTestClient;
+import io.escrowmq.dev.mqtt.ServerPacket;
 import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.PolicyEntry;
@@ -27,8 +27,8 @@ final class RightsTest extends WithServer {
 
   /** Each right is {@code ALLOW|DENY ACTION RESOURCE}. */
   private void allow(String user, String... rights) {
-    if (server.broker.authority().principal(user).isEmpty()) {
-      server.broker.authority().users().create(user(user, "secret-of-" + user));
+    if (server.messageBroker.authority().principal(user).isEmpty()) {
+      server.messageBroker.authority().users().create(user(user, "secret-of-" + user));
     }
     List<PolicyEntry> entries =
         Stream.of(rights)
@@ -40,41 +40,48 @@ final class RightsTest extends WithServer {
                     List.of(),
                     PolicyEntry.Decision.valueOf(words[0])))
             .toList();
-    server.broker.authority().acls().put(new Acl(user, entries, List.of()));
+    server.messageBroker.authority().acls().put(new Acl(user, entries, List.of()));
   }
 
   private static User user(String name, String secret) {
     return new User(name, new Secret(secret), User.Type.NORMAL, User.Status.ENABLED);
   }
 
-  private Device as(String user, Greeting greeting) {
-    return server.connect(greeting.as(user, "secret-of-" + user));
+  private MqttTestClient as(String user, ConnectBuilder connectBuilder) {
+    return server.connect(connectBuilder.as(user, "secret-of-" + user));
   }
 
   @Test
   void whoIsNotKnownIsRefused() {
-    assertThat(server.greet(Greeting.of("a")).next().code()).isEqualTo(0x87);
-    assertThat(server.greet(Greeting.of("a").as("eve", "a guess")).next().code()).isEqualTo(0x86);
-    assertThat(server.greet(new Greeting(4, "a").as("eve", "a guess")).next().code()).isEqualTo(4);
-    await().until(() -> server.greet(Greeting.of("a").as("eve", "a guess")).next().code() == 0x9F);
+    assertThat(server.greet(ConnectBuilder.of("a")).next().code()).isEqualTo(0x87);
+    assertThat(server.greet(ConnectBuilder.of("a").as("eve", "a guess")).next().code())
+        .isEqualTo(0x86);
+    assertThat(server.greet(new ConnectBuilder(4, "a").as("eve", "a guess")).next().code())
+        .isEqualTo(4);
+    await()
+        .until(
+            () -> server.greet(ConnectBuilder.of("a").as("eve", "a guess")).next().code() == 0x9F);
   }
 
   @Test
   void anEntryCoversWhatIsBelowItUnlessANarrowerOneSaysNo() {
     allow("seven", "ALLOW Pub Topic:plant/7", "ALLOW Pub Topic:hall", "DENY Pub Topic:hall/safe*");
-    Device device = as("seven", Greeting.of(""));
+    MqttTestClient mqttTestClient = as("seven", ConnectBuilder.of(""));
 
     assertThat(
             Stream.of("plant/7", "plant/7/temp", "hall/door")
-                .map(path -> device.publish(path, "x").code()))
+                .map(path -> mqttTestClient.publish(path, "x").code()))
         .containsOnly(0);
     assertThat(
             Stream.of("plant", "plant/70", "plant/8/temp", "hall/safe/door", "halls")
-                .map(path -> device.publish(path, "x").code()))
+                .map(path -> mqttTestClient.publish(path, "x").code()))
         .containsOnly(0x87);
     assertThat(
             server
-                .greet(Greeting.of("").as("seven", "secret-of-seven").will("plant/8", "x", false))
+                .greet(
+                    ConnectBuilder.of("")
+                        .as("seven", "secret-of-seven")
+                        .will("plant/8", "x", false))
                 .next()
                 .code())
         .isEqualTo(0x87);
@@ -84,36 +91,37 @@ final class RightsTest extends WithServer {
   void aFilterNeedsItsLiteralPartAndEachMessageItsPath() {
     allow("reader", "ALLOW Sub Topic:site/a", "DENY Sub Topic:site/a/secret");
     allow("nothing", "ALLOW Pub Topic:*");
-    Device ann = as("ann", Greeting.of(""));
+    MqttTestClient ann = as("ann", ConnectBuilder.of(""));
     ann.retain("site/a/secret/key", "retained secret");
-    Device device = as("reader", Greeting.of(""));
+    MqttTestClient mqttTestClient = as("reader", ConnectBuilder.of(""));
 
     assertThat(
             Stream.of("site/#", "site/b", "site/a/secret/#", "$share/g/site/a/#")
-                .map(it -> device.subscribe(it, 1).code()))
+                .map(it -> mqttTestClient.subscribe(it, 1).code()))
         .containsOnly(0x87);
-    assertThat(as("nothing", Greeting.of("")).subscribe("#", 1).code()).isEqualTo(0x87);
-    assertThat(Stream.of("site/a/#", "#").map(it -> device.subscribe(it, 1).code()))
+    assertThat(as("nothing", ConnectBuilder.of("")).subscribe("#", 1).code()).isEqualTo(0x87);
+    assertThat(Stream.of("site/a/#", "#").map(it -> mqttTestClient.subscribe(it, 1).code()))
         .containsOnly(1);
     ann.publish("site/b", "of others");
     ann.publish("site/a/secret", "secret");
     ann.publish("site/a/open", "open");
-    assertThat(device.take().text()).isEqualTo("open");
+    assertThat(mqttTestClient.take().text()).isEqualTo("open");
   }
 
   @Test
   void aSubscriptionAndAWillEndWithTheirRight() {
     allow("former", "ALLOW All Topic:former");
-    Device device = as("former", Greeting.of("former").will("former/a", "will", false));
-    device.subscribe("former/#", 1);
+    MqttTestClient mqttTestClient =
+        as("former", ConnectBuilder.of("former").will("former/a", "will", false));
+    mqttTestClient.subscribe("former/#", 1);
 
     allow("former", "ALLOW Sub Topic:former/b");
 
-    Device ann = as("ann", Greeting.of(""));
+    MqttTestClient ann = as("ann", ConnectBuilder.of(""));
     ann.publish("former/a", "no longer");
     ann.publish("former/b", "still");
-    assertThat(device.take().text()).isEqualTo("still");
-    device.hangUp();
+    assertThat(mqttTestClient.take().text()).isEqualTo("still");
+    mqttTestClient.closeWithoutDisconnect();
     await().until(() -> server.figure("wills-refused-total") == 1);
     assertThat(server.stored("former")).hasSize(2);
   }
@@ -122,35 +130,35 @@ final class RightsTest extends WithServer {
   void aClientIdIsEachUsersOwn() {
     allow("owner", "ALLOW Sub Topic:owned");
     allow("thief", "ALLOW Sub Topic:owned");
-    Device owner = as("owner", Greeting.of("same").durable());
+    MqttTestClient owner = as("owner", ConnectBuilder.of("same").durable());
     owner.subscribe("owned", 1);
 
     assertThat(
             server
-                .greet(Greeting.of("same").durable().as("thief", "secret-of-thief"))
-                .welcome()
-                .resumed())
+                .greet(ConnectBuilder.of("same").durable().as("thief", "secret-of-thief"))
+                .expectAccepted()
+                .sessionPresent())
         .isFalse();
 
-    as("ann", Greeting.of("")).publish("owned", "x");
+    as("ann", ConnectBuilder.of("")).publish("owned", "x");
     assertThat(owner.take().text()).isEqualTo("x");
   }
 
   @Test
   void aNewSecretEndsTheConnectionAndLosesNothing() {
     allow("rotated", "ALLOW Sub Topic:rotated");
-    Device device = as("rotated", Greeting.of("rotated").durable());
-    device.subscribe("rotated", 1);
+    MqttTestClient mqttTestClient = as("rotated", ConnectBuilder.of("rotated").durable());
+    mqttTestClient.subscribe("rotated", 1);
 
-    server.broker.authority().users().change(user("rotated", "another secret"));
-    as("ann", Greeting.of("")).publish("rotated", "meanwhile");
+    server.messageBroker.authority().users().change(user("rotated", "another secret"));
+    as("ann", ConnectBuilder.of("")).publish("rotated", "meanwhile");
 
-    assertThat(device.next())
-        .extracting(Frame::type, Frame::code)
-        .containsExactly(Frame.DISCONNECT, 0x87);
+    assertThat(mqttTestClient.next())
+        .extracting(ServerPacket::type, ServerPacket::code)
+        .containsExactly(ServerPacket.DISCONNECT, 0x87);
     assertThat(
             server
-                .connect(Greeting.of("rotated").durable().as("rotated", "another secret"))
+                .connect(ConnectBuilder.of("rotated").durable().as("rotated", "another secret"))
                 .take()
                 .text())
         .isEqualTo("meanwhile");
@@ -165,31 +173,31 @@ final class RightsTest extends WithServer {
         "DENY Sub Topic:mixed/vault",
         "ALLOW Sub Topic:mixed/vault/open",
         "DENY Sub Topic:mixed/7/key*");
-    Device device = as("picky", Greeting.of(""));
+    MqttTestClient mqttTestClient = as("picky", ConnectBuilder.of(""));
 
     assertThat(
             Stream.of("#", "+", "+/temp", "7/+", "7/#", "7/keys", "vault/+")
-                .map(it -> device.subscribe("$share/picky/mixed/" + it, 1).code()))
+                .map(it -> mqttTestClient.subscribe("$share/picky/mixed/" + it, 1).code()))
         .containsOnly(0x87);
     assertThat(
             Stream.of("8/#", "7/temp", "vaults/#", "vault/open/#", "+/open")
-                .map(it -> device.subscribe("$share/picky/mixed/" + it, 1).code()))
+                .map(it -> mqttTestClient.subscribe("$share/picky/mixed/" + it, 1).code()))
         .containsOnly(1);
   }
 
   @Test
   void aMemberThatIsDeniedAPathLaterLeavesTheMessagesToOthersUntilItMayAgain() {
     allow("member", "ALLOW Sub Group:crew", "ALLOW Sub Topic:jobs");
-    Device ann = as("ann", Greeting.of(""));
+    MqttTestClient ann = as("ann", ConnectBuilder.of(""));
     ann.publish("jobs/open", "before");
-    Device member = as("member", Greeting.of("member").durable());
+    MqttTestClient member = as("member", ConnectBuilder.of("member").durable());
     member.subscribe("$share/crew/jobs/#", 1);
     assertThat(member.take().text()).isEqualTo("before");
 
     allow("member", "ALLOW Sub Group:crew", "ALLOW Sub Topic:jobs", "DENY Sub Topic:jobs/vault");
     ann.publish("jobs/vault", "secret");
     ann.publish("jobs/open", "behind it");
-    Device other = as("ann", Greeting.of(""));
+    MqttTestClient other = as("ann", ConnectBuilder.of(""));
     other.subscribe("$share/crew/jobs/#", 1);
 
     assertThat(take(other, 2)).containsExactlyInAnyOrder("secret", "behind it");
@@ -204,21 +212,21 @@ final class RightsTest extends WithServer {
   @Timeout(50) // sooner than its lease ends
   void whatWaitsForAMemberThatLosesItsGroupGoesToOthers() {
     allow("slow", "ALLOW Sub Group:shift", "ALLOW Sub Topic:work", "ALLOW Sub Topic:news");
-    Device ann = as("ann", Greeting.of(""));
-    Device slow = as("slow", Greeting.of("").with(0x21, (short) 1));
+    MqttTestClient ann = as("ann", ConnectBuilder.of(""));
+    MqttTestClient slow = as("slow", ConnectBuilder.of("").with(0x21, (short) 1));
     slow.subscribe("$share/shift/work/#", 1);
     slow.subscribe("news", 1);
     ann.publish("work/1", "first");
     assertThat(slow.take().text()).isEqualTo("first");
     slow.ping();
     ann.publish("news", "takes its only place");
-    Frame unfinished = slow.next();
+    ServerPacket unfinished = slow.next();
     ann.publish("work/2", "second");
     slow.ping();
 
     allow("slow", "ALLOW Sub Topic:work", "ALLOW Sub Topic:news");
-    slow.say(Frame.PUBACK, unfinished.id());
-    Device other = as("ann", Greeting.of(""));
+    slow.sendAck(ServerPacket.PUBACK, unfinished.id());
+    MqttTestClient other = as("ann", ConnectBuilder.of(""));
     other.subscribe("$share/shift/work/#", 1);
 
     assertThat(other.take().text()).isEqualTo("second");

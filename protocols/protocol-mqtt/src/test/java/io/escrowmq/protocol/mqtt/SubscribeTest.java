@@ -3,10 +3,10 @@ package io.escrowmq.protocol.mqtt;
 import static io.escrowmq.protocol.mqtt.MqttFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.dev.mqtt.Device;
-import io.escrowmq.dev.mqtt.Frame;
-import io.escrowmq.dev.mqtt.Greeting;
-import io.escrowmq.dev.mqtt.Wire;
+import io.escrowmq.dev.mqtt.ConnectBuilder;
+import io.escrowmq.dev.mqtt.MqttTestClient;
+import io.escrowmq.dev.mqtt.PacketBytes;
+import io.escrowmq.dev.mqtt.ServerPacket;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.devices.DeviceDesk;
 import java.util.HashMap;
@@ -35,16 +35,18 @@ final class SubscribeTest extends WithServer {
             "$own/#", List.of("$own/b"),
             "#", paths.stream().filter(it -> !it.startsWith("$")).toList());
     try (MqttFixture own = MqttFixture.plain()) {
-      Map<String, Device> early = new HashMap<>();
+      Map<String, MqttTestClient> early = new HashMap<>();
       wanted.keySet().forEach(filter -> early.put(filter, own.subscriber(filter, 1)));
-      Device publisher = own.device();
+      MqttTestClient publisher = own.device();
       paths.forEach(path -> publisher.retain(path, path));
 
       long deliveries = 0;
       for (var filter : wanted.entrySet()) {
-        for (Device device :
+        for (MqttTestClient mqttTestClient :
             List.of(early.get(filter.getKey()), own.subscriber(filter.getKey(), 1))) {
-          assertThat(Stream.generate(() -> device.take().path()).limit(filter.getValue().size()))
+          assertThat(
+                  Stream.generate(() -> mqttTestClient.take().path())
+                      .limit(filter.getValue().size()))
               .as(filter.getKey())
               .containsExactlyInAnyOrderElementsOf(filter.getValue());
           deliveries += filter.getValue().size();
@@ -64,11 +66,11 @@ final class SubscribeTest extends WithServer {
 
   @Test
   void eachFilterHasItsOwnAnswer() {
-    Frame answer =
+    ServerPacket answer =
         server
             .device()
             .send(
-                Wire.packet(
+                PacketBytes.packet(
                     0x82,
                     (short) 41,
                     0,
@@ -88,111 +90,115 @@ final class SubscribeTest extends WithServer {
                     0,
                     "$share/g/#",
                     0))
-            .expect(Frame.SUBACK);
+            .expect(ServerPacket.SUBACK);
 
     assertThat(answer.id()).isEqualTo(41);
     assertThat(answer.codes()).containsExactly(2, 0x8F, 1, 0x8F, 0x8F, 0x8F, 0x8F, 0x8F);
-    assertThat(server.connect(new Greeting(4, "each")).subscribe("a+", 0).codes())
+    assertThat(server.connect(new ConnectBuilder(4, "each")).subscribe("a+", 0).codes())
         .containsExactly(0x80);
   }
 
   @Test
   void aSessionHasAHundredFilters() {
-    Device device = server.device();
-    IntStream.range(0, 100).forEach(i -> device.subscribe("hundred/" + i, 0));
+    MqttTestClient mqttTestClient = server.device();
+    IntStream.range(0, 100).forEach(i -> mqttTestClient.subscribe("hundred/" + i, 0));
 
-    assertThat(device.subscribe("hundred/more", 0).code()).isEqualTo(0x97);
-    assertThat(device.subscribe("hundred/7", 1).code()).isEqualTo(1);
+    assertThat(mqttTestClient.subscribe("hundred/more", 0).code()).isEqualTo(0x97);
+    assertThat(mqttTestClient.subscribe("hundred/7", 1).code()).isEqualTo(1);
   }
 
   @Test
   void overlappingFiltersBringOneMessageWithAllTheirIds() {
-    Device device = server.device();
-    device.subscribe("overlap/#", 0, SUBSCRIPTION_ID, 0x80, 1);
-    device.subscribe("overlap/+", 1, SUBSCRIPTION_ID, 2);
-    device.subscribe("overlap/a", 0);
+    MqttTestClient mqttTestClient = server.device();
+    mqttTestClient.subscribe("overlap/#", 0, SUBSCRIPTION_ID, 0x80, 1);
+    mqttTestClient.subscribe("overlap/+", 1, SUBSCRIPTION_ID, 2);
+    mqttTestClient.subscribe("overlap/a", 0);
 
-    server.device().publishOnce("overlap/a", "first");
+    server.device().publishQos2("overlap/a", "first");
     server.device().publish("overlap/a/b", "second");
 
-    Frame first = device.take();
+    ServerPacket first = mqttTestClient.take();
     assertThat(first.qos()).isEqualTo(1);
     assertThat(first.property(SUBSCRIPTION_ID)).containsExactlyInAnyOrder(128L, 2L);
-    assertThat(device.take().text()).isEqualTo("second");
+    assertThat(mqttTestClient.take().text()).isEqualTo("second");
   }
 
   @Test
   void aFilterBringsNothingOlderThanItselfAlsoToASessionThatIsBehind() {
-    Device device = server.connect(Greeting.of("older").with(RECEIVE_MAXIMUM, (short) 1));
-    Device publisher = server.device();
+    MqttTestClient mqttTestClient =
+        server.connect(ConnectBuilder.of("older").with(RECEIVE_MAXIMUM, (short) 1));
+    MqttTestClient publisher = server.device();
     publisher.publish("older/a", "before all");
-    device.subscribe("older/a", 1);
+    mqttTestClient.subscribe("older/a", 1);
     List.of("1", "2").forEach(text -> publisher.publish("older/a", text));
     publisher.publish("older/b", "before its filter");
 
-    device.subscribe("older/b", 1);
-    device.subscribe("older/a", 1, SUBSCRIPTION_ID, 9);
+    mqttTestClient.subscribe("older/b", 1);
+    mqttTestClient.subscribe("older/a", 1, SUBSCRIPTION_ID, 9);
     publisher.publish("older/b", "3");
 
-    assertThat(take(device, 1)).containsExactly("1");
-    assertThat(device.take().property(SUBSCRIPTION_ID)).containsExactly(9L);
-    assertThat(take(device, 1)).containsExactly("3");
+    assertThat(take(mqttTestClient, 1)).containsExactly("1");
+    assertThat(mqttTestClient.take().property(SUBSCRIPTION_ID)).containsExactly(9L);
+    assertThat(take(mqttTestClient, 1)).containsExactly("3");
   }
 
   @Test
   void noLocalLeavesOutOwnMessages() {
-    Device device = server.subscriber("local", 0x05);
+    MqttTestClient mqttTestClient = server.subscriber("local", 0x05);
 
-    device.publish("local", "own");
+    mqttTestClient.publish("local", "own");
     server.device().publish("local", "other");
 
-    assertThat(device.take().text()).isEqualTo("other");
+    assertThat(mqttTestClient.take().text()).isEqualTo("other");
   }
 
   @Test
   void anEndedFilterFinishesWhatIsUnderWayAndBringsNoMore() {
-    Device device = server.subscriber("ended/a", 2);
-    device.subscribe("ended/b", 1);
-    Device publisher = server.device();
-    publisher.publishOnce("ended/a", "under way");
-    int id = device.next().id();
+    MqttTestClient mqttTestClient = server.subscriber("ended/a", 2);
+    mqttTestClient.subscribe("ended/b", 1);
+    MqttTestClient publisher = server.device();
+    publisher.publishQos2("ended/a", "under way");
+    int id = mqttTestClient.next().id();
 
-    Frame answer =
-        device.send(Wire.packet(0xA2, (short) 8, 0, "ended/#", "ended/a")).expect(Frame.UNSUBACK);
+    ServerPacket answer =
+        mqttTestClient
+            .send(PacketBytes.packet(0xA2, (short) 8, 0, "ended/#", "ended/a"))
+            .expect(ServerPacket.UNSUBACK);
     publisher.publish("ended/a", "too late");
     publisher.publish("ended/b", "still");
 
     assertThat(answer.id()).isEqualTo(8);
     assertThat(answer.codes()).containsExactly(0x11, 0);
-    assertThat(device.say(Frame.PUBREC, id).expect(Frame.PUBREL).id()).isEqualTo(id);
-    assertThat(device.take().text()).isEqualTo("still");
+    assertThat(mqttTestClient.sendAck(ServerPacket.PUBREC, id).expect(ServerPacket.PUBREL).id())
+        .isEqualTo(id);
+    assertThat(mqttTestClient.take().text()).isEqualTo("still");
   }
 
   @Test
   void queuesThatComeLaterAreReadFromTheirBeginning() {
     server.device().publish("grown", "old");
-    Device device = server.subscriber("grown/#", 1);
+    MqttTestClient mqttTestClient = server.subscriber("grown/#", 1);
 
-    server.broker.topics().createOrUpdate(TopicConfig.of("grown", 4));
-    Device publisher = server.device();
+    server.messageBroker.topics().createOrUpdate(TopicConfig.of("grown", 4));
+    MqttTestClient publisher = server.device();
     List<String> texts = IntStream.range(0, 8).mapToObj(Integer::toString).toList();
     texts.forEach(text -> publisher.publish("grown/" + text, text));
 
-    assertThat(take(device, 8)).containsExactlyInAnyOrderElementsOf(texts);
+    assertThat(take(mqttTestClient, 8)).containsExactlyInAnyOrderElementsOf(texts);
   }
 
   @Test
   void aTopicThatMayNotBeReadIsWaitedFor() {
     server
-        .broker
+        .messageBroker
         .topics()
         .createOrUpdate(new TopicConfig("shut", 1, 1, TopicConfig.WRITE, 0, false, Map.of()));
-    Device device = server.subscriber("shut", 1);
+    MqttTestClient mqttTestClient = server.subscriber("shut", 1);
     server.device().publish("shut", "kept");
-    assertThat(device.send(0xC0, 0).next().type()).isEqualTo(Frame.PINGRESP);
+    assertThat(mqttTestClient.send(0xC0, 0).next().type()).isEqualTo(ServerPacket.PINGRESP);
 
-    server.broker.topics().createOrUpdate(TopicConfig.of("shut", 1));
+    server.messageBroker.topics().createOrUpdate(TopicConfig.of("shut", 1));
 
-    assertThat(device.take().text()).isEqualTo("kept");
+    assertThat(mqttTestClient.take().text()).isEqualTo("kept");
   }
 }

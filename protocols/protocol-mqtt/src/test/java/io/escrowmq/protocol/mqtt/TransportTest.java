@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.escrowmq.dev.mqtt.Device;
-import io.escrowmq.dev.mqtt.Frame;
-import io.escrowmq.dev.mqtt.Greeting;
-import io.escrowmq.dev.mqtt.Wire;
+import io.escrowmq.dev.mqtt.ConnectBuilder;
+import io.escrowmq.dev.mqtt.MqttTestClient;
+import io.escrowmq.dev.mqtt.PacketBytes;
+import io.escrowmq.dev.mqtt.ServerPacket;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.UncheckedIOException;
@@ -80,8 +80,11 @@ final class TransportTest extends WithServer {
     Page page = server.closing(new Page());
     WebSocket socket = page.open(it -> it.subprotocols("other", "mqtt"));
     byte[] all =
-        Wire.bytes(
-            new Greeting(4, "framed").bytes(), Wire.packet(0x32, "framed", (short) 7), 0xC0, 0);
+        PacketBytes.bytes(
+            new ConnectBuilder(4, "framed").bytes(),
+            PacketBytes.packet(0x32, "framed", (short) 7),
+            0xC0,
+            0);
 
     for (int at = 0; at < all.length; at += 5) {
       socket
@@ -137,9 +140,10 @@ final class TransportTest extends WithServer {
     trusting.init(null, new TrustManager[] {bundle.toTrustManager()}, null);
     try (MqttFixture own = MqttFixture.with(options)) {
       int port = own.address().getPort();
-      Device subscriber =
-          own.closing(new Device(trusting.getSocketFactory().createSocket("127.0.0.1", port), 5));
-      subscriber.send(Greeting.of("").bytes()).welcome();
+      MqttTestClient subscriber =
+          own.closing(
+              new MqttTestClient(trusting.getSocketFactory().createSocket("127.0.0.1", port), 5));
+      subscriber.send(ConnectBuilder.of("").bytes()).expectAccepted();
       subscriber.subscribe("secret", 1);
       MqttConnectOptions secure = new MqttConnectOptions();
       secure.setSocketFactory(trusting.getSocketFactory());
@@ -151,7 +155,7 @@ final class TransportTest extends WithServer {
       }
 
       assertThat(subscriber.take().text()).isEqualTo("over wss");
-      assertThatThrownBy(() -> own.connect(Greeting.of("plain")))
+      assertThatThrownBy(() -> own.connect(ConnectBuilder.of("plain")))
           .isInstanceOf(UncheckedIOException.class);
       assertThat(new MqttProtocolProvider().isProtected(options)).isTrue();
       assertThat(new MqttProtocolProvider().isProtected(Map.of())).isFalse();
@@ -161,7 +165,7 @@ final class TransportTest extends WithServer {
   @Test
   void unfinishedPacketsHaveALimitTogether() throws Exception {
     try (MqttFixture own = MqttFixture.with(Map.of("max-unfinished-size", "64KB"))) {
-      Device first = own.device();
+      MqttTestClient first = own.device();
       byte[] packet = first.message(2, 1, "long", "x".repeat(50_000));
       first.send(Arrays.copyOf(packet, 30_000));
       await().until(() -> own.figure("unfinished-bytes") == 30_000);
@@ -169,7 +173,7 @@ final class TransportTest extends WithServer {
       assertEnds(own.device().send(Arrays.copyOf(packet, 30_000)), 0x89);
 
       assertThat(first.send(Arrays.copyOfRange(packet, 30_000, packet.length)).next().type())
-          .isEqualTo(Frame.PUBACK);
+          .isEqualTo(ServerPacket.PUBACK);
       await().until(() -> own.figure("unfinished-bytes") == 0);
     }
   }

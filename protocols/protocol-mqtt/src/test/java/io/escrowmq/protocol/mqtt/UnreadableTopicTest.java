@@ -2,9 +2,9 @@ package io.escrowmq.protocol.mqtt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.dev.mqtt.Device;
-import io.escrowmq.dev.mqtt.Frame;
-import io.escrowmq.dev.mqtt.Greeting;
+import io.escrowmq.dev.mqtt.ConnectBuilder;
+import io.escrowmq.dev.mqtt.MqttTestClient;
+import io.escrowmq.dev.mqtt.ServerPacket;
 import io.escrowmq.spi.protocol.TopicConfig;
 import java.util.List;
 import java.util.Map;
@@ -17,18 +17,18 @@ final class UnreadableTopicTest extends WithServer {
 
   private void shut(String topic) {
     server
-        .broker
+        .messageBroker
         .topics()
         .createOrUpdate(new TopicConfig(topic, 1, 1, TopicConfig.WRITE, 0, false, Map.of()));
   }
 
   private void open(String topic) {
-    server.broker.topics().createOrUpdate(TopicConfig.of(topic, 1));
+    server.messageBroker.topics().createOrUpdate(TopicConfig.of(topic, 1));
   }
 
   @Test
   void itsRetainedMessagesGreetNobody() {
-    Device publisher = server.device();
+    MqttTestClient publisher = server.device();
     publisher.retain("shut/state", "hidden");
     publisher.retain("unshut/state", "shown");
     shut("shut");
@@ -43,9 +43,10 @@ final class UnreadableTopicTest extends WithServer {
   void anUnfinishedMessageWaitsAndKeepsItsPlace(boolean retained) {
     String topic = "held" + retained;
     String other = "free" + retained;
-    Greeting greeting = Greeting.of(topic).durable().with(RECEIVE_MAXIMUM, (short) 1);
-    Device publisher = server.device();
-    Device first = server.connect(greeting);
+    ConnectBuilder connectBuilder =
+        ConnectBuilder.of(topic).durable().with(RECEIVE_MAXIMUM, (short) 1);
+    MqttTestClient publisher = server.device();
+    MqttTestClient first = server.connect(connectBuilder);
     first.subscribe(other, 1);
     if (retained) {
       publisher.retain(topic, "unfinished");
@@ -55,16 +56,16 @@ final class UnreadableTopicTest extends WithServer {
       publisher.publish(topic, "unfinished");
     }
     int id = first.next().id();
-    first.hangUp();
+    first.closeWithoutDisconnect();
     shut(topic);
     publisher.publish(topic, "behind it");
     publisher.publish(other, "of another topic");
 
-    Device second = server.connect(greeting);
+    MqttTestClient second = server.connect(connectBuilder);
 
     assertThat(second.take().text()).isEqualTo("of another topic");
     open(topic);
-    Frame again = second.take();
+    ServerPacket again = second.take();
     assertThat(List.of(again.text(), again.id(), again.dup()))
         .containsExactly("unfinished", id, true);
     assertThat(second.take().text()).isEqualTo("behind it");
@@ -72,10 +73,10 @@ final class UnreadableTopicTest extends WithServer {
 
   @Test
   void aMemberOfAGroupWaits() {
-    Device publisher = server.device();
+    MqttTestClient publisher = server.device();
     publisher.publish("paused", "waited");
     shut("paused");
-    Device member = server.subscriber("$share/g/paused/#", 1);
+    MqttTestClient member = server.subscriber("$share/g/paused/#", 1);
     member.subscribe("running", 1);
     publisher.publish("running", "of another topic");
 

@@ -3,10 +3,10 @@ package io.escrowmq.protocol.mqtt;
 import static io.escrowmq.protocol.mqtt.MqttFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.dev.mqtt.Device;
-import io.escrowmq.dev.mqtt.Frame;
-import io.escrowmq.dev.mqtt.Greeting;
-import io.escrowmq.dev.mqtt.Wire;
+import io.escrowmq.dev.mqtt.ConnectBuilder;
+import io.escrowmq.dev.mqtt.MqttTestClient;
+import io.escrowmq.dev.mqtt.PacketBytes;
+import io.escrowmq.dev.mqtt.ServerPacket;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
 import io.escrowmq.spi.protocol.security.Users;
@@ -23,13 +23,13 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class WillTest extends WithServer {
 
-  private static Greeting withWill(String name, Object... properties) {
-    return Greeting.of(name).will(name, "will", false, properties);
+  private static ConnectBuilder withWill(String name, Object... properties) {
+    return ConnectBuilder.of(name).will(name, "will", false, properties);
   }
 
   /** What a subscriber gets up to a message of the client's next connection. */
   private static List<String> untilItIsBack(
-      MqttFixture fixture, Device watcher, Greeting back, String path) {
+      MqttFixture fixture, MqttTestClient watcher, ConnectBuilder back, String path) {
     fixture.connect(back.will("unwatched", "x", false)).publish(path, "back");
     return Stream.generate(() -> watcher.take().text())
         .takeWhile(text -> !text.equals("back"))
@@ -38,15 +38,15 @@ final class WillTest extends WithServer {
 
   @Test
   void itIsSentWithAllItHas() {
-    Device watcher = server.subscriber("whole", 0x0A);
+    MqttTestClient watcher = server.subscriber("whole", 0x0A);
 
     server
         .connect(
-            Greeting.of("whole")
+            ConnectBuilder.of("whole")
                 .will("whole", "gone", true, 3, "text/plain", USER, "b", "1", USER, "a", "2"))
-        .hangUp();
+        .closeWithoutDisconnect();
 
-    Frame will = watcher.take();
+    ServerPacket will = watcher.take();
     assertThat(List.of(will.text(), will.qos(), will.retain())).containsExactly("gone", 1, true);
     assertThat(will.property(USER)).containsExactly("b=1", "a=2");
     assertThat(will.property(3)).containsExactly("text/plain");
@@ -57,19 +57,21 @@ final class WillTest extends WithServer {
   @CsvSource({"0x00,0", "0x04,1", "0x80,1"})
   void onlyANormalDisconnectTakesItBack(int code, int wills) {
     String name = "ending" + code;
-    Device watcher = server.subscriber(name, 0x09);
+    MqttTestClient watcher = server.subscriber(name, 0x09);
 
     server.connect(withWill(name)).disconnect(code);
 
-    assertThat(untilItIsBack(server, watcher, Greeting.of(name), name)).hasSize(wills);
-    Device later = server.subscriber(name, 1);
-    assertThat(untilItIsBack(server, later, Greeting.of(name), name)).as("retained").isEmpty();
+    assertThat(untilItIsBack(server, watcher, ConnectBuilder.of(name), name)).hasSize(wills);
+    MqttTestClient later = server.subscriber(name, 1);
+    assertThat(untilItIsBack(server, later, ConnectBuilder.of(name), name))
+        .as("retained")
+        .isEmpty();
   }
 
   @Test
   void aViolationSendsIt() {
-    Device watcher = server.subscriber("violation", 1);
-    server.connect(withWill("violation")).send(Wire.packet(0));
+    MqttTestClient watcher = server.subscriber("violation", 1);
+    server.connect(withWill("violation")).send(PacketBytes.packet(0));
     assertThat(watcher.take().text()).isEqualTo("will");
   }
 
@@ -78,10 +80,10 @@ final class WillTest extends WithServer {
   void aTakeOverSendsItUnlessItIsDelayedAndTheSessionGoesOn(
       long delay, boolean resumes, int wills) {
     String name = "over" + delay + resumes;
-    Device watcher = server.subscriber(name, 1);
+    MqttTestClient watcher = server.subscriber(name, 1);
     server.connect(withWill(name, WILL_DELAY, delay).durable());
 
-    Greeting back = resumes ? Greeting.of(name).durable() : Greeting.of(name);
+    ConnectBuilder back = resumes ? ConnectBuilder.of(name).durable() : ConnectBuilder.of(name);
 
     assertThat(untilItIsBack(server, watcher, back, name)).hasSize(wills);
   }
@@ -89,17 +91,18 @@ final class WillTest extends WithServer {
   @Test
   void itWaitsForItsDelayOrTheEndOfItsSession() throws Exception {
     try (MqttFixture own = MqttFixture.plain()) {
-      Device watcher = own.subscriber("w/#", 1);
-      own.connect(Greeting.of("a").durable().will("w/a", "delay", false, WILL_DELAY, 1500L))
-          .hangUp();
+      MqttTestClient watcher = own.subscriber("w/#", 1);
+      own.connect(ConnectBuilder.of("a").durable().will("w/a", "delay", false, WILL_DELAY, 1500L))
+          .closeWithoutDisconnect();
       own.connect(
-              Greeting.of("b")
+              ConnectBuilder.of("b")
                   .with(SESSION_EXPIRY, 500L)
                   .will("w/b", "session", false, WILL_DELAY, 9000L))
-          .hangUp();
-      own.connect(Greeting.of("c").durable().will("w/c", "came back", false, WILL_DELAY, 500L))
-          .hangUp();
-      assertThat(untilItIsBack(own, watcher, Greeting.of("c").durable(), "w/c")).isEmpty();
+          .closeWithoutDisconnect();
+      own.connect(
+              ConnectBuilder.of("c").durable().will("w/c", "came back", false, WILL_DELAY, 500L))
+          .closeWithoutDisconnect();
+      assertThat(untilItIsBack(own, watcher, ConnectBuilder.of("c").durable(), "w/c")).isEmpty();
 
       own.later(Duration.ofSeconds(1000));
       assertThat(watcher.take().text()).isEqualTo("session");
@@ -115,15 +118,15 @@ final class WillTest extends WithServer {
   @ValueSource(booleans = {false, true})
   void afterTheServersEndItIsSentForThoseThatStayAway(boolean crash) throws Exception {
     try (MqttFixture own = MqttFixture.plain()) {
-      own.connect(Greeting.of("stays").will("w/stays", "stayed away", false));
-      own.connect(Greeting.of("returns").will("w/returns", "returned", false));
+      own.connect(ConnectBuilder.of("stays").will("w/stays", "stayed away", false));
+      own.connect(ConnectBuilder.of("returns").will("w/returns", "returned", false));
       if (crash) {
         own.crash();
       } else {
         own.restart();
       }
-      Device watcher = own.subscriber("w/#", 1);
-      own.connect(Greeting.of("returns"));
+      MqttTestClient watcher = own.subscriber("w/#", 1);
+      own.connect(ConnectBuilder.of("returns"));
 
       own.later(Duration.ofSeconds(31));
 
@@ -141,20 +144,20 @@ final class WillTest extends WithServer {
   @ValueSource(booleans = {false, true})
   void itEndsWithTheLoginThatLeftIt(boolean crash) throws Exception {
     try (MqttFixture own = MqttFixture.withUsers()) {
-      Users users = own.broker.authority().users();
+      Users users = own.messageBroker.authority().users();
       for (String name : List.of("kept", "rotated", "deleted", "replaced")) {
         users.create(user(name, "the first secret"));
         own.connect(
-                Greeting.of(name)
+                ConnectBuilder.of(name)
                     .durable()
                     .as(name, "the first secret")
                     .will("w/" + name, name, false, WILL_DELAY, 500L))
-            .hangUp();
+            .closeWithoutDisconnect();
       }
       if (crash) {
         own.crash();
       }
-      Device watcher = own.connect(Greeting.of("").as("ann", "secret-of-ann"));
+      MqttTestClient watcher = own.connect(ConnectBuilder.of("").as("ann", "secret-of-ann"));
       watcher.subscribe("w/#", 1);
 
       users.change(user("rotated", "another secret"));

@@ -2,8 +2,8 @@ package io.escrowmq.protocol.mqtt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.dev.mqtt.Device;
-import io.escrowmq.dev.mqtt.Frame;
+import io.escrowmq.dev.mqtt.MqttTestClient;
+import io.escrowmq.dev.mqtt.ServerPacket;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -39,13 +39,13 @@ abstract class WithServer {
   }
 
   /** The texts of the next messages. */
-  static List<String> take(Device device, int count) {
-    return Stream.generate(() -> device.take().text()).limit(count).toList();
+  static List<String> take(MqttTestClient mqttTestClient, int count) {
+    return Stream.generate(() -> mqttTestClient.take().text()).limit(count).toList();
   }
 
   /** The next thing is a DISCONNECT with this code, and the last. */
-  static void assertEnds(Device device, int code) {
-    assertThat(device.expect(Frame.DISCONNECT).code()).isEqualTo(code);
-    assertThat(device.read()).isEmpty();
+  static void assertEnds(MqttTestClient mqttTestClient, int code) {
+    assertThat(mqttTestClient.expect(ServerPacket.DISCONNECT).code()).isEqualTo(code);
+    assertThat(mqttTestClient.read()).isEmpty();
   }
 }

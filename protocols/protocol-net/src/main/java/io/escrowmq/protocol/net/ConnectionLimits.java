@@ -15,9 +15,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 @ChannelHandler.Sharable
 public final class ConnectionLimits extends ChannelInboundHandlerAdapter {
-  private final int most;
-  private final int mostPerAddress;
-  private final PeerFaults faults;
+  private final int maxTotal;
+  private final int maxPerAddress;
+  private final PeerFaultLog faults;
   private final Runnable refused;
   private final String prefix;
   private final AtomicInteger total = new AtomicInteger();
@@ -25,23 +25,22 @@ public final class ConnectionLimits extends ChannelInboundHandlerAdapter {
 
   /**
    * Creates the handler that all connections of a listener share.
-   * @param most the maximum number of connections
-   * @param mostPerAddress the maximum number of connections from one address
+   *
+   * @param maxTotal the maximum number of connections
+   * @param maxPerAddress the maximum number of connections from one address
    * @param refused called for each rejected connection
    * @param prefix the prefix of the protocol's settings, for example {@code escrowmq.remoting}
    */
   public ConnectionLimits(
-      int most, int mostPerAddress, PeerFaults faults, Runnable refused, String prefix) {
-    this.most = most;
-    this.mostPerAddress = mostPerAddress;
+      int maxTotal, int maxPerAddress, PeerFaultLog faults, Runnable refused, String prefix) {
+    this.maxTotal = maxTotal;
+    this.maxPerAddress = maxPerAddress;
     this.faults = faults;
     this.refused = refused;
     this.prefix = prefix;
   }
 
-  /**
-   * Returns the number of open connections.
-   */
+  /** Returns the number of open connections. */
   public int connections() {
     return total.get();
   }
@@ -52,11 +51,11 @@ public final class ConnectionLimits extends ChannelInboundHandlerAdapter {
     InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
     int now = total.incrementAndGet();
     int here = perAddress.merge(address, 1, Integer::sum);
-    var _ = channel.closeFuture().addListener(closed -> left(address));
-    if (now > most || here > mostPerAddress) {
+    var _ = channel.closeFuture().addListener(closed -> onClosed(address));
+    if (now > maxTotal || here > maxPerAddress) {
       refused.run();
       faults.report(
-          PeerFaults.Kind.LIMIT,
+          PeerFaultLog.Kind.LIMIT,
           channel.remoteAddress(),
           ("%s connections are open, %s of them from this address; raise"
                   + " %s.max-connections or max-connections-per-address if these are wanted")
@@ -67,7 +66,7 @@ public final class ConnectionLimits extends ChannelInboundHandlerAdapter {
     context.fireChannelActive();
   }
 
-  private void left(InetAddress address) {
+  private void onClosed(InetAddress address) {
     total.decrementAndGet();
     perAddress.computeIfPresent(address, (key, count) -> count == 1 ? null : count - 1);
   }

@@ -15,14 +15,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The threads of a listener: event loops for its connections, and a virtual thread for each blocking task. Thread-safe.
+ * The threads of a listener: event loops for its connections, and a virtual thread for each
+ * blocking task. Thread-safe.
  */
 public final class ListenerThreads implements AutoCloseable {
 
-  /**
-   * How long a closing connection stays open for a peer that has not read all responses.
-   */
-  public static final Duration LAST_BYTES = Duration.ofSeconds(2);
+  /** How long a closing connection stays open for a peer that has not read all responses. */
+  public static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final EventLoopGroup loops;
   private final ExecutorService blocking;
@@ -43,67 +42,53 @@ public final class ListenerThreads implements AutoCloseable {
             Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
   }
 
-  /**
-   * Creates a server socket channel that matches these event loops.
-   */
+  /** Creates a server socket channel that matches these event loops. */
   static ServerChannel newListener() {
     return Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
   }
 
-  /**
-   * Returns the event loops for connections.
-   */
+  /** Returns the event loops for connections. */
   public EventLoopGroup loops() {
     return loops;
   }
 
-  /**
-   * Returns the executor for tasks that may block.
-   */
+  /** Returns the executor for tasks that may block. */
   public ExecutorService blocking() {
     return blocking;
   }
 
-  /**
-   * Creates a rate-limited log of peer faults.
-   */
-  PeerFaults faults(Consumer<String> log) {
-    return new PeerFaults(log, this::atPeriodEnd);
+  /** Creates a rate-limited log of peer faults. */
+  PeerFaultLog faults(Consumer<String> log) {
+    return new PeerFaultLog(log, this::atPeriodEnd);
   }
 
   private void atPeriodEnd(Runnable summary) {
     if (!loops.isShuttingDown()) {
-      var _ = loops.schedule(summary, PeerFaults.PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = loops.schedule(summary, PeerFaultLog.PERIOD.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 
-  /**
-   * Runs a task periodically on an event loop. The task must not block.
-   */
+  /** Runs a task periodically on an event loop. The task must not block. */
   public void every(Duration time, Runnable task) {
     long ms = time.toMillis();
     var _ = loops.scheduleWithFixedDelay(task, ms, ms, TimeUnit.MILLISECONDS);
   }
 
-  /**
-   * Runs a task periodically on a virtual thread. The task may block.
-   */
+  /** Runs a task periodically on a virtual thread. The task may block. */
   public void everyBlocking(Duration time, Runnable task) {
     every(time, () -> blocking.execute(task));
   }
 
-  /**
-   * Stops the threads. Call after the connections are closed.
-   */
+  /** Stops the threads. Call after the connections are closed. */
   @Override
   public void close() {
     loops
-        .shutdownGracefully(0, LAST_BYTES.toMillis(), TimeUnit.MILLISECONDS)
+        .shutdownGracefully(0, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .awaitUninterruptibly();
     // Stopped last, because closing a connection submits a task that notifies the broker.
     blocking.shutdown();
     try {
-      if (!blocking.awaitTermination(LAST_BYTES.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!blocking.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
         blocking.shutdownNow();
       }
     } catch (InterruptedException e) {

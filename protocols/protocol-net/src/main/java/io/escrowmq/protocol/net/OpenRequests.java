@@ -15,21 +15,18 @@ public final class OpenRequests {
   private final Condition none = lock.newCondition();
   private volatile boolean closed;
 
-  /**
-   * Creates a counter with no open requests.
-   */
+  /** Creates a counter with no open requests. */
   public OpenRequests() {}
 
   /**
-   * Counts a new request. Check {@link #isClosed} only after this call, so that {@link #awaitNone} cannot miss the request.
+   * Counts a new request. Check {@link #isClosed} only after this call, so that {@link #awaitNone}
+   * cannot miss the request.
    */
   public void began() {
     count.incrementAndGet();
   }
 
-  /**
-   * Records that a request was answered, or that its client has disconnected.
-   */
+  /** Records that a request was answered, or that its client has disconnected. */
   public void ended() {
     if (count.decrementAndGet() == 0 && closed) {
       lock.lock();
@@ -41,32 +38,24 @@ public final class OpenRequests {
     }
   }
 
-  /**
-   * Returns the number of open requests.
-   */
+  /** Returns the number of open requests. */
   public long count() {
     return count.get();
   }
 
-  /**
-   * Returns whether new requests are to be rejected.
-   */
+  /** Returns whether new requests are to be rejected. */
   public boolean isClosed() {
     return closed;
   }
 
-  /**
-   * Stops admitting new requests.
-   */
+  /** Stops admitting new requests. */
   public void close() {
     closed = true;
   }
 
-  /**
-   * Waits until all open requests are answered. Returns false on timeout.
-   */
-  public boolean awaitNone(Duration atMost) throws InterruptedException {
-    long leftNanos = atMost.toNanos();
+  /** Waits until all open requests are answered. Returns false on timeout. */
+  public boolean awaitNone(Duration timeout) throws InterruptedException {
+    long leftNanos = timeout.toNanos();
     lock.lock();
     try {
       while (count.get() > 0) {

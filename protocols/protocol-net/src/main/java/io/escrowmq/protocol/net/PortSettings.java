@@ -12,7 +12,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The listener settings of a protocol whose clients may be browsers, and which inherits its certificate as described in {@link LaterListeners}.
+ * The listener settings of a protocol whose clients may be browsers, and which inherits its
+ * certificate as described in {@link SecondaryListenerRules}.
+ *
  * @param certificate present if connections can be encrypted
  * @param plain whether unencrypted connections are allowed
  * @param allowedHosts the host names by which browsers may address the server
@@ -34,7 +36,9 @@ public record PortSettings(
       StorageOption.choice(
               "tls",
               TlsMode.class,
-              "`off`: no TLS. `permissive`: with and without TLS on the same port." + " `enforced`: connections without TLS are refused. Unless TLS is enforced," + " the port is reachable only from this machine, see `allow-insecure-bind`.")
+              "`off`: no TLS. `permissive`: with and without TLS on the same port."
+                  + " `enforced`: connections without TLS are refused. Unless TLS is enforced,"
+                  + " the port is reachable only from this machine, see `allow-insecure-bind`.")
           .ifUnset("`enforced` with a certificate, else `off`");
 
   private static final StorageOption CERTIFICATE =
@@ -43,6 +47,7 @@ public record PortSettings(
 
   /**
    * Returns all options of such a protocol, in the order of the manual.
+   *
    * @param hosts the protocol's description of {@link #ALLOWED_HOSTS}
    * @param own the options that are specific to the protocol
    */
@@ -64,6 +69,7 @@ public record PortSettings(
 
   /**
    * Parses the settings.
+   *
    * @param protocol the id of the protocol
    */
   public static PortSettings parse(
@@ -83,9 +89,7 @@ public record PortSettings(
             .toList());
   }
 
-  /**
-   * TLS is enforced by default if a certificate is configured.
-   */
+  /** TLS is enforced by default if a certificate is configured. */
   private static TlsMode tls(ProtocolOptions options) {
     return options.tls(options.hasCertificate() ? TlsMode.ENFORCED : TlsMode.OFF);
   }
@@ -104,10 +108,12 @@ public record PortSettings(
 
   /**
    * Returns the rules for requests from web pages to this port.
-   * @param asksWho whether authentication is enabled
+   *
+   * @param authenticates whether authentication is enabled
    */
-  public PageRules pages(boolean asksWho) {
+  public PageRules pages(boolean authenticates) {
     return new PageRules(
-        KnownHosts.of(advertisedAddress, List.of(bindAddress), allowedHosts, Set::of), asksWho);
+        KnownHosts.of(advertisedAddress, List.of(bindAddress), allowedHosts, Set::of),
+        authenticates);
   }
 }

@@ -13,18 +13,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a protocol's options, with errors that name the setting.
+ *
  * @param prefix the prefix of the settings, for example {@code escrowmq.remoting}
  */
 public record ProtocolOptions(String prefix, Map<String, String> values) {
 
-  /**
-   * The number of I/O threads. Tests set this option; operators do not.
-   */
+  /** The number of I/O threads. Tests set this option; operators do not. */
   private static final String EVENT_LOOPS = "event-loops";
 
-  /**
-   * Rejects options that are not in the given list.
-   */
+  /** Rejects options that are not in the given list. */
   public void refuseUnknown(List<String> known) {
     for (String key : values.keySet()) {
       if (!known.contains(key)) {
@@ -36,106 +33,84 @@ public record ProtocolOptions(String prefix, Map<String, String> values) {
     }
   }
 
-  /**
-   * Rejects options that the protocol does not publish.
-   */
+  /** Rejects options that the protocol does not publish. */
   public void refuseUnpublished(List<StorageOption> published) {
     refuseUnknown(
         Stream.concat(published.stream().map(StorageOption::key), Stream.of(EVENT_LOOPS)).toList());
   }
 
-  /**
-   * Returns a string value.
-   */
-  public String text(String key, String absent) {
-    return values.getOrDefault(key, absent).strip();
+  /** Returns a string value. */
+  public String text(String key, String defaultValue) {
+    return values.getOrDefault(key, defaultValue).strip();
   }
 
-  /**
-   * Returns a boolean value.
-   */
-  public boolean flag(String key, boolean absent) {
-    return switch (text(key, Boolean.toString(absent))) {
+  /** Returns a boolean value. */
+  public boolean flag(String key, boolean defaultValue) {
+    return switch (text(key, Boolean.toString(defaultValue))) {
       case "true" -> true;
       case "false" -> false;
-      default -> throw bad(key, "true or false");
+      default -> throw invalidValue(key, "true or false");
     };
   }
 
-  /**
-   * Returns a boolean value, or the option's default.
-   */
+  /** Returns a boolean value, or the option's default. */
   public boolean flag(StorageOption option) {
     return flag(option.key(), Boolean.parseBoolean(option.standard()));
   }
 
-  /**
-   * Returns an integer within bounds, or the option's default.
-   */
-  public int number(StorageOption option, int least, int most) {
-    return number(option.key(), Integer.parseInt(option.standard()), least, most);
+  /** Returns an integer within bounds, or the option's default. */
+  public int number(StorageOption option, int min, int max) {
+    return number(option.key(), Integer.parseInt(option.standard()), min, max);
   }
 
-  /**
-   * Returns an integer within bounds.
-   */
-  public int number(String key, int absent, int least, int most) {
-    String text = text(key, Integer.toString(absent));
+  /** Returns an integer within bounds. */
+  public int number(String key, int defaultValue, int min, int max) {
+    String text = text(key, Integer.toString(defaultValue));
     try {
       int value = Integer.parseInt(text);
-      if (value >= least && value <= most) {
+      if (value >= min && value <= max) {
         return value;
       }
     } catch (NumberFormatException e) {
-      throw bad(key, "a whole number", e);
+      throw invalidValue(key, "a whole number", e);
     }
-    throw bad(key, "a whole number from " + least + " to " + most);
+    throw invalidValue(key, "a whole number from " + min + " to " + max);
   }
 
-  /**
-   * Returns a size in bytes, or the option's default.
-   */
+  /** Returns a size in bytes, or the option's default. */
   public int size(StorageOption option) {
     return (int) size(option.key(), Integer.parseInt(option.standard()));
   }
 
-  /**
-   * Returns a size in bytes, from 4 KiB to 1 GiB.
-   */
-  public long size(String key, int absent) {
-    return size(key, absent, 1 << 30);
+  /** Returns a size in bytes, from 4 KiB to 1 GiB. */
+  public long size(String key, int defaultValue) {
+    return size(key, defaultValue, 1 << 30);
   }
 
-  /**
-   * Returns a size in bytes, from 4 KiB to the given maximum.
-   */
-  public long size(String key, long absent, long most) {
-    String text = text(key, Long.toString(absent)).toUpperCase(Locale.ROOT);
+  /** Returns a size in bytes, from 4 KiB to the given maximum. */
+  public long size(String key, long defaultValue, long max) {
+    String text = text(key, Long.toString(defaultValue)).toUpperCase(Locale.ROOT);
     int shift = text.endsWith("KB") ? 10 : text.endsWith("MB") ? 20 : 0;
     String digits = shift == 0 ? text : text.substring(0, text.length() - 2).strip();
     try {
       long value = Long.parseLong(digits) << shift;
-      if (value >= 4096 && value <= most) {
+      if (value >= 4096 && value <= max) {
         return value;
       }
     } catch (NumberFormatException e) {
-      throw bad(key, "a size such as 16MB", e);
+      throw invalidValue(key, "a size such as 16MB", e);
     }
-    throw bad(key, "a size from 4KB to " + (most >> 20) + "MB");
+    throw invalidValue(key, "a size from 4KB to " + (max >> 20) + "MB");
   }
 
-  /**
-   * Returns a positive duration, or the option's default.
-   */
+  /** Returns a positive duration, or the option's default. */
   public Duration duration(StorageOption option) {
     return duration(option.key(), Duration.ofMillis(Long.parseLong(option.standard())));
   }
 
-  /**
-   * Returns a positive duration; a number without a unit means milliseconds.
-   */
-  public Duration duration(String key, Duration absent) {
-    String text = text(key, absent.toString());
+  /** Returns a positive duration; a number without a unit means milliseconds. */
+  public Duration duration(String key, Duration defaultValue) {
+    String text = text(key, defaultValue.toString());
     try {
       Duration value =
           text.startsWith("P")
@@ -147,20 +122,18 @@ public record ProtocolOptions(String prefix, Map<String, String> values) {
         return value;
       }
     } catch (DateTimeParseException | NumberFormatException e) {
-      throw bad(key, "a time such as 120s, 2m or 500ms", e);
+      throw invalidValue(key, "a time such as 120s, 2m or 500ms", e);
     }
-    throw bad(key, "a time above zero");
+    throw invalidValue(key, "a time above zero");
   }
 
-  /**
-   * Returns the TLS mode.
-   */
-  public TlsMode tls(TlsMode absent) {
-    return switch (text("tls", absent.name().toLowerCase(Locale.ROOT))) {
+  /** Returns the TLS mode. */
+  public TlsMode tls(TlsMode defaultValue) {
+    return switch (text("tls", defaultValue.name().toLowerCase(Locale.ROOT))) {
       case "off" -> TlsMode.OFF;
       case "permissive" -> TlsMode.PERMISSIVE;
       case "enforced" -> TlsMode.ENFORCED;
-      default -> throw bad("tls", "off, permissive or enforced");
+      default -> throw invalidValue("tls", "off, permissive or enforced");
     };
   }
 
@@ -171,39 +144,36 @@ public record ProtocolOptions(String prefix, Map<String, String> values) {
 
   /**
    * Returns the server's certificate files, both of which must be set.
-   * @param what the feature to name in the error if a file is not set
+   *
+   * @param feature the feature to name in the error if a file is not set
    */
-  public TlsFiles certificate(String what) {
+  public TlsFiles certificate(String feature) {
     String certificate = text("tls-certificate", "");
     String key = text("tls-key", "");
     if (certificate.isEmpty() || key.isEmpty()) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          what + " is only partially configured",
+          feature + " is only partially configured",
           "Set both " + prefix + ".tls-certificate and " + prefix + ".tls-key to PEM files");
     }
     return new TlsFiles(certificate, key, duration(ListenerOptions.TLS_RELOAD_INTERVAL));
   }
 
-  /**
-   * Returns the number of I/O threads.
-   */
+  /** Returns the number of I/O threads. */
   public int eventLoops() {
     return number(EVENT_LOOPS, Math.min(8, Runtime.getRuntime().availableProcessors()), 1, 256);
   }
 
-  /**
-   * Returns the error for an invalid value.
-   */
-  public BrokerException bad(String key, String wanted) {
-    return bad(key, wanted, null);
+  /** Returns the error for an invalid value. */
+  public BrokerException invalidValue(String key, String expected) {
+    return invalidValue(key, expected, null);
   }
 
-  private BrokerException bad(String key, String wanted, @Nullable Throwable cause) {
+  private BrokerException invalidValue(String key, String expected, @Nullable Throwable cause) {
     return new BrokerException(
         ErrorCode.INVALID_PARAMETER,
         "the setting " + prefix + "." + key + " is '" + values.get(key) + "'",
-        "It must be " + wanted,
+        "It must be " + expected,
         cause);
   }
 }

@@ -36,7 +36,7 @@ public final class TcpListener implements AutoCloseable {
   private final ListenerConfig config;
   private final Logger log;
   private final ListenerThreads threads;
-  private final PeerFaults faults;
+  private final PeerFaultLog faults;
   private final ConnectionLimits limits;
   private final TrafficMetrics traffic = new TrafficMetrics();
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
@@ -85,7 +85,7 @@ public final class TcpListener implements AutoCloseable {
     return threads;
   }
 
-  public PeerFaults faults() {
+  public PeerFaultLog faults() {
     return faults;
   }
 
@@ -183,11 +183,14 @@ public final class TcpListener implements AutoCloseable {
    *
    * @param unsentBytes returns the unread bytes of one of the given connections
    */
-  public UnsentAnswers limitUnsentBytes(
-      Iterable<Channel> watched, ToLongFunction<Channel> unsentBytes, UnsentAnswers.Bound bound) {
+  public UnsentResponseLimiter limitUnsentBytes(
+      Iterable<Channel> watched,
+      ToLongFunction<Channel> unsentBytes,
+      UnsentResponseLimiter.Limit limit) {
     Runnable closed = () -> traffic.count(TrafficMetric.CONNECTIONS_UNREAD_CLOSED_TOTAL);
-    UnsentAnswers unsent = new UnsentAnswers(watched, unsentBytes, bound, closed, faults);
-    threads.every(UnsentAnswers.ROUND, unsent::look);
+    UnsentResponseLimiter unsent =
+        new UnsentResponseLimiter(watched, unsentBytes, limit, closed, faults);
+    threads.every(UnsentResponseLimiter.CHECK_INTERVAL, unsent::check);
     return unsent;
   }
 
@@ -245,7 +248,7 @@ public final class TcpListener implements AutoCloseable {
   public synchronized void close() {
     if (!threads.loops().isShuttingDown()) {
       stopAccepting();
-      var _ = connections.close().awaitUninterruptibly(ListenerThreads.LAST_BYTES.toMillis());
+      var _ = connections.close().awaitUninterruptibly(ListenerThreads.CLOSE_TIMEOUT.toMillis());
       threads.close();
     }
   }

@@ -11,41 +11,45 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects TLS by the first byte of a connection: 0x16 begins a TLS handshake, and anything else is plaintext. Both can be served on the same port.
+ * Detects TLS by the first byte of a connection: 0x16 begins a TLS handshake, and anything else is
+ * plaintext. Both can be served on the same port.
  */
 public final class TlsDetector extends ByteToMessageDecoder {
 
   private static final int HANDSHAKE = 0x16;
-  private static final Duration USUAL_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration DEFAULT_HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
   private final @Nullable Supplier<SslContext> tls;
   private final boolean required;
-  private final PeerFaults faults;
+  private final PeerFaultLog faults;
   private final String prefix;
-  private final Duration patience;
+  private final Duration handshakeTimeout;
 
   /**
    * Creates the handler for one connection.
+   *
    * @param tls null to reject TLS
    * @param required whether plaintext is rejected
    * @param prefix the prefix of the protocol's settings, for example {@code escrowmq.remoting}
    */
   public TlsDetector(
-      @Nullable Supplier<SslContext> tls, boolean required, PeerFaults faults, String prefix) {
-    this(tls, required, faults, prefix, USUAL_PATIENCE);
+      @Nullable Supplier<SslContext> tls, boolean required, PeerFaultLog faults, String prefix) {
+    this(tls, required, faults, prefix, DEFAULT_HANDSHAKE_TIMEOUT);
   }
 
   /**
-   * Creates the handler with a custom timeout, for a protocol whose clients connect in bursts and so delay each other's handshakes.
-   * @param patience the handshake timeout
+   * Creates the handler with a custom timeout, for a protocol whose clients connect in bursts and
+   * so delay each other's handshakes.
+   *
+   * @param handshakeTimeout the handshake timeout
    */
   public TlsDetector(
       @Nullable Supplier<SslContext> tls,
       boolean required,
-      PeerFaults faults,
+      PeerFaultLog faults,
       String prefix,
-      Duration patience) {
-    this.patience = patience;
+      Duration handshakeTimeout) {
+    this.handshakeTimeout = handshakeTimeout;
     this.tls = tls;
     this.required = required;
     this.faults = faults;
@@ -57,7 +61,7 @@ public final class TlsDetector extends ByteToMessageDecoder {
     boolean handshake = in.getUnsignedByte(in.readerIndex()) == HANDSHAKE;
     if (handshake && tls != null) {
       SslHandler handler = tls.get().newHandler(context.alloc());
-      handler.setHandshakeTimeoutMillis(patience.toMillis());
+      handler.setHandshakeTimeoutMillis(handshakeTimeout.toMillis());
       context.pipeline().addAfter(context.name(), "tls", handler);
     } else if (handshake) {
       refuse(
@@ -74,8 +78,8 @@ public final class TlsDetector extends ByteToMessageDecoder {
     context.pipeline().remove(this);
   }
 
-  private void refuse(ChannelHandlerContext context, ByteBuf in, String why) {
-    faults.report(PeerFaults.Kind.TLS, context.channel().remoteAddress(), why);
+  private void refuse(ChannelHandlerContext context, ByteBuf in, String reason) {
+    faults.report(PeerFaultLog.Kind.TLS, context.channel().remoteAddress(), reason);
     in.skipBytes(in.readableBytes());
     var _ = context.close();
   }

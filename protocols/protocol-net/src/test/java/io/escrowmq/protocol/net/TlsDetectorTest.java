@@ -18,7 +18,7 @@ final class TlsDetectorTest {
     KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     keys.init(null, null);
     SslContext tls = SslContextBuilder.forServer(keys).build();
-    PeerFaults faults = new PeerFaults(_ -> {}, _ -> {});
+    PeerFaultLog faults = new PeerFaultLog(_ -> {}, _ -> {});
     EmbeddedChannel channel =
         new EmbeddedChannel(
             new TlsDetector(() -> tls, true, faults, "test", Duration.ofSeconds(30)));

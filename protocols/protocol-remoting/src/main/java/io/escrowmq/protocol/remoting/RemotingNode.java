@@ -1,6 +1,6 @@
 package io.escrowmq.protocol.remoting;
 
-import io.escrowmq.protocol.net.PeerFaults;
+import io.escrowmq.protocol.net.PeerFaultLog;
 import io.escrowmq.protocol.net.TrafficMetrics;
 import io.escrowmq.protocol.remoting.request.RequestParser;
 import io.escrowmq.protocol.remoting.settings.RemotingSettings;
@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 
 /**
  * The state that all connections of a server share.
+ *
  * @param blocking an executor that starts a virtual thread per task
  */
 record RemotingNode(
@@ -16,7 +17,7 @@ record RemotingNode(
     BrokerServices services,
     RequestParser parser,
     RequestDispatcher dispatcher,
-    PushFrames pushFrames,
+    PushFrameFactory pushFrameFactory,
     TrafficMetrics traffic,
-    PeerFaults faults,
+    PeerFaultLog faults,
     Executor blocking) {}

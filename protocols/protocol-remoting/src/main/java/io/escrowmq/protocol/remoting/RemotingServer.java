@@ -1,12 +1,12 @@
 package io.escrowmq.protocol.remoting;
 
-import io.escrowmq.protocol.net.Certificates;
 import io.escrowmq.protocol.net.FrameMemory;
 import io.escrowmq.protocol.net.ListenerThreads;
+import io.escrowmq.protocol.net.ReloadingSslContext;
 import io.escrowmq.protocol.net.TcpListener;
 import io.escrowmq.protocol.net.TlsDetector;
 import io.escrowmq.protocol.net.TrafficMetric;
-import io.escrowmq.protocol.net.UnsentAnswers;
+import io.escrowmq.protocol.net.UnsentResponseLimiter;
 import io.escrowmq.protocol.remoting.request.RequestParser;
 import io.escrowmq.protocol.remoting.settings.RemotingSettings;
 import io.escrowmq.protocol.remoting.wire.FrameDecoder;
@@ -28,29 +28,27 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Owns the listeners and connections of the remoting protocol. Thread-safe.
- */
+/** Owns the listeners and connections of the remoting protocol. Thread-safe. */
 final class RemotingServer implements ProtocolServer {
   private static final Logger LOG = LoggerFactory.getLogger(RemotingServer.class);
-  private static final int VIP_DISTANCE = 2;
+  private static final int VIP_PORT_OFFSET = 2;
 
-  private static final WriteBufferWaterMark STRANGER =
+  private static final WriteBufferWaterMark UNAUTHENTICATED_WATER_MARK =
       new WriteBufferWaterMark(32 * 1024, 64 * 1024);
 
   private final RemotingNode node;
-  private final FrameMemory.Part frames;
-  private final @Nullable Certificates tls;
+  private final FrameMemory.ListenerView frames;
+  private final @Nullable ReloadingSslContext tls;
   private final TcpListener listener;
-  private final UnsentAnswers unsent;
+  private final UnsentResponseLimiter unsent;
 
   private RemotingServer(RemotingSettings settings, ProtocolContext context, FrameMemory memory) {
     this.tls =
         settings
             .tls()
-            .map(it -> new Certificates(it.files(), UnaryOperator.identity()))
+            .map(it -> new ReloadingSslContext(it.files(), UnaryOperator.identity()))
             .orElse(null);
-    this.frames = memory.part(settings.limits().unfinishedBytes());
+    this.frames = memory.viewWithLimit(settings.limits().unfinishedBytes());
     this.listener =
         new TcpListener(
             new TcpListener.ListenerConfig(
@@ -65,7 +63,7 @@ final class RemotingServer implements ProtocolServer {
         listener.limitUnsentBytes(
             listener.connections(),
             RemotingServer::unsent,
-            new UnsentAnswers.Bound(
+            new UnsentResponseLimiter.Limit(
                 settings.limits().unsentBytes(), RemotingSettings.PREFIX + ".max-unsent-size"));
     this.node =
         new RemotingNode(
@@ -77,7 +75,7 @@ final class RemotingServer implements ProtocolServer {
                 context.routes(),
                 context.time(),
                 settings.limits().subscriptions()),
-            new PushFrames(context.services()),
+            new PushFrameFactory(context.services()),
             listener.traffic(),
             listener.faults(),
             listener.threads().blocking());
@@ -100,13 +98,14 @@ final class RemotingServer implements ProtocolServer {
     // address.
     if (settings.port() != RemotingSettings.NO_LISTENER) {
       listener.advertise(
-          context, listener.bind("remoting", "port", settings.port(), this::connect));
-      if (settings.vipPort() && settings.port() > VIP_DISTANCE) {
-        bindVip(settings.port() - VIP_DISTANCE);
+          context, listener.bind("remoting", "port", settings.port(), this::initConnection));
+      if (settings.vipPort() && settings.port() > VIP_PORT_OFFSET) {
+        bindVip(settings.port() - VIP_PORT_OFFSET);
       }
     }
     if (settings.nameServerPort() != RemotingSettings.NO_LISTENER) {
-      listener.bind("nameServer", "name-server-port", settings.nameServerPort(), this::connect);
+      listener.bind(
+          "nameServer", "name-server-port", settings.nameServerPort(), this::initConnection);
     }
     if (tls != null) {
       tls.scheduleRefresh(listener.threads());
@@ -116,20 +115,24 @@ final class RemotingServer implements ProtocolServer {
 
   private void bindVip(int port) {
     try {
-      listener.bind("remotingVip", "port", port, this::connect);
+      listener.bind("remotingVip", "port", port, this::initConnection);
     } catch (BrokerException e) {
       // Only clients before 4.6 use this port, so a bind failure must not prevent startup.
       LOG.warn(
-          "{}; continuing without the VIP port. Set escrowmq.remoting.vip-port=false to" + " disable it",
+          "{}; continuing without the VIP port. Set escrowmq.remoting.vip-port=false to"
+              + " disable it",
           e.getMessage());
     }
   }
 
-  private void connect(Channel channel) {
+  private void initConnection(Channel channel) {
     RemotingSettings settings = node.settings();
     // Connections get a small write buffer until they have authenticated.
     boolean enforced = node.services().authority().enforced();
-    channel.config().setWriteBufferWaterMark(enforced ? STRANGER : settings.limits().outbound());
+    channel
+        .config()
+        .setWriteBufferWaterMark(
+            enforced ? UNAUTHENTICATED_WATER_MARK : settings.limits().outbound());
     long idleMs = settings.limits().idle().toMillis();
     RemotingConnection connection = new RemotingConnection(channel, node);
     InetAddress from = connection.remoteAddress().getAddress();
@@ -144,7 +147,9 @@ final class RemotingServer implements ProtocolServer {
                 node.faults(),
                 RemotingSettings.PREFIX))
         .addLast(
-            "frames", new FrameDecoder(settings.frames(), frames.share(from, connection::known)))
+            "frames",
+            new FrameDecoder(
+                settings.frames(), frames.newReservation(from, connection::authenticated)))
         .addLast("requests", connection);
   }
 
@@ -175,13 +180,13 @@ final class RemotingServer implements ProtocolServer {
   }
 
   @Override
-  public void drain(Duration atMost) {
-    listener.drain(atMost);
+  public void drain(Duration timeout) {
+    listener.drain(timeout);
   }
 
   @Override
   public void close() {
-    close(ListenerThreads.LAST_BYTES);
+    close(ListenerThreads.CLOSE_TIMEOUT);
   }
 
   /** Closes the server after waiting at most {@code linger} for clients to read their responses. */
@@ -190,18 +195,18 @@ final class RemotingServer implements ProtocolServer {
     // Peers close once they have read all responses. Responses that are not read in time are
     // dropped.
     ChannelGroup connections = listener.connections();
-    connections.forEach(RemotingServer::leave);
+    connections.forEach(RemotingServer::closeGracefully);
     connections.newCloseFuture().awaitUninterruptibly(linger.toMillis());
     listener.close();
   }
 
-  private static void leave(Channel channel) {
+  private static void closeGracefully(Channel channel) {
     channel
         .eventLoop()
         .execute(() -> {
           RemotingConnection connection = channel.pipeline().get(RemotingConnection.class);
           if (connection != null) {
-            connection.leave();
+            connection.closeGracefully();
           }
         });
   }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.protocol.remoting.WireClient.Received;
+import io.escrowmq.protocol.remoting.wire.ClientLanguage;
 import io.escrowmq.protocol.remoting.wire.HeaderEncoding;
-import io.escrowmq.protocol.remoting.wire.Language;
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;
 import io.escrowmq.spi.protocol.ProducerRights;
 import io.escrowmq.spi.protocol.SendRequest;
@@ -126,7 +126,8 @@ final class AccessTest {
     query.put("_UNIQUE_KEY_QUERY", "true");
     client.raw(
         WireClient.encode(
-            new RemotingCommand(12, Language.JAVA, version, 7, 0, null, query, HeaderEncoding.JSON),
+            new RemotingCommand(
+                12, ClientLanguage.JAVA, version, 7, 0, null, query, HeaderEncoding.JSON),
             new byte[0]));
     return client.receive().code();
   }

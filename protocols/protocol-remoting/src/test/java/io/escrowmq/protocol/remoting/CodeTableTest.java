@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.protocol.remoting.request.RemotingRequest;
-import io.escrowmq.protocol.remoting.request.RemotingRequest.Administer;
+import io.escrowmq.protocol.remoting.request.RemotingRequest.Admin;
 import io.escrowmq.protocol.remoting.request.RequestParser;
 import io.escrowmq.protocol.remoting.wire.FrameLimits;
 import io.escrowmq.protocol.remoting.wire.HeaderEncoding;
@@ -49,7 +49,8 @@ final class CodeTableTest {
 
   private final RequestParser parser = new RequestParser(FrameLimits.DEFAULT);
   private final FakeBroker broker = new FakeBroker();
-  private final Tools tools = new Tools(broker, Routes.ofOne(broker), TimeSource.system());
+  private final AdminRequestDispatcher adminRequestDispatcher =
+      new AdminRequestDispatcher(broker, Routes.ofOne(broker), TimeSource.system());
 
   @Test
   void thePageHasEveryCode() throws IOException {
@@ -101,7 +102,7 @@ final class CodeTableTest {
 
   /** What becomes of a request with this code; empty if it is not known. */
   private Optional<String> said(int code) {
-    if (Tools.WITHOUT_MEANING.contains(code)) {
+    if (AdminRequestDispatcher.NO_OP_REQUESTS.contains(code)) {
       return Optional.of("succeeds, means nothing here");
     }
     if (code == RequestCodes.UPDATE_BROKER_CONFIG || code == RequestCodes.UPDATE_NAMESRV_CONFIG) {
@@ -113,8 +114,8 @@ final class CodeTableTest {
   private boolean isKnown(int code) {
     try {
       RemotingRequest request = parser.parse(command(code), ByteBuffer.wrap("{}".getBytes(UTF_8)));
-      return !(request instanceof Administer ask)
-          || tools.answer(ask.fields(), Optional.empty()).isPresent();
+      return !(request instanceof Admin ask)
+          || adminRequestDispatcher.handle(ask.requestFields(), Optional.empty()).isPresent();
     } catch (RuntimeException e) {
       return true; // and this one is not well-formed, or about something that is not there
     }

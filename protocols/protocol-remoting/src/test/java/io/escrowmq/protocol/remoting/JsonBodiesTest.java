@@ -22,7 +22,7 @@ final class JsonBodiesTest {
   }
 
   private static String text(Route route, boolean quotedKeys) {
-    return JsonWriter.text(TopicRequests.json(List.of(route), quotedKeys));
+    return JsonWriter.text(TopicRouteHandler.json(List.of(route), quotedKeys));
   }
 
   @Test

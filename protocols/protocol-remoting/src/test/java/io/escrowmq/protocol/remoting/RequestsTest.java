@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.protocol.remoting.WireClient.Received;
+import io.escrowmq.protocol.remoting.wire.ClientLanguage;
 import io.escrowmq.protocol.remoting.wire.HeaderEncoding;
-import io.escrowmq.protocol.remoting.wire.Language;
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -516,14 +516,14 @@ final class RequestsTest {
   @Test
   void producersThatDoNotSendAgainWhenTheServerIsBusyGetACodeThatTheyDo() {
     BrokerException busy = new BrokerException(ErrorCode.OVERLOADED, "nothing was written", "Wait");
-    assertThat(Refusals.of(sendFrom(409), busy).code()).as("4.9.8").isEqualTo(14);
-    assertThat(Refusals.of(sendFrom(0), busy).code()).as("unknown").isEqualTo(14);
-    assertThat(Refusals.of(sendFrom(413), busy).code()).as("5.0.0").isEqualTo(2);
+    assertThat(RemotingErrorMapper.of(sendFrom(409), busy).code()).as("4.9.8").isEqualTo(14);
+    assertThat(RemotingErrorMapper.of(sendFrom(0), busy).code()).as("unknown").isEqualTo(14);
+    assertThat(RemotingErrorMapper.of(sendFrom(413), busy).code()).as("5.0.0").isEqualTo(2);
   }
 
   private static RemotingCommand sendFrom(int version) {
     return new RemotingCommand(
-        310, Language.JAVA, version, 1, 0, null, Map.of(), HeaderEncoding.JSON);
+        310, ClientLanguage.JAVA, version, 1, 0, null, Map.of(), HeaderEncoding.JSON);
   }
 
   @Test
@@ -619,7 +619,7 @@ final class RequestsTest {
       RemotingCommand old =
           new RemotingCommand(
               105,
-              io.escrowmq.protocol.remoting.wire.Language.JAVA,
+              io.escrowmq.protocol.remoting.wire.ClientLanguage.JAVA,
               395,
               7,
               0,

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.escrowmq.protocol.net.Certificates;
+import io.escrowmq.protocol.net.ReloadingSslContext;
 import io.escrowmq.protocol.net.TlsFiles;
 import io.escrowmq.protocol.remoting.wire.HeaderEncoding;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -55,22 +55,23 @@ final class TlsTest {
     X509Bundle first = certificate(Algorithm.ecp256);
     X509Bundle second = certificate(Algorithm.ecp256);
     install(first);
-    Certificates certificates = new Certificates(files(), UnaryOperator.identity());
-    var before = certificates.current();
-    certificates.refresh();
-    assertThat(certificates.current()).as("unchanged files").isSameAs(before);
+    ReloadingSslContext reloadingSslContext =
+        new ReloadingSslContext(files(), UnaryOperator.identity());
+    var before = reloadingSslContext.current();
+    reloadingSslContext.refresh();
+    assertThat(reloadingSslContext.current()).as("unchanged files").isSameAs(before);
     Path key = folder.resolve("key.pem");
     Files.copy(second.toTempPrivateKeyPem().toPath(), key, StandardCopyOption.REPLACE_EXISTING);
-    certificates.refresh();
-    assertThat(certificates.current()).as("key of another certificate").isSameAs(before);
+    reloadingSslContext.refresh();
+    assertThat(reloadingSslContext.current()).as("key of another certificate").isSameAs(before);
     Files.writeString(key, "no key");
-    certificates.refresh();
+    reloadingSslContext.refresh();
     Files.delete(key);
-    certificates.refresh();
-    assertThat(certificates.current()).isSameAs(before);
+    reloadingSslContext.refresh();
+    assertThat(reloadingSslContext.current()).isSameAs(before);
     install(second);
-    certificates.refresh();
-    assertThat(certificates.current()).isNotSameAs(before);
+    reloadingSslContext.refresh();
+    assertThat(reloadingSslContext.current()).isNotSameAs(before);
   }
 
   @Test

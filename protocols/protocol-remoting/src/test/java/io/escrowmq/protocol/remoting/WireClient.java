@@ -79,7 +79,7 @@ final class WireClient implements AutoCloseable {
 
   /** Answers a request of the server. */
   void reply(Received request, int code, byte[] body) throws IOException {
-    raw(encode(request.command().answer(code, null, Map.of()), body));
+    raw(encode(request.command().createResponse(code, null, Map.of()), body));
   }
 
   Received call(int code, Map<String, String> fields, byte[] body) throws IOException {

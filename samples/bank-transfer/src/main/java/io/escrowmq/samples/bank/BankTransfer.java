@@ -1,6 +1,6 @@
 package io.escrowmq.samples.bank;
 
-import io.escrowmq.samples.demo.Command;
+import io.escrowmq.samples.demo.DemoCommand;
 import java.io.PrintStream;
 import java.util.List;
 
@@ -13,12 +13,12 @@ public final class BankTransfer {
   }
 
   static int run(List<String> arguments, PrintStream out, PrintStream err) {
-    return new Command(DemoOptions.USAGE, out, err)
+    return new DemoCommand(DemoOptions.USAGE, out, err)
         .run(
             arguments,
             words -> {
               DemoOptions options = DemoOptions.parse(words);
-              return new Command.Plan(
+              return new DemoCommand.Plan(
                   options.keep(),
                   folder -> {
                     // Set before the first logger is created: both the client and the services log

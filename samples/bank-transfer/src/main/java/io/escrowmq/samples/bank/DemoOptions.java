@@ -1,6 +1,6 @@
 package io.escrowmq.samples.bank;
 
-import io.escrowmq.samples.demo.Options;
+import io.escrowmq.samples.demo.DemoArguments;
 import io.escrowmq.samples.demo.UsageException;
 import java.nio.file.Path;
 import java.util.List;
@@ -9,6 +9,7 @@ import java.util.Set;
 
 /**
  * The command line options.
+ *
  * @param serverJar the server to start as a child process; empty when {@code address} is given
  * @param java the {@code java} command that runs the server
  * @param address the name server of a running server; empty when the demo starts its own
@@ -59,8 +60,8 @@ record DemoOptions(
 
   /** Reads the command line. */
   static DemoOptions parse(List<String> arguments) throws UsageException {
-    Options given =
-        Options.of(
+    DemoArguments given =
+        DemoArguments.of(
             arguments,
             Set.of("--cluster", "--no-kill"),
             Set.of("--address", "--transfers", "--accounts", "--seed"));
@@ -91,7 +92,8 @@ record DemoOptions(
     }
     if (address.isPresent() && (cluster || !settings.isEmpty())) {
       throw new UsageException(
-          "--storage, --cluster and --set are for a server that the demo starts; --address" + " names a running server.");
+          "--storage, --cluster and --set are for a server that the demo starts; --address"
+              + " names a running server.");
     }
     if (address.isPresent() && !address.get().matches("[^:\\s]+:\\d{1,5}")) {
       throw new UsageException("--address: expected HOST:PORT, got '" + address.get() + "'.");

@@ -7,10 +7,10 @@ import io.escrowmq.samples.bank.credit.CreditDatabase;
 import io.escrowmq.samples.bank.credit.CreditService;
 import io.escrowmq.samples.bank.debit.DebitDatabase;
 import io.escrowmq.samples.bank.debit.DebitService;
-import io.escrowmq.samples.demo.Command;
+import io.escrowmq.samples.demo.DemoCommand;
 import io.escrowmq.samples.demo.DemoFailure;
 import io.escrowmq.samples.demo.H2Server;
-import io.escrowmq.samples.demo.Money;
+import io.escrowmq.samples.demo.MoneyFormat;
 import io.escrowmq.server.process.ServerProcess;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -33,9 +33,20 @@ import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.JdbiException;
 
 /**
- * One run of the demo: <ol> <li>half of the transfers, while a second instance of the debit service runs to its crash points and is killed; <li>part of the other half, then the server is killed under load and restarted while the senders retry; <li>with a cluster, the same again: each time the leader is killed, and the other servers take over; <li>a wait until every transfer is settled: credited, or never debited; <li>the audit. </ol>
+ * One run of the demo:
+ *
+ * <ol>
+ *   <li>half of the transfers, while a second instance of the debit service runs to its crash
+ *       points and is killed;
+ *   <li>part of the other half, then the server is killed under load and restarted while the
+ *       senders retry;
+ *   <li>with a cluster, the same again: each time the leader is killed, and the other servers take
+ *       over;
+ *   <li>a wait until every transfer is settled: credited, or never debited;
+ *   <li>the audit.
+ * </ol>
  */
-final class DemoRun implements Command.Run {
+final class DemoRun implements DemoCommand.Run {
   private static final long OPENING_BALANCE_CENTS = 10_000_00;
   private static final int QUEUES = 4;
   private static final int CONNECTIONS = 16;
@@ -47,8 +58,8 @@ final class DemoRun implements Command.Run {
    */
   private static final String LOCK_TIMEOUT = ";LOCK_TIMEOUT=5000";
 
-  private static final Duration SEND_PATIENCE = Duration.ofMinutes(2);
-  private static final Duration SETTLE_PATIENCE = Duration.ofMinutes(3);
+  private static final Duration SEND_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration SETTLE_TIMEOUT = Duration.ofMinutes(3);
 
   private final DemoOptions options;
   private final Path workDir;
@@ -56,19 +67,19 @@ final class DemoRun implements Command.Run {
   private final Clock clock = Clock.systemUTC();
   private final List<PlannedTransfer> plan;
   private final PlannedFaults faults;
-  private final Scoreboard scoreboard;
+  private final TransferTracker transferTracker;
   private final Instant begin;
-  private final Optional<Servers> servers;
+  private final Optional<DemoServers> demoServers;
 
   DemoRun(DemoOptions options, Path workDir, PrintStream out) {
     this.options = options;
     this.workDir = workDir;
     this.out = out;
     this.plan = PlannedTransfer.plan(options.transfers(), options.accounts(), options.seed());
-    this.scoreboard = new Scoreboard(plan, clock);
-    this.faults = new PlannedFaults(plan, scoreboard);
+    this.transferTracker = new TransferTracker(plan, clock);
+    this.faults = new PlannedFaults(plan, transferTracker);
     this.begin = clock.instant();
-    this.servers = options.serverJar().map(jar -> new Servers(options, jar, workDir));
+    this.demoServers = options.serverJar().map(jar -> new DemoServers(options, jar, workDir));
   }
 
   @Override
@@ -77,11 +88,11 @@ final class DemoRun implements Command.Run {
         "Bank transfer: %s transfers between two banks, seed %s."
             .formatted(plan.size(), options.seed()));
     try {
-      if (servers.isEmpty()) {
+      if (demoServers.isEmpty()) {
         return runOn(options.address().orElseThrow());
       }
-      servers.get().start();
-      String nameServers = servers.get().nameServers();
+      demoServers.get().start();
+      String nameServers = demoServers.get().nameServers();
       out.println(
           (options.cluster()
                   ? "Three servers started; their name servers are at "
@@ -112,12 +123,10 @@ final class DemoRun implements Command.Run {
 
   @Override
   public void close() {
-    servers.ifPresent(Servers::close);
+    demoServers.ifPresent(DemoServers::close);
   }
 
-  /**
-   * Creates a connection pool for a database.
-   */
+  /** Creates a connection pool for a database. */
   static HikariDataSource connect(String url, int connections) {
     HikariConfig config = new HikariConfig();
     config.setJdbcUrl(url);
@@ -138,24 +147,26 @@ final class DemoRun implements Command.Run {
 
       // On a server that outlives the demo, each run needs its own topic and group names.
       String run =
-          servers.isPresent() ? "" : "-" + Long.toString(begin.toEpochMilli(), Character.MAX_RADIX);
+          demoServers.isPresent()
+              ? ""
+              : "-" + Long.toString(begin.toEpochMilli(), Character.MAX_RADIX);
       ClientSettings debitSettings =
           new ClientSettings(nameServer, "bank-transfers" + run, "debit-service" + run, "debit-1");
       ClientSettings creditSettings =
           new ClientSettings(
               nameServer, "bank-transfers" + run, "credit-service" + run, "credit-1");
       try (DebitService debitService =
-              new DebitService(debitSettings, debits, clock, faults, scoreboard);
+              new DebitService(debitSettings, debits, clock, faults, transferTracker);
           CreditService creditService =
-              new CreditService(creditSettings, credits, faults, scoreboard);
-          Senders senders = new Senders(debitService, scoreboard)) {
+              new CreditService(creditSettings, credits, faults, transferTracker);
+          TransferSenders transferSenders = new TransferSenders(debitService, transferTracker)) {
         debitService.start();
-        debitService.createTopic(QUEUES, SEND_PATIENCE);
+        debitService.createTopic(QUEUES, SEND_TIMEOUT);
         creditService.start();
         out.println("Two debit instances, one credit instance. Watch the money:");
-        try (ProgressBar bar = ProgressBar.show(out, scoreboard, System.getenv())) {
-          firstHalf(debitSettings, debitSide.getJdbcUrl(), senders, bar);
-          secondHalf(senders, bar);
+        try (ProgressBar bar = ProgressBar.show(out, transferTracker, System.getenv())) {
+          firstHalf(debitSettings, debitSide.getJdbcUrl(), transferSenders, bar);
+          secondHalf(transferSenders, bar);
           awaitSettled();
         }
       }
@@ -164,126 +175,134 @@ final class DemoRun implements Command.Run {
   }
 
   private void firstHalf(
-      ClientSettings settings, String databaseUrl, Senders senders, ProgressBar bar)
+      ClientSettings settings, String databaseUrl, TransferSenders transferSenders, ProgressBar bar)
       throws IOException, InterruptedException {
     List<PlannedTransfer> doomedPlan =
         plan.stream().filter(planned -> planned.fate().killsItsSender()).toList();
     ClientSettings second =
         new ClientSettings(settings.nameServer(), settings.topic(), settings.group(), "debit-2");
-    try (DoomedProcess doomed = DoomedProcess.start(second, databaseUrl, workDir, doomedPlan)) {
-      List<PlannedTransfer> living = living();
-      Senders.await(senders.order(living.subList(0, living.size() / 2)));
-      doomed.killAtCrashPoints(scoreboard);
+    try (CrashingDebitProcess doomed =
+        CrashingDebitProcess.start(second, databaseUrl, workDir, doomedPlan)) {
+      List<PlannedTransfer> living = survivorTransfers();
+      TransferSenders.await(transferSenders.submit(living.subList(0, living.size() / 2)));
+      doomed.killAtCrashPoints(transferTracker);
     }
-    bar.say(
+    bar.printLine(
         "Killed the second debit instance with "
             + doomedPlan.size()
-            + " transfers in flight, half of them debited. The other instance answers the" + " check-backs.");
+            + " transfers in flight, half of them debited. The other instance answers the"
+            + " check-backs.");
   }
 
-  private void secondHalf(Senders senders, ProgressBar bar) throws InterruptedException {
-    List<PlannedTransfer> living = living();
+  private void secondHalf(TransferSenders transferSenders, ProgressBar bar)
+      throws InterruptedException {
+    List<PlannedTransfer> living = survivorTransfers();
     List<PlannedTransfer> half = living.subList(living.size() / 2, living.size());
-    if (servers.isEmpty() || !options.kill()) {
-      Senders.await(senders.order(half));
+    if (demoServers.isEmpty() || !options.kill()) {
+      TransferSenders.await(transferSenders.submit(half));
       return;
     }
     int kills = options.cluster() ? CLUSTER_KILLS : 1;
     for (int kill = 0; kill < kills; kill++) {
       killUnderLoad(
-          servers.get(),
+          demoServers.get(),
           half.subList(half.size() * kill / kills, half.size() * (kill + 1) / kills),
-          senders,
+          transferSenders,
           bar);
     }
   }
 
   private void killUnderLoad(
-      Servers running, List<PlannedTransfer> load, Senders senders, ProgressBar bar)
+      DemoServers running,
+      List<PlannedTransfer> load,
+      TransferSenders transferSenders,
+      ProgressBar bar)
       throws InterruptedException {
     running.leader(); // waits for a leader before starting the load
     int beforeKill = load.size() * 3 / 4;
-    int killAfter = scoreboard.attemptedSoFar() + load.size() / 4;
-    List<Future<?>> orders = new ArrayList<>(senders.order(load.subList(0, beforeKill)));
-    scoreboard.await(
-        () -> scoreboard.attemptedSoFar() >= killAfter, SEND_PATIENCE, running::checkAlive);
+    int killAfter = transferTracker.attemptedSoFar() + load.size() / 4;
+    List<Future<?>> orders = new ArrayList<>(transferSenders.submit(load.subList(0, beforeKill)));
+    transferTracker.await(
+        () -> transferTracker.attemptedSoFar() >= killAfter, SEND_TIMEOUT, running::checkAlive);
     ServerProcess leader = running.leader(); // the leader may have changed
     long killedMs = clock.millis();
     running.kill(leader);
-    scoreboard.killed(killedMs, clock.millis());
-    String killed = " with SIGKILL after " + scoreboard.attemptedSoFar() + " sends. ";
-    orders.addAll(senders.order(load.subList(beforeKill, load.size())));
+    transferTracker.killed(killedMs, clock.millis());
+    String killed = " with SIGKILL after " + transferTracker.attemptedSoFar() + " sends. ";
+    orders.addAll(transferSenders.submit(load.subList(beforeKill, load.size())));
     if (options.cluster()) {
-      bar.say("Killed the leader" + killed + "The other servers take over.");
+      bar.printLine("Killed the leader" + killed + "The other servers take over.");
       awaitSuccessor(running.kills());
-      bar.say("One of them accepted the next message. Restarting the killed server.");
+      bar.printLine("One of them accepted the next message. Restarting the killed server.");
     } else {
-      bar.say("Killed the server" + killed + "Starting it again.");
+      bar.printLine("Killed the server" + killed + "Starting it again.");
     }
     running.restart(leader);
-    bar.say("The server is back.");
-    Senders.await(orders);
+    bar.printLine("The server is back.");
+    TransferSenders.await(orders);
   }
 
   private void awaitSuccessor(int kills) throws InterruptedException {
-    if (!scoreboard.await(() -> scoreboard.silences().size() == kills, SEND_PATIENCE, () -> {})) {
+    if (!transferTracker.await(
+        () -> transferTracker.failoverTimes().size() == kills, SEND_TIMEOUT, () -> {})) {
       throw new DemoFailure(
           "No server accepted a message within "
-              + SEND_PATIENCE.toSeconds()
+              + SEND_TIMEOUT.toSeconds()
               + " s after the leader was killed.",
           "Read the logs of the servers, kept in " + workDir + ".");
     }
   }
 
-  private List<PlannedTransfer> living() {
+  private List<PlannedTransfer> survivorTransfers() {
     return plan.stream().filter(planned -> !planned.fate().killsItsSender()).toList();
   }
 
   private void awaitSettled() throws InterruptedException {
     boolean settled =
-        scoreboard.await(
+        transferTracker.await(
             () ->
-                scoreboard.settled() == scoreboard.total()
-                    && scoreboard.duplicates() >= faults.acknowledgementsLost(),
-            SETTLE_PATIENCE,
-            () -> servers.ifPresent(Servers::checkAlive));
+                transferTracker.settled() == transferTracker.total()
+                    && transferTracker.duplicates() >= faults.acknowledgementsLost(),
+            SETTLE_TIMEOUT,
+            () -> demoServers.ifPresent(DemoServers::checkAlive));
     if (!settled) {
-      List<String> open = scoreboard.open();
+      List<String> open = transferTracker.open();
       out.println();
       out.println(
-          ("Not everything was settled within %s s: %s transfers are open %s, %s of at least" + " %s unacknowledged messages were redelivered. The audit follows.")
+          ("Not everything was settled within %s s: %s transfers are open %s, %s of at least"
+                  + " %s unacknowledged messages were redelivered. The audit follows.")
               .formatted(
-                  SETTLE_PATIENCE.toSeconds(),
+                  SETTLE_TIMEOUT.toSeconds(),
                   open.size(),
                   open.subList(0, Math.min(open.size(), 10)),
-                  scoreboard.duplicates(),
+                  transferTracker.duplicates(),
                   faults.acknowledgementsLost()));
     }
   }
 
   private boolean report(Jdbi debitSide, Jdbi creditSide) {
     Audit audit = Audit.of(debitSide, creditSide, 2L * options.accounts() * OPENING_BALANCE_CENTS);
-    Set<String> strays = new HashSet<>(scoreboard.delivered());
+    Set<String> strays = new HashSet<>(transferTracker.delivered());
     strays.removeAll(Audit.committedMessages(debitSide));
     ResultTable table =
         new ResultTable()
             .row("transfers", plan.size())
             .row("committed", audit.debits())
             .row("rolled back", (long) plan.size() - audit.debits())
-            .row("settled by check-back", scoreboard.settledByCheckBack())
-            .row("duplicates filtered", scoreboard.duplicates())
-            .row("server kills (SIGKILL)", servers.map(Servers::kills).orElse(0));
+            .row("settled by check-back", transferTracker.settledByCheckBack())
+            .row("duplicates filtered", transferTracker.duplicates())
+            .row("server kills (SIGKILL)", demoServers.map(DemoServers::kills).orElse(0));
     if (options.cluster()) {
       table
-          .row("next message accepted after", seconds(scoreboard.silences()))
+          .row("next message accepted after", seconds(transferTracker.failoverTimes()))
           .row("rolled back but delivered", strays.size());
     }
     out.println();
     out.print(
         table
             .row("seconds", Duration.between(begin, clock.instant()).toSeconds())
-            .row("money before", Money.text(audit.moneyBeforeCents()))
-            .row("money after", Money.text(audit.moneyAfterCents()))
+            .row("money before", MoneyFormat.text(audit.moneyBeforeCents()))
+            .row("money after", MoneyFormat.text(audit.moneyAfterCents()))
             .row("money conserved", audit.conserved() ? "yes" : "NO"));
     if (!audit.conserved()) {
       out.println();

@@ -8,36 +8,35 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Injects the planned lost outcomes and lost acknowledgements into the services that are not killed.
+ * Injects the planned lost outcomes and lost acknowledgements into the services that are not
+ * killed.
  */
 final class PlannedFaults implements DebitFaults, CreditFaults {
-  private final Scoreboard scoreboard;
+  private final TransferTracker transferTracker;
   private final Set<String> outcomesLost;
   private final Set<String> acknowledgementsLost;
 
-  PlannedFaults(List<PlannedTransfer> plan, Scoreboard scoreboard) {
-    this.scoreboard = scoreboard;
-    outcomesLost = ids(plan, Fate.OUTCOME_UNKNOWN);
-    acknowledgementsLost = ids(plan, Fate.ACKNOWLEDGEMENT_LOST);
+  PlannedFaults(List<PlannedTransfer> plan, TransferTracker transferTracker) {
+    this.transferTracker = transferTracker;
+    outcomesLost = ids(plan, TransferScenario.OUTCOME_UNKNOWN);
+    acknowledgementsLost = ids(plan, TransferScenario.ACKNOWLEDGEMENT_LOST);
   }
 
-  private static Set<String> ids(List<PlannedTransfer> plan, Fate fate) {
+  private static Set<String> ids(List<PlannedTransfer> plan, TransferScenario transferScenario) {
     return plan.stream()
-        .filter(planned -> planned.fate() == fate)
+        .filter(planned -> planned.fate() == transferScenario)
         .map(planned -> planned.transfer().id())
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /**
-   * Returns the number of messages that must be delivered twice.
-   */
+  /** Returns the number of messages that must be delivered twice. */
   int acknowledgementsLost() {
     return acknowledgementsLost.size();
   }
 
   @Override
   public void beforeDebit(Transfer transfer, String txId) {
-    scoreboard.accepted(txId);
+    transferTracker.accepted(txId);
   }
 
   @Override

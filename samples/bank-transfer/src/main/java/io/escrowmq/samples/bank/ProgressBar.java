@@ -8,7 +8,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Shows the demo's progress: as one updating line on a terminal, otherwise as periodic plain lines. Print messages through {@link #say}, so that they do not corrupt the bar.
+ * Shows the demo's progress: as one updating line on a terminal, otherwise as periodic plain lines.
+ * Print messages through {@link #printLine}, so that they do not corrupt the bar.
  */
 final class ProgressBar implements AutoCloseable {
   private static final int WIDTH = 40;
@@ -16,19 +17,20 @@ final class ProgressBar implements AutoCloseable {
   private static final long PLAIN_PERIOD_MS = 2_000;
 
   private final PrintStream out;
-  private final Scoreboard scoreboard;
+  private final TransferTracker transferTracker;
   private final boolean terminal;
   private final CountDownLatch closed = new CountDownLatch(1);
   private String lastPlain = "";
 
-  private ProgressBar(PrintStream out, Scoreboard scoreboard, boolean terminal) {
+  private ProgressBar(PrintStream out, TransferTracker transferTracker, boolean terminal) {
     this.out = out;
-    this.scoreboard = scoreboard;
+    this.transferTracker = transferTracker;
     this.terminal = terminal;
   }
 
-  static ProgressBar show(PrintStream out, Scoreboard scoreboard, Map<String, String> environment) {
-    ProgressBar bar = new ProgressBar(out, scoreboard, isTerminal(environment));
+  static ProgressBar show(
+      PrintStream out, TransferTracker transferTracker, Map<String, String> environment) {
+    ProgressBar bar = new ProgressBar(out, transferTracker, isTerminal(environment));
     Thread painter = new Thread(bar::drawUntilClosed, "progress");
     painter.setDaemon(true);
     painter.start();
@@ -36,7 +38,8 @@ final class ProgressBar implements AutoCloseable {
   }
 
   /**
-   * Whether ANSI sequences may be used: the output is a terminal, and plain text was not requested (the NO_COLOR convention).
+   * Whether ANSI sequences may be used: the output is a terminal, and plain text was not requested
+   * (the NO_COLOR convention).
    */
   @SuppressWarnings(
       "SystemConsoleNull") // This runs on Java 17 too, where null means that there is no terminal.
@@ -59,7 +62,7 @@ final class ProgressBar implements AutoCloseable {
   }
 
   /** Prints a line of text above the bar. */
-  synchronized void say(String line) {
+  synchronized void printLine(String line) {
     if (terminal) {
       out.print("\r\u001b[K");
     }
@@ -81,8 +84,8 @@ final class ProgressBar implements AutoCloseable {
   }
 
   private synchronized void draw() {
-    int settled = scoreboard.settled();
-    int total = scoreboard.total();
+    int settled = transferTracker.settled();
+    int total = transferTracker.total();
     int done = (int) ((long) WIDTH * settled / total);
     String numbers = settled + "/" + total + " transfers settled";
     if (terminal) {

@@ -17,12 +17,12 @@ final class PlannedTransferTest {
 
   @Test
   void theSmallestPlanHasEveryFate() {
-    Set<Fate> fates =
+    Set<TransferScenario> transferScenarios =
         PlannedTransfer.plan(DemoOptions.MIN_TRANSFERS, 5, 1).stream()
             .map(PlannedTransfer::fate)
             .collect(Collectors.toSet());
 
-    assertThat(fates).containsExactlyInAnyOrder(Fate.values());
+    assertThat(transferScenarios).containsExactlyInAnyOrder(TransferScenario.values());
   }
 
   @Test

@@ -1,5 +1,6 @@
 /**
- * The code that the demos share. The samples that they run do not depend on it. Start at {@link io.escrowmq.samples.demo.Command}.
+ * The code that the demos share. The samples that they run do not depend on it. Start at {@link
+ * io.escrowmq.samples.demo.DemoCommand}.
  */
 @NullMarked
 package io.escrowmq.samples.demo;

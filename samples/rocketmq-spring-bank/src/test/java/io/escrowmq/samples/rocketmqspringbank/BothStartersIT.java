@@ -50,7 +50,7 @@ class BothStartersIT {
             "--escrowmq.transactions.check-first=500ms",
             "--escrowmq.transactions.check-interval=1s");
     // A listener of rocketmq-spring looks for a missing topic every 30 s.
-    assertThat(server.ask("POST", "/api/v1/topics", "{\"name\":\"transfers\"}"))
+    assertThat(server.request("POST", "/api/v1/topics", "{\"name\":\"transfers\"}"))
         .contains("transfers");
     debitBank = run(Sender.class, "debit");
     creditBank = run(Receiver.class, "credit");

@@ -22,12 +22,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/**
- * Serves a page that shows the alerts to browsers on this machine. Thread-safe.
- */
+/** Serves a page that shows the alerts to browsers on this machine. Thread-safe. */
 public final class AlertPage implements AutoCloseable {
-  private static final int MOST_SHOWN = 12;
-  private static final int MOST_IDS = 10_000;
+  private static final int MAX_SHOWN = 12;
+  private static final int MAX_IDS = 10_000;
   private static final Format<Alert> ALERTS = Format.json(Alert.class);
   private static final Format<View> VIEWS = Format.json(View.class);
 
@@ -40,18 +38,14 @@ public final class AlertPage implements AutoCloseable {
 
   record Note(Instant at, String text) {}
 
-  /**
-   * The data that the page shows, newest first.
-   */
+  /** The data that the page shows, newest first. */
   record View(long count, List<Alert> alerts, List<Note> notes, String trouble) {}
 
-  /**
-   * Starts the page on a free port.
-   */
+  /** Starts the page on a free port. */
   public AlertPage(EscrowClient client) throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     subscription = client.listen(Listening.to("alerts", "alert-page").byQueue(), this::show);
-    server.createContext("/", this::answer);
+    server.createContext("/", this::handle);
     server.start();
   }
 
@@ -59,36 +53,30 @@ public final class AlertPage implements AutoCloseable {
     return "http://127.0.0.1:" + server.getAddress().getPort() + "/";
   }
 
-  /**
-   * Filters duplicates: an alert is stored once, but like any message may be delivered twice.
-   */
+  /** Filters duplicates: an alert is stored once, but like any message may be delivered twice. */
   private synchronized void show(Received message) {
     if (ids.add(message.id())) {
       add(alerts, ALERTS.decode(message.body()));
       count++;
     }
-    if (ids.size() > MOST_IDS) {
+    if (ids.size() > MAX_IDS) {
       ids.remove(ids.iterator().next());
     }
   }
 
-  /**
-   * Shows a note about an event beside the alerts.
-   */
+  /** Shows a note about an event beside the alerts. */
   public synchronized void note(String text) {
     add(notes, new Note(Instant.now(), text));
   }
 
   private static <T> void add(Deque<T> shown, T newest) {
     shown.addFirst(newest);
-    if (shown.size() > MOST_SHOWN) {
+    if (shown.size() > MAX_SHOWN) {
       shown.removeLast();
     }
   }
 
-  /**
-   * Returns the number of alerts received.
-   */
+  /** Returns the number of alerts received. */
   public synchronized long count() {
     return count;
   }
@@ -98,7 +86,7 @@ public final class AlertPage implements AutoCloseable {
     return new View(count, List.copyOf(alerts), List.copyOf(notes), trouble);
   }
 
-  private void answer(HttpExchange exchange) throws IOException {
+  private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       String host = Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Host"), "");
       String path = exchange.getRequestURI().getPath();
@@ -131,9 +119,7 @@ public final class AlertPage implements AutoCloseable {
     subscription.close();
   }
 
-  /**
-   * Shows alerts until the program is stopped. The optional argument is the servers' address.
-   */
+  /** Shows alerts until the program is stopped. The optional argument is the servers' address. */
   public static void main(String[] arguments) throws IOException {
     String servers = arguments.length > 0 ? arguments[0] : "127.0.0.1:9876";
     AlertPage page = new AlertPage(EscrowClient.at(servers).start());

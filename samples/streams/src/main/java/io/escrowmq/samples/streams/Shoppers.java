@@ -22,30 +22,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Simulates a thousand customers with two cards each, making fifty payments per second in total. Each payment is stored once, and the payments of a card in time order, even across server outages. Not thread-safe.
+ * Simulates a thousand customers with two cards each, making fifty payments per second in total.
+ * Each payment is stored once, and the payments of a card in time order, even across server
+ * outages. Not thread-safe.
  */
 public final class Shoppers {
   private static final Logger log = LoggerFactory.getLogger(Shoppers.class);
   private static final int CUSTOMERS = 1_000;
-  private static final long APART_MS = 20;
+  private static final long PAYMENT_INTERVAL_MS = 20;
   private static final long PAUSE_MS = 100;
-  private static final int MOST_AT_ONCE = 500;
+  private static final int MAX_BATCH_SIZE = 500;
   private static final Format<Payment> PAYMENTS = Format.json(Payment.class);
 
   private final EscrowClient client;
 
-  /**
-   * Starts a minute in the past, so that alerts appear immediately.
-   */
+  /** Starts a minute in the past, so that alerts appear immediately. */
   private Instant next = Instant.now().truncatedTo(ChronoUnit.MILLIS).minusSeconds(60);
 
   public Shoppers(EscrowClient client) {
     this.client = client;
   }
 
-  /**
-   * Sends the customer records, and returns them keyed by name.
-   */
+  /** Sends the customer records, and returns them keyed by name. */
   public Map<String, Customer> register() throws InterruptedException {
     Map<String, Customer> customers =
         IntStream.range(0, CUSTOMERS)
@@ -63,23 +61,19 @@ public final class Shoppers {
     return "customer-" + customer;
   }
 
-  /**
-   * Uses a range of phone numbers that is reserved for fiction.
-   */
+  /** Uses a range of phone numbers that is reserved for fiction. */
   private static Customer customer(int number) {
     return new Customer(String.format(Locale.ROOT, "+44 7700 900%03d", number));
   }
 
-  /**
-   * Sends the payments that are due, and returns them once they are stored.
-   */
+  /** Sends the payments that are due, and returns them once they are stored. */
   public List<Payment> pay() throws InterruptedException {
     Thread.sleep(PAUSE_MS);
     List<Payment> payments = new ArrayList<>();
-    while (next.isBefore(Instant.now()) && payments.size() < MOST_AT_ONCE) {
+    while (next.isBefore(Instant.now()) && payments.size() < MAX_BATCH_SIZE) {
       int card = ThreadLocalRandom.current().nextInt(2 * CUSTOMERS);
       payments.add(new Payment("card-" + (1_000 + card), name(card / 2), next));
-      next = next.plusMillis(APART_MS);
+      next = next.plusMillis(PAYMENT_INTERVAL_MS);
     }
     send(payments.stream().map(Shoppers::message).toList());
     return payments;
@@ -92,19 +86,19 @@ public final class Shoppers {
   }
 
   private void send(List<Outgoing> messages) throws InterruptedException {
-    while (!stores(messages)) {
+    while (!trySend(messages)) {
       Thread.sleep(PAUSE_MS);
     }
   }
 
-  private boolean stores(List<Outgoing> messages) throws InterruptedException {
+  private boolean trySend(List<Outgoing> messages) throws InterruptedException {
     try {
       for (CompletableFuture<Sent> one : client.sendEach(messages)) {
         one.get();
       }
       return true;
     } catch (ExecutionException e) {
-      if (e.getCause() instanceof ClientException failure && passes(failure.kind())) {
+      if (e.getCause() instanceof ClientException failure && isRetriable(failure.kind())) {
         log.warn("Sending again: {}", failure.getMessage());
         return false;
       }
@@ -112,13 +106,11 @@ public final class Shoppers {
     }
   }
 
-  private static boolean passes(ClientException.Kind kind) {
+  private static boolean isRetriable(ClientException.Kind kind) {
     return kind != ClientException.Kind.REFUSED && kind != ClientException.Kind.CONFLICT;
   }
 
-  /**
-   * Sends payments until the program is stopped. The optional argument is the servers' address.
-   */
+  /** Sends payments until the program is stopped. The optional argument is the servers' address. */
   public static void main(String[] arguments) throws InterruptedException {
     String servers = arguments.length > 0 ? arguments[0] : "127.0.0.1:9876";
     try (EscrowClient client = EscrowClient.at(servers).start()) {

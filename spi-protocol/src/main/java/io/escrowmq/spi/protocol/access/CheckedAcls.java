@@ -7,25 +7,26 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks one caller's permissions on access control lists. Only administrators may change the lists.
+ * Checks one caller's permissions on access control lists. Only administrators may change the
+ * lists.
  */
-record CheckedAcls(Acls acls, Access access) implements Acls {
+record CheckedAcls(Acls acls, PermissionChecker permissionChecker) implements Acls {
 
   @Override
   public Optional<Acl> find(String user) {
-    access.requireCluster(Access.GET);
+    permissionChecker.requireCluster(PermissionChecker.GET);
     return acls.find(user);
   }
 
   @Override
   public List<Acl> list() {
-    access.requireCluster(Access.GET);
+    permissionChecker.requireCluster(PermissionChecker.GET);
     return acls.list();
   }
 
   @Override
   public void put(Acl acl) {
-    access.requireRole(Role.ADMIN, "change what users may do");
+    permissionChecker.requireRole(Role.ADMIN, "change what users may do");
     acls.put(acl);
   }
 }

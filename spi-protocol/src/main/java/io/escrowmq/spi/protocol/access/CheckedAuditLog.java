@@ -8,34 +8,38 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks one caller's permissions on the audit log. Only operators may read the log, and entries about denied topics and groups are omitted.
+ * Checks one caller's permissions on the audit log. Only operators may read the log, and entries
+ * about denied topics and groups are omitted.
  */
-record CheckedAuditLog(AuditLog log, Access access) implements AuditLog {
+record CheckedAuditLog(AuditLog log, PermissionChecker permissionChecker) implements AuditLog {
 
   private static final String RULES_OF_TOPIC = "topic ";
 
   @Override
   public Page entries(Query query) {
-    access.requireRole(Role.LOOK, "see what operators changed");
+    permissionChecker.requireRole(Role.LOOK, "see what operators changed");
     Page page = log.entries(query);
-    return new Page(access.allowed(page.entries(), this::denial), page.cursor());
+    return new Page(permissionChecker.filterAllowed(page.entries(), this::denial), page.cursor());
   }
 
   @Override
   public void note(String action, String subject, Map<String, ?> what) {
-    access.requireRole(Role.ADMIN, "record what is done to the server");
+    permissionChecker.requireRole(Role.ADMIN, "record what is done to the server");
     log.note(action, subject, what);
   }
 
   private Optional<String> denial(AuditEntry entry) {
     String subject = entry.subject();
     return switch (entry.action().substring(0, Math.max(0, entry.action().indexOf('.')))) {
-      case "topic", "message" -> access.denial(Resource.topic(subject), Access.READ);
-      case "group", "offsets", "dead-letter" -> access.denial(Resource.group(subject), Access.READ);
+      case "topic", "message" ->
+          permissionChecker.denial(Resource.topic(subject), PermissionChecker.READ);
+      case "group", "offsets", "dead-letter" ->
+          permissionChecker.denial(Resource.group(subject), PermissionChecker.READ);
       case "rules" ->
           subject.startsWith(RULES_OF_TOPIC)
-              ? access.denial(
-                  Resource.topic(subject.substring(RULES_OF_TOPIC.length())), Access.READ)
+              ? permissionChecker.denial(
+                  Resource.topic(subject.substring(RULES_OF_TOPIC.length())),
+                  PermissionChecker.READ)
               : Optional.empty();
       default -> Optional.empty();
     };

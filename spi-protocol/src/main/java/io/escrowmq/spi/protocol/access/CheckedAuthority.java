@@ -9,9 +9,11 @@ import io.escrowmq.spi.protocol.security.Users;
 import java.util.Optional;
 
 /**
- * Checks one caller's permissions on users and ACLs. Principal lookups are unchecked, because protocols need them for authentication.
+ * Checks one caller's permissions on users and ACLs. Principal lookups are unchecked, because
+ * protocols need them for authentication.
  */
-record CheckedAuthority(Authority authority, Access access) implements Authority {
+record CheckedAuthority(Authority authority, PermissionChecker permissionChecker)
+    implements Authority {
 
   @Override
   public boolean enforced() {
@@ -31,28 +33,28 @@ record CheckedAuthority(Authority authority, Access access) implements Authority
   @Override
   public void require(Need... needs) {
     for (Need need : needs) {
-      access.require(need);
+      permissionChecker.require(need);
     }
   }
 
   @Deprecated
   @Override
   public void requireSuperUser() {
-    access.requireSuperUser("do this");
+    permissionChecker.requireSuperUser("do this");
   }
 
   @Override
   public void requireRole(Role role) {
-    access.requireRole(role, "do this");
+    permissionChecker.requireRole(role, "do this");
   }
 
   @Override
   public Users users() {
-    return new CheckedUsers(authority.users(), access);
+    return new CheckedUsers(authority.users(), permissionChecker);
   }
 
   @Override
   public Acls acls() {
-    return new CheckedAcls(authority.acls(), access);
+    return new CheckedAcls(authority.acls(), permissionChecker);
   }
 }

@@ -15,16 +15,17 @@ import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Resource;
 
 /**
- * A broker's services with permission checks for one caller. The broker's identity and principal lookups are unchecked, because authentication depends on them. Thread-safe.
+ * A broker's services with permission checks for one caller. The broker's identity and principal
+ * lookups are unchecked, because authentication depends on them. Thread-safe.
  */
 public final class CheckedBroker implements BrokerServices {
 
   private final BrokerServices broker;
-  private final Access access;
+  private final PermissionChecker permissionChecker;
 
-  private CheckedBroker(BrokerServices broker, Access access) {
+  private CheckedBroker(BrokerServices broker, PermissionChecker permissionChecker) {
     this.broker = broker;
-    this.access = access;
+    this.permissionChecker = permissionChecker;
   }
 
   /**
@@ -37,7 +38,8 @@ public final class CheckedBroker implements BrokerServices {
   }
 
   /**
-   * Returns the context for a protocol that identifies its callers: nothing is allowed until the protocol names a caller. Returns the given context if authentication is disabled.
+   * Returns the context for a protocol that identifies its callers: nothing is allowed until the
+   * protocol names a caller. Returns the given context if authentication is disabled.
    */
   public static ProtocolContext context(ProtocolContext open) {
     BrokerServices broker = open.services();
@@ -51,13 +53,14 @@ public final class CheckedBroker implements BrokerServices {
         : open;
   }
 
-  private static Access access(BrokerServices broker, Caller caller) {
-    return new Access(broker.authority(), caller, Resource.cluster(broker.identity().cluster()));
+  private static PermissionChecker access(BrokerServices broker, Caller caller) {
+    return new PermissionChecker(
+        broker.authority(), caller, Resource.cluster(broker.identity().cluster()));
   }
 
   @Override
   public BrokerServices as(Caller caller) {
-    return new CheckedBroker(broker, access.of(caller));
+    return new CheckedBroker(broker, permissionChecker.forCaller(caller));
   }
 
   @Override
@@ -72,41 +75,44 @@ public final class CheckedBroker implements BrokerServices {
 
   @Override
   public TopicServices topics() {
-    return new CheckedTopics(broker, broker.topics(), access);
+    return new CheckedTopics(broker, broker.topics(), permissionChecker);
   }
 
   @Override
   public SendServices sending() {
-    return new CheckedSending(broker, access);
+    return new CheckedSending(broker, permissionChecker);
   }
 
   @Override
   public ConsumeServices consuming() {
-    return new CheckedConsuming(broker.consuming(), access, new Skips(broker.offsets(), access));
+    return new CheckedConsuming(
+        broker.consuming(),
+        permissionChecker,
+        new RetryOffsetGuard(broker.offsets(), permissionChecker));
   }
 
   @Override
   public GroupServices groups() {
-    return new CheckedGroups(broker.groups(), access);
+    return new CheckedGroups(broker.groups(), permissionChecker);
   }
 
   @Override
   public OffsetServices offsets() {
-    return new CheckedOffsets(broker.offsets(), access);
+    return new CheckedOffsets(broker.offsets(), permissionChecker);
   }
 
   @Override
   public StreamServices streams() {
-    return new CheckedStreams(broker.streams(), access);
+    return new CheckedStreams(broker.streams(), permissionChecker);
   }
 
   @Override
   public Operations operations() {
-    return new CheckedOperations(broker, broker.operations(), access);
+    return new CheckedOperations(broker, broker.operations(), permissionChecker);
   }
 
   @Override
   public Authority authority() {
-    return new CheckedAuthority(broker.authority(), access);
+    return new CheckedAuthority(broker.authority(), permissionChecker);
   }
 }

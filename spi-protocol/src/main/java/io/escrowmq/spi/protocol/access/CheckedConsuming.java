@@ -14,19 +14,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-record CheckedConsuming(ConsumeServices consuming, Access access, Skips skips)
+record CheckedConsuming(
+    ConsumeServices consuming,
+    PermissionChecker permissionChecker,
+    RetryOffsetGuard retryOffsetGuard)
     implements ConsumeServices {
 
-  /**
-   * Checks the permission again on the response, because the user may lose it during the wait.
-   */
+  /** Checks the permission again on the response, because the user may lose it during the wait. */
   @Override
   public CompletionStage<PullAnswer> pull(PullRequest request) {
-    return Access.stage(
+    return PermissionChecker.checkThenCall(
         () -> {
           require(request);
           if (request.commitOffset().isPresent()) {
-            skips.require(
+            retryOffsetGuard.require(
                 request.consumerGroup(), request.queue(), request.commitOffset().getAsLong());
           }
         },
@@ -34,13 +35,15 @@ record CheckedConsuming(ConsumeServices consuming, Access access, Skips skips)
             consuming
                 .pull(request)
                 .thenApply(answer -> {
-                  Access.release(() -> require(request), answer::close);
+                  PermissionChecker.checkOrClose(() -> require(request), answer::close);
                   return allowed(request, answer);
                 }));
   }
 
   /**
-   * For retry and dead-letter topics, truncates the response before the first message that the caller may not consume. That message waits for an authorized consumer, because skipping it would lose it for the group.
+   * For retry and dead-letter topics, truncates the response before the first message that the
+   * caller may not consume. That message waits for an authorized consumer, because skipping it
+   * would lose it for the group.
    */
   private PullAnswer allowed(PullRequest request, PullAnswer answer) {
     List<Message> messages = answer.messages();
@@ -49,7 +52,7 @@ record CheckedConsuming(ConsumeServices consuming, Access access, Skips skips)
     }
     int allowed = 0;
     Optional<String> refusal = Optional.empty();
-    MessageRights rights = access.messages(Access.SUB);
+    MessagePermissions rights = permissionChecker.messages(PermissionChecker.SUB);
     while (refusal.isEmpty() && allowed < messages.size()) {
       refusal = rights.refusal(messages.get(allowed));
       allowed += refusal.isEmpty() ? 1 : 0;
@@ -59,7 +62,8 @@ record CheckedConsuming(ConsumeServices consuming, Access access, Skips skips)
     }
     if (allowed == 0) {
       answer.close();
-      throw access.refused(Skips.stuck(messages.getFirst(), refusal.get()));
+      throw permissionChecker.rejection(
+          RetryOffsetGuard.blockedReason(messages.getFirst(), refusal.get()));
     }
     return new PullAnswer(
         answer.status(),
@@ -70,8 +74,8 @@ record CheckedConsuming(ConsumeServices consuming, Access access, Skips skips)
   }
 
   private void require(PullRequest request) {
-    access.requireTopic(request.queue().topic(), Access.SUB);
-    access.requireGroup(request.consumerGroup(), Access.SUB);
+    permissionChecker.requireTopic(request.queue().topic(), PermissionChecker.SUB);
+    permissionChecker.requireGroup(request.consumerGroup(), PermissionChecker.SUB);
   }
 
   @Override
@@ -87,20 +91,20 @@ record CheckedConsuming(ConsumeServices consuming, Access access, Skips skips)
   }
 
   private void require(String consumerGroup, Collection<QueueId> queues) {
-    access.requireGroup(consumerGroup, Access.SUB);
+    permissionChecker.requireGroup(consumerGroup, PermissionChecker.SUB);
     queues.stream()
         .map(QueueId::topic)
         .distinct()
-        .forEach(topic -> access.requireTopic(topic, Access.SUB));
+        .forEach(topic -> permissionChecker.requireTopic(topic, PermissionChecker.SUB));
   }
 
   @Override
   public PopServices popping() {
-    return new CheckedPopping(consuming.popping(), access);
+    return new CheckedPopping(consuming.popping(), permissionChecker);
   }
 
   @Override
   public QueueHandover handover() {
-    return new CheckedHandover(consuming.handover(), access);
+    return new CheckedHandover(consuming.handover(), permissionChecker);
   }
 }

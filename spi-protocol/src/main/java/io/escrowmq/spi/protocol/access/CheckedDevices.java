@@ -8,39 +8,42 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks one caller's permissions on device sessions. Sessions expose names and statistics, never messages.
+ * Checks one caller's permissions on device sessions. Sessions expose names and statistics, never
+ * messages.
  */
-record CheckedDevices(DeviceDesk desk, Access access) implements DeviceDesk {
+record CheckedDevices(DeviceDesk desk, PermissionChecker permissionChecker) implements DeviceDesk {
 
   @Override
   public Page list(Query query) {
-    access.requireCluster(Access.LIST);
+    permissionChecker.requireCluster(PermissionChecker.LIST);
     return desk.list(query);
   }
 
   @Override
   public Optional<DeviceSession> find(String user, String clientId) {
-    access.requireCluster(Access.LIST);
+    permissionChecker.requireCluster(PermissionChecker.LIST);
     return desk.find(user, clientId);
   }
 
   /**
-   * Ending a session discards its pending messages, so any entry that denies a topic prevents the call.
+   * Ending a session discards its pending messages, so any entry that denies a topic prevents the
+   * call.
    */
   @Override
   public boolean end(String user, String clientId) {
-    access.requireRole(Role.OPERATE, "end the session of a device");
-    if (access.isDeniedTopics()) {
-      throw access.refused(
-          ("user %s may not end the session of a device: a session may cover any topic, and" + " an entry denies the user some topics")
-              .formatted(access.user().name()));
+    permissionChecker.requireRole(Role.OPERATE, "end the session of a device");
+    if (permissionChecker.isDeniedTopics()) {
+      throw permissionChecker.rejection(
+          ("user %s may not end the session of a device: a session may cover any topic, and"
+                  + " an entry denies the user some topics")
+              .formatted(permissionChecker.user().name()));
     }
-    return access.asAuthor(() -> desk.end(user, clientId));
+    return permissionChecker.asAuthor(() -> desk.end(user, clientId));
   }
 
   @Override
   public List<DeviceTrouble> troubles() {
-    access.requireCluster(Access.LIST);
+    permissionChecker.requireCluster(PermissionChecker.LIST);
     return desk.troubles();
   }
 }

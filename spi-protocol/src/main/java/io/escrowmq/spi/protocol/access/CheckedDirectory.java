@@ -9,62 +9,64 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Checks one caller's permissions on group administration.
- */
-record CheckedDirectory(BrokerServices broker, GroupDirectory groups, Access access)
+/** Checks one caller's permissions on group administration. */
+record CheckedDirectory(
+    BrokerServices broker, GroupDirectory groups, PermissionChecker permissionChecker)
     implements GroupDirectory {
 
   @Override
   public List<GroupConfig> list() {
-    access.requireCluster(Access.LIST);
+    permissionChecker.requireCluster(PermissionChecker.LIST);
     return groups.list();
   }
 
   @Override
   public Optional<GroupConfig> find(String consumerGroup) {
-    access.requireGroup(consumerGroup, Access.LOOK);
+    permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
     return groups.find(consumerGroup);
   }
 
   @Override
   public void createOrUpdate(GroupConfig group) {
-    access.requireGroup(group.name(), Access.CREATE_OR_UPDATE);
+    permissionChecker.requireGroup(group.name(), PermissionChecker.CREATE_OR_UPDATE);
     groups.createOrUpdate(group);
   }
 
   @Override
   public void delete(String consumerGroup, boolean withOffsets) {
-    access.requireGroup(consumerGroup, Access.DELETE);
-    new FailedMessages(broker, access).requireToDelete(consumerGroup);
+    permissionChecker.requireGroup(consumerGroup, PermissionChecker.DELETE);
+    new FailedTopicGuard(broker, permissionChecker).requireToDelete(consumerGroup);
     groups.delete(consumerGroup, withOffsets);
   }
 
   @Override
   public List<Consumer> consumers(String consumerGroup) {
-    access.requireGroup(consumerGroup, Access.LOOK);
+    permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
     return groups.consumers(consumerGroup);
   }
 
   @Override
   public List<String> consuming(String topic) {
-    access.requireTopic(topic, Access.GET);
+    permissionChecker.requireTopic(topic, PermissionChecker.GET);
     return groups.consuming(topic);
   }
 
   @Override
   public Map<String, List<Producer>> producers() {
-    access.requireCluster(Access.GET);
+    permissionChecker.requireCluster(PermissionChecker.GET);
     return groups.producers();
   }
 
   @Override
   public GroupProgress progress() {
-    return new CheckedProgress(groups.progress(), access, new Skips(broker.offsets(), access));
+    return new CheckedProgress(
+        groups.progress(),
+        permissionChecker,
+        new RetryOffsetGuard(broker.offsets(), permissionChecker));
   }
 
   @Override
   public ReadRules readRules() {
-    return new CheckedReadRules(groups.readRules(), access);
+    return new CheckedReadRules(groups.readRules(), permissionChecker);
   }
 }

@@ -5,20 +5,21 @@ import io.escrowmq.spi.protocol.security.Resource;
 import java.util.Optional;
 
 /**
- * Checks one caller's permissions on traffic statistics. A group's traffic is checked against the group.
+ * Checks one caller's permissions on traffic statistics. A group's traffic is checked against the
+ * group.
  */
-record CheckedFlow(Flow flow, Access access) implements Flow {
+record CheckedFlow(Flow flow, PermissionChecker permissionChecker) implements Flow {
 
   @Override
   public Optional<Volume> of(Kind kind, String topic, String consumerGroup) {
-    access.requireLook(
+    permissionChecker.requireDescribe(
         consumerGroup.isEmpty() ? Resource.topic(topic) : Resource.group(consumerGroup));
     return flow.of(kind, topic, consumerGroup);
   }
 
   @Override
   public Optional<Totals> totals() {
-    access.requireCluster(Access.LIST);
+    permissionChecker.requireCluster(PermissionChecker.LIST);
     return flow.totals();
   }
 }

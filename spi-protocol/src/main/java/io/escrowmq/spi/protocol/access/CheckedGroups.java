@@ -7,40 +7,41 @@ import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.protocol.security.Principal;
 import java.util.List;
 
-record CheckedGroups(GroupServices groups, Access access) implements GroupServices {
+record CheckedGroups(GroupServices groups, PermissionChecker permissionChecker)
+    implements GroupServices {
 
   /**
-   * Any user may register as a producer, because check-backs are sent only to producers that may see them.
+   * Any user may register as a producer, because check-backs are sent only to producers that may
+   * see them.
    */
   @Override
   public boolean heartbeat(ClientConnection connection, Heartbeat heartbeat) {
-    Principal user = access.user();
+    Principal user = permissionChecker.user();
     if (connection.caller().flatMap(it -> it.user()).filter(user::isSameLogin).isEmpty()) {
       throw new IllegalStateException(
           "connection " + connection.id() + " does not say that it is " + user.name() + "'s");
     }
     for (Heartbeat.Consumer consumer : heartbeat.consumers()) {
-      access.requireGroup(consumer.group(), Access.SUB);
+      permissionChecker.requireGroup(consumer.group(), PermissionChecker.SUB);
       for (Subscription subscription : consumer.subscriptions()) {
-        access.requireTopic(subscription.topic(), Access.SUB);
+        permissionChecker.requireTopic(subscription.topic(), PermissionChecker.SUB);
       }
     }
     return groups.heartbeat(connection, heartbeat);
   }
 
   /**
-   * Removes only the connection's own registrations, so the call is allowed even after the group permission was revoked.
+   * Removes only the connection's own registrations, so the call is allowed even after the group
+   * permission was revoked.
    */
   @Override
   public void unregister(
       ClientConnection connection, String clientId, String producerGroup, String consumerGroup) {
-    Principal _ = access.user();
+    Principal _ = permissionChecker.user();
     groups.unregister(connection, clientId, producerGroup, consumerGroup);
   }
 
-  /**
-   * Unchecked, because the call comes from the protocol and not from the client.
-   */
+  /** Unchecked, because the call comes from the protocol and not from the client. */
   @Override
   public void connectionClosed(ClientConnection connection) {
     groups.connectionClosed(connection);
@@ -48,20 +49,20 @@ record CheckedGroups(GroupServices groups, Access access) implements GroupServic
 
   @Override
   public List<String> members(String consumerGroup) {
-    access.requireGroup(consumerGroup, Access.LOOK);
+    permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
     return groups.members(consumerGroup);
   }
 
   @Override
   public List<String> sharedClientIds(String consumerGroup) {
-    access.requireGroup(consumerGroup, Access.LOOK);
+    permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
     return groups.sharedClientIds(consumerGroup);
   }
 
   @Override
   public void checkSubscription(String consumerGroup, Subscription subscription) {
-    access.requireGroup(consumerGroup, Access.SUB);
-    access.requireTopic(subscription.topic(), Access.SUB);
+    permissionChecker.requireGroup(consumerGroup, PermissionChecker.SUB);
+    permissionChecker.requireTopic(subscription.topic(), PermissionChecker.SUB);
     groups.checkSubscription(consumerGroup, subscription);
   }
 }

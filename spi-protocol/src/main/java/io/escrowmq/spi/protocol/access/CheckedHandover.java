@@ -4,29 +4,28 @@ import io.escrowmq.spi.protocol.QueueHandover;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Checks one caller's permissions on queue handover.
- */
-record CheckedHandover(QueueHandover handover, Access access) implements QueueHandover {
+/** Checks one caller's permissions on queue handover. */
+record CheckedHandover(QueueHandover handover, PermissionChecker permissionChecker)
+    implements QueueHandover {
 
   @Override
   public void shares(String consumerGroup, String clientId) {
-    access.requireGroup(consumerGroup, Access.LOOK);
+    permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
     handover.shares(consumerGroup, clientId);
   }
 
   @Override
   public void committed(String consumerGroup, String clientId, QueueId queue) {
-    access.requireGroup(consumerGroup, Access.SUB_OR_UPDATE);
+    permissionChecker.requireGroup(consumerGroup, PermissionChecker.SUB_OR_UPDATE);
     handover.committed(consumerGroup, clientId, queue);
   }
 
   @Override
   public CompletionStage<Void> turn(String consumerGroup, String clientId, QueueId queue) {
-    return Access.stage(
+    return PermissionChecker.checkThenCall(
         () -> {
-          access.requireTopic(queue.topic(), Access.LOOK);
-          access.requireGroup(consumerGroup, Access.LOOK);
+          permissionChecker.requireTopic(queue.topic(), PermissionChecker.DESCRIBE);
+          permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
         },
         () -> handover.turn(consumerGroup, clientId, queue));
   }

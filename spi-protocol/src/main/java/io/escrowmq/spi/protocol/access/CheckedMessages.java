@@ -11,62 +11,65 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-record CheckedMessages(BrokerServices broker, MessageDesk desk, Access access)
+record CheckedMessages(BrokerServices broker, MessageDesk desk, PermissionChecker permissionChecker)
     implements MessageDesk {
 
   @Override
   public List<Course> courses(Message message) {
-    access.requireMessage(message, Access.GET);
+    permissionChecker.requireMessage(message, PermissionChecker.GET);
     return desk.courses(message);
   }
 
   @Override
   public DelayedPage delayed(Optional<String> topic, Optional<String> cursor, int limit) {
     if (topic.isPresent()) {
-      access.requireTopic(topic.get(), Access.GET);
+      permissionChecker.requireTopic(topic.get(), PermissionChecker.GET);
     } else {
-      access.requireCluster(Access.GET);
+      permissionChecker.requireCluster(PermissionChecker.GET);
     }
     DelayedPage page = desk.delayed(topic, cursor, limit);
-    MessageRights rights = access.messages(Access.GET);
+    MessagePermissions rights = permissionChecker.messages(PermissionChecker.GET);
     List<DelayedMessage> allowed =
-        access.allowed(page.messages(), it -> rights.refusal(it.topic(), it.origins()));
+        permissionChecker.filterAllowed(
+            page.messages(), it -> rights.refusal(it.topic(), it.origins()));
     return new DelayedPage(page.total(), page.scanned(), allowed, page.cursor());
   }
 
   @Override
   public DeadLetterDesk deadLetters() {
-    return new CheckedLetters(broker.offsets(), desk.deadLetters(), access);
+    return new CheckedDeadLetters(broker.offsets(), desk.deadLetters(), permissionChecker);
   }
 
   /**
-   * Checks one caller's permissions on dead letters. A caller that may update a group may resend the group's dead letters, unless an entry denies reading them or sending to their topics.
+   * Checks one caller's permissions on dead letters. A caller that may update a group may resend
+   * the group's dead letters, unless an entry denies reading them or sending to their topics.
    */
-  private record CheckedLetters(OffsetServices offsets, DeadLetterDesk desk, Access access)
+  private record CheckedDeadLetters(
+      OffsetServices offsets, DeadLetterDesk desk, PermissionChecker permissionChecker)
       implements DeadLetterDesk {
 
     @Override
     public Map<Long, Resend> resends(QueueId letters, List<Long> offsets) {
-      access.requireTopic(letters.topic(), Access.LOOK);
+      permissionChecker.requireTopic(letters.topic(), PermissionChecker.DESCRIBE);
       return desk.resends(letters, offsets);
     }
 
     @Override
     public Open open(QueueId letters, long fromOffset, long endOffset) {
-      access.requireTopic(letters.topic(), Access.LOOK);
+      permissionChecker.requireTopic(letters.topic(), PermissionChecker.DESCRIBE);
       return desk.open(letters, fromOffset, endOffset);
     }
 
     @Override
     public Target target(String consumerGroup) {
-      access.requireGroup(consumerGroup, Access.LOOK);
+      permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
       return desk.target(consumerGroup);
     }
 
     @Override
     public Outcome resend(Order order) {
-      access.requireGroup(order.consumerGroup(), Access.UPDATE);
-      if (access.isDeniedTopics()) {
+      permissionChecker.requireGroup(order.consumerGroup(), PermissionChecker.UPDATE);
+      if (permissionChecker.isDeniedTopics()) {
         order.letters().forEach(letter -> requireToSend(order.consumerGroup(), letter));
       }
       return desk.resend(order);
@@ -74,7 +77,7 @@ record CheckedMessages(BrokerServices broker, MessageDesk desk, Access access)
 
     @Override
     public void consumed(String consumerGroup, Letter letter, String operator) {
-      access.requireGroup(consumerGroup, Access.SUB);
+      permissionChecker.requireGroup(consumerGroup, PermissionChecker.SUB);
       desk.consumed(consumerGroup, letter, operator);
     }
 
@@ -82,7 +85,7 @@ record CheckedMessages(BrokerServices broker, MessageDesk desk, Access access)
       QueueId queue = new QueueId(MessageOrigin.deadLettersOf(group), letter.queue());
       offsets.look(queue, letter.offset(), 1).stream()
           .filter(message -> message.queueOffset() == letter.offset())
-          .forEach(access::requireNotDeniedToSend);
+          .forEach(permissionChecker::requireNotDeniedToSend);
     }
   }
 }

@@ -5,28 +5,27 @@ import io.escrowmq.spi.protocol.security.Resource;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Checks one caller's permissions on the pop and pull modes of groups.
- */
-record CheckedModes(RequestModes modes, Access access) implements RequestModes {
+/** Checks one caller's permissions on the pop and pull modes of groups. */
+record CheckedModes(RequestModes modes, PermissionChecker permissionChecker)
+    implements RequestModes {
 
   @Override
   public Optional<Mode> find(String consumerGroup, String topic) {
-    access.requireTopic(topic, Access.LOOK);
-    access.requireGroup(consumerGroup, Access.LOOK);
+    permissionChecker.requireTopic(topic, PermissionChecker.DESCRIBE);
+    permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
     return modes.find(consumerGroup, topic);
   }
 
   @Override
   public List<Mode> all() {
-    access.requireCluster(Access.GET);
+    permissionChecker.requireCluster(PermissionChecker.GET);
     return modes.all();
   }
 
   @Override
   public void set(Mode mode) {
-    access.requireGroup(mode.consumerGroup(), Access.UPDATE);
-    access.requireNotDenied(Resource.topic(mode.topic()), Access.UPDATE);
+    permissionChecker.requireGroup(mode.consumerGroup(), PermissionChecker.UPDATE);
+    permissionChecker.requireNotDenied(Resource.topic(mode.topic()), PermissionChecker.UPDATE);
     modes.set(mode);
   }
 }

@@ -13,76 +13,80 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-record CheckedOffsets(OffsetServices offsets, Access access) implements OffsetServices {
+record CheckedOffsets(OffsetServices offsets, PermissionChecker permissionChecker)
+    implements OffsetServices {
 
   @Override
   public OptionalLong committed(String consumerGroup, QueueId queue, boolean zeroIfYoung) {
-    access.requireTopic(queue.topic(), Access.LOOK);
-    access.requireGroup(consumerGroup, Access.LOOK);
+    permissionChecker.requireTopic(queue.topic(), PermissionChecker.DESCRIBE);
+    permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
     return offsets.committed(consumerGroup, queue, zeroIfYoung);
   }
 
   @Override
   public void commit(String consumerGroup, QueueId queue, long offset) {
-    access.requireTopic(queue.topic(), Access.SUB_OR_UPDATE);
-    access.requireGroup(consumerGroup, Access.SUB_OR_UPDATE);
-    new Skips(offsets, access).require(consumerGroup, queue, offset);
+    permissionChecker.requireTopic(queue.topic(), PermissionChecker.SUB_OR_UPDATE);
+    permissionChecker.requireGroup(consumerGroup, PermissionChecker.SUB_OR_UPDATE);
+    new RetryOffsetGuard(offsets, permissionChecker).require(consumerGroup, queue, offset);
     offsets.commit(consumerGroup, queue, offset);
   }
 
   @Override
   public QueueBounds bounds(QueueId queue) {
-    access.requireLook(Resource.topic(queue.topic()));
+    permissionChecker.requireDescribe(Resource.topic(queue.topic()));
     return offsets.bounds(queue);
   }
 
   @Override
   public long offsetAt(QueueId queue, long timeMs, boolean upper) {
-    access.requireLook(Resource.topic(queue.topic()));
+    permissionChecker.requireDescribe(Resource.topic(queue.topic()));
     return offsets.offsetAt(queue, timeMs, upper);
   }
 
   @Override
   public List<Message> look(QueueId queue, long fromOffset, int limit) {
-    access.requireMessages(queue.topic(), Access.READ);
+    permissionChecker.requireMessages(queue.topic(), PermissionChecker.READ);
     List<Message> found = offsets.look(queue, fromOffset, limit);
     if (!MessageOrigin.holdsFailed(queue.topic())) {
       return found;
     }
-    List<Message> shown = access.messages(Access.READ).shown(found);
+    List<Message> shown = permissionChecker.messages(PermissionChecker.READ).redact(found);
     shown.stream()
         .flatMap(message -> Withheld.reason(message).stream())
         .findFirst()
-        .ifPresent(access::leftOut);
+        .ifPresent(permissionChecker::reportOmission);
     return shown;
   }
 
   /**
-   * Checks the permission on the topic of the message found. If there is no message, only authentication is required.
+   * Checks the permission on the topic of the message found. If there is no message, only
+   * authentication is required.
    */
   @Override
   public Optional<Message> at(long position) {
-    Principal _ = access.user();
+    Principal _ = permissionChecker.user();
     Optional<Message> found = offsets.at(position);
-    found.ifPresent(message -> requireToRead(access, message));
+    found.ifPresent(message -> requireToRead(permissionChecker, message));
     return found;
   }
 
-  static void requireToRead(Access access, Message message) {
-    access.requireUnnamed(message, Access.READ, "look at the message at this address");
+  static void requireToRead(PermissionChecker permissionChecker, Message message) {
+    permissionChecker.requireWithoutNamingTopic(
+        message, PermissionChecker.READ, "look at the message at this address");
   }
 
   /**
-   * Omits the messages that the caller may not see. If all results are omitted, throws with the reason.
+   * Omits the messages that the caller may not see. If all results are omitted, throws with the
+   * reason.
    */
   @Override
   public MessageIndex.Answer find(MessageIndex.Query query) {
-    access.requireMessages(query.topic(), Access.READ);
+    permissionChecker.requireMessages(query.topic(), PermissionChecker.READ);
     MessageIndex.Answer answer = offsets.find(query);
-    MessageRights rights = access.messages(Access.READ);
-    List<Message> allowed = access.allowed(answer.messages(), rights::refusal);
+    MessagePermissions rights = permissionChecker.messages(PermissionChecker.READ);
+    List<Message> allowed = permissionChecker.filterAllowed(answer.messages(), rights::refusal);
     if (allowed.isEmpty() && !answer.messages().isEmpty() && answer.continuation().isEmpty()) {
-      access.requireMessage(answer.messages().getFirst(), Access.READ);
+      permissionChecker.requireMessage(answer.messages().getFirst(), PermissionChecker.READ);
     }
     return new MessageIndex.Answer(allowed, answer.continuation());
   }

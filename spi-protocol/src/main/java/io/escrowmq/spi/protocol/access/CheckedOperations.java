@@ -14,77 +14,76 @@ import io.escrowmq.spi.protocol.streams.StreamDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import java.util.Map;
 
-/**
- * Checks one caller's permissions on monitoring and administration.
- */
-record CheckedOperations(BrokerServices broker, Operations operations, Access access)
+/** Checks one caller's permissions on monitoring and administration. */
+record CheckedOperations(
+    BrokerServices broker, Operations operations, PermissionChecker permissionChecker)
     implements Operations {
 
   @Override
   public GroupDirectory groups() {
-    return new CheckedDirectory(broker, operations.groups(), access);
+    return new CheckedDirectory(broker, operations.groups(), permissionChecker);
   }
 
   @Override
   public NamedValues values() {
-    return new CheckedValues(operations.values(), access);
+    return new CheckedValues(operations.values(), permissionChecker);
   }
 
   @Override
   public Map<String, Long> statistics() {
-    access.requireCluster(Access.LIST);
+    permissionChecker.requireCluster(PermissionChecker.LIST);
     return operations.statistics();
   }
 
   @Override
   public Map<String, Rate> rates() {
-    access.requireCluster(Access.LIST);
+    permissionChecker.requireCluster(PermissionChecker.LIST);
     return operations.rates();
   }
 
   @Override
   public TransactionDesk transactionDesk() {
-    return new CheckedDesk(broker, operations.transactionDesk(), access);
+    return new CheckedTransactionDesk(broker, operations.transactionDesk(), permissionChecker);
   }
 
   @Override
   public MessageDesk messageDesk() {
-    return new CheckedMessages(broker, operations.messageDesk(), access);
+    return new CheckedMessages(broker, operations.messageDesk(), permissionChecker);
   }
 
   @Override
   public SagaDesk sagaDesk() {
-    return new CheckedSagas(operations.sagaDesk(), access);
+    return new CheckedSagas(operations.sagaDesk(), permissionChecker);
   }
 
   @Override
   public StreamDesk streamDesk() {
-    return new CheckedStreamDesk(operations.streamDesk(), access);
+    return new CheckedStreamDesk(operations.streamDesk(), permissionChecker);
   }
 
   @Override
   public AuditLog auditLog() {
-    return new CheckedAuditLog(operations.auditLog(), access);
+    return new CheckedAuditLog(operations.auditLog(), permissionChecker);
   }
 
   @Override
   public Flow flow() {
-    return new CheckedFlow(operations.flow(), access);
+    return new CheckedFlow(operations.flow(), permissionChecker);
   }
 
   @Override
   public RetentionReport retention() {
-    return new CheckedRetention(operations.retention(), access);
+    return new CheckedRetention(operations.retention(), permissionChecker);
   }
 
   @Override
   public long startedAtMs() {
-    access.requireCluster(Access.LIST);
+    permissionChecker.requireCluster(PermissionChecker.LIST);
     return operations.startedAtMs();
   }
 
   @Override
   public DeviceDesk deviceDesk() {
-    return new CheckedDevices(operations.deviceDesk(), access);
+    return new CheckedDevices(operations.deviceDesk(), permissionChecker);
   }
 }

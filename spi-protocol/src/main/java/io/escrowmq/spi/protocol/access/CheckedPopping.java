@@ -10,27 +10,28 @@ import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-record CheckedPopping(PopServices popping, Access access) implements PopServices, PopLeases {
+record CheckedPopping(PopServices popping, PermissionChecker permissionChecker)
+    implements PopServices, PopLeases {
 
-  /**
-   * Checks the permission again on the response, because the user may lose it during the wait.
-   */
+  /** Checks the permission again on the response, because the user may lose it during the wait. */
   @Override
   public CompletionStage<PopAnswer> pop(PopRequest request) {
-    return Access.stage(
+    return PermissionChecker.checkThenCall(
         () -> require(request),
         () ->
             (MessageOrigin.holdsFailed(request.topic())
-                    ? new FailedPops(popping, access).pop(request)
+                    ? new FailedMessagePopper(popping, permissionChecker).pop(request)
                     : popping.pop(request))
                 .thenApply(answer -> {
-                  Access.release(() -> require(request), () -> giveBack(request, answer));
+                  PermissionChecker.checkOrClose(
+                      () -> require(request), () -> giveBack(request, answer));
                   return answer;
                 }));
   }
 
   /**
-   * Returns the messages to the other members immediately. If that fails, the messages are redelivered when the lease expires.
+   * Returns the messages to the other members immediately. If that fails, the messages are
+   * redelivered when the lease expires.
    */
   private void giveBack(PopRequest request, PopAnswer refused) {
     try (refused) {
@@ -46,21 +47,21 @@ record CheckedPopping(PopServices popping, Access access) implements PopServices
   @Override
   public CompletionStage<List<Delivery.Outcome>> ack(
       String consumerGroup, List<Delivery> deliveries) {
-    return Access.stage(
+    return PermissionChecker.checkThenCall(
         () -> require(consumerGroup, deliveries), () -> popping.ack(consumerGroup, deliveries));
   }
 
   @Override
   public CompletionStage<Changed> changeInvisible(
       String consumerGroup, Delivery delivery, long invisibleMs) {
-    return Access.stage(
+    return PermissionChecker.checkThenCall(
         () -> require(consumerGroup, delivery.queue().topic()),
         () -> popping.changeInvisible(consumerGroup, delivery, invisibleMs));
   }
 
   @Override
   public CompletionStage<Boolean> hasMessages(PopRequest request) {
-    return Access.stage(
+    return PermissionChecker.checkThenCall(
         () -> require(request),
         () ->
             popping
@@ -73,27 +74,27 @@ record CheckedPopping(PopServices popping, Access access) implements PopServices
 
   @Override
   public CompletionStage<PopAnswer> peek(PopRequest request) {
-    return Access.stage(
+    return PermissionChecker.checkThenCall(
         () -> require(request),
         () ->
             popping
                 .peek(request)
                 .thenApply(answer ->
                     MessageOrigin.holdsFailed(request.topic())
-                        ? new FailedPops(popping, access).allowed(answer)
+                        ? new FailedMessagePopper(popping, permissionChecker).allowed(answer)
                         : answer));
   }
 
   @Override
   public int waiting(String consumerGroup, String topic, int queue) {
-    access.requireTopic(topic, Access.LOOK);
-    access.requireGroup(consumerGroup, Access.LOOK);
+    permissionChecker.requireTopic(topic, PermissionChecker.DESCRIBE);
+    permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
     return popping.waiting(consumerGroup, topic, queue);
   }
 
   @Override
   public RequestModes modes() {
-    return new CheckedModes(popping.modes(), access);
+    return new CheckedModes(popping.modes(), permissionChecker);
   }
 
   @Override
@@ -104,14 +105,14 @@ record CheckedPopping(PopServices popping, Access access) implements PopServices
   @Override
   public CompletionStage<List<Delivery.Outcome>> hold(
       String consumerGroup, List<Delivery> deliveries, long invisibleMs) {
-    return Access.stage(
+    return PermissionChecker.checkThenCall(
         () -> require(consumerGroup, deliveries),
         () -> popping.leases().hold(consumerGroup, deliveries, invisibleMs));
   }
 
   @Override
   public CompletionStage<Delivery.Outcome> giveUp(String consumerGroup, Delivery delivery) {
-    return Access.stage(
+    return PermissionChecker.checkThenCall(
         () -> require(consumerGroup, List.of(delivery)),
         () -> popping.leases().giveUp(consumerGroup, delivery));
   }
@@ -128,7 +129,7 @@ record CheckedPopping(PopServices popping, Access access) implements PopServices
   }
 
   private void require(String consumerGroup, String topic) {
-    access.requireTopic(topic, Access.SUB);
-    access.requireGroup(consumerGroup, Access.SUB);
+    permissionChecker.requireTopic(topic, PermissionChecker.SUB);
+    permissionChecker.requireGroup(consumerGroup, PermissionChecker.SUB);
   }
 }

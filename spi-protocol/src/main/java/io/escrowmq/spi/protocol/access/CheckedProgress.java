@@ -9,37 +9,36 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-record CheckedProgress(GroupProgress progress, Access access, Skips skips)
+record CheckedProgress(
+    GroupProgress progress, PermissionChecker permissionChecker, RetryOffsetGuard retryOffsetGuard)
     implements GroupProgress {
 
   @Override
   public Map<QueueId, Long> of(String consumerGroup) {
-    access.requireGroup(consumerGroup, Access.LOOK);
-    return shown(progress.of(consumerGroup));
+    permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
+    return withoutDeniedTopics(progress.of(consumerGroup));
   }
 
   @Override
   public Map<String, Map<QueueId, Long>> all() {
-    access.requireCluster(Access.GET);
+    permissionChecker.requireCluster(PermissionChecker.GET);
     Map<String, Map<QueueId, Long>> all = progress.all();
-    if (access.isDeniedTopics()) {
+    if (permissionChecker.isDeniedTopics()) {
       all = new TreeMap<>(all);
-      all.replaceAll((_, offsets) -> shown(offsets));
+      all.replaceAll((_, offsets) -> withoutDeniedTopics(offsets));
     }
     return all;
   }
 
-  /**
-   * Omits the topics that an ACL entry denies to the caller.
-   */
-  private Map<QueueId, Long> shown(Map<QueueId, Long> offsets) {
-    if (!access.isDeniedTopics()) {
+  /** Omits the topics that an ACL entry denies to the caller. */
+  private Map<QueueId, Long> withoutDeniedTopics(Map<QueueId, Long> offsets) {
+    if (!permissionChecker.isDeniedTopics()) {
       return offsets;
     }
-    MessageRights rights = access.messages(Access.READ);
+    MessagePermissions rights = permissionChecker.messages(PermissionChecker.READ);
     Map<QueueId, Long> shown = new LinkedHashMap<>(offsets);
     List<QueueId> allowed =
-        access.allowed(
+        permissionChecker.filterAllowed(
             List.copyOf(offsets.keySet()), queue -> rights.denial(queue.topic(), List.of()));
     shown.keySet().retainAll(Set.copyOf(allowed));
     return shown;
@@ -47,36 +46,36 @@ record CheckedProgress(GroupProgress progress, Access access, Skips skips)
 
   @Override
   public Map<String, Map<QueueId, Long>> ofTopic(String topic) {
-    access.requireTopic(topic, Access.GET);
+    permissionChecker.requireTopic(topic, PermissionChecker.GET);
     return progress.ofTopic(topic);
   }
 
   @Override
   public Map<QueueId, Place> places(String consumerGroup, Set<String> topics) {
-    access.requireLook(Resource.group(consumerGroup));
+    permissionChecker.requireDescribe(Resource.group(consumerGroup));
     return progress.places(consumerGroup, topics);
   }
 
   @Override
   public void move(String consumerGroup, Map<QueueId, Long> offsets) {
-    access.requireGroup(consumerGroup, Access.UPDATE);
+    permissionChecker.requireGroup(consumerGroup, PermissionChecker.UPDATE);
     for (QueueId queue : offsets.keySet()) {
-      access.requireTopic(queue.topic(), Access.UPDATE);
+      permissionChecker.requireTopic(queue.topic(), PermissionChecker.UPDATE);
     }
-    offsets.forEach((queue, to) -> skips.require(consumerGroup, queue, to));
+    offsets.forEach((queue, to) -> retryOffsetGuard.require(consumerGroup, queue, to));
     progress.move(consumerGroup, offsets);
   }
 
   @Override
   public Map<String, Long> waitingForRetry() {
-    access.requireCluster(Access.GET);
+    permissionChecker.requireCluster(PermissionChecker.GET);
     return progress.waitingForRetry();
   }
 
   @Override
   public void announce(String consumerGroup, String topic, Map<QueueId, Long> offsets) {
-    access.requireGroup(consumerGroup, Access.UPDATE);
-    access.requireTopic(topic, Access.UPDATE);
+    permissionChecker.requireGroup(consumerGroup, PermissionChecker.UPDATE);
+    permissionChecker.requireTopic(topic, PermissionChecker.UPDATE);
     progress.announce(consumerGroup, topic, offsets);
   }
 }

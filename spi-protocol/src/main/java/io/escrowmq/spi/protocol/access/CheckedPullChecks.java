@@ -10,22 +10,24 @@ import io.escrowmq.spi.storage.Message;
 import java.util.Optional;
 
 /**
- * Checks the permissions of a producer that polls for its open transactions. The producer sees only the transactions that it may decide.
+ * Checks the permissions of a producer that polls for its open transactions. The producer sees only
+ * the transactions that it may decide.
  */
-record CheckedPullChecks(TransactionDesk desk, Access access) implements PullChecks {
+record CheckedPullChecks(TransactionDesk desk, PermissionChecker permissionChecker)
+    implements PullChecks {
 
   @Override
   public TransactionDesk.Page open(String producerGroup, int limit, Optional<String> cursor) {
-    Principal _ = access.user();
+    Principal _ = permissionChecker.user();
     TransactionDesk.Page page = desk.pullChecks().open(producerGroup, limit, cursor);
     return new TransactionDesk.Page(
-        page.entries().stream().filter(entry -> access.allows(toDecide(entry))).toList(),
+        page.entries().stream().filter(entry -> permissionChecker.allows(toDecide(entry))).toList(),
         page.cursor());
   }
 
   @Override
   public Optional<Message> message(String handle, String producerGroup) {
-    return isTheirs(handle, producerGroup)
+    return belongsToGroup(handle, producerGroup)
         ? desk.pullChecks().message(handle, producerGroup)
         : Optional.empty();
   }
@@ -33,21 +35,22 @@ record CheckedPullChecks(TransactionDesk desk, Access access) implements PullChe
   @Override
   public TransactionDesk.Verdict answer(
       String handle, String producerGroup, TransactionEntry.Decision decision, String identity) {
-    return isTheirs(handle, producerGroup)
+    return belongsToGroup(handle, producerGroup)
         ? desk.pullChecks().answer(handle, producerGroup, decision, identity)
         : new TransactionDesk.Verdict.NotFound();
   }
 
   /**
-   * Whether the transaction belongs to the group. Throws if the caller may not decide the transaction.
+   * Whether the transaction belongs to the group. Throws if the caller may not decide the
+   * transaction.
    */
-  private boolean isTheirs(String handle, String producerGroup) {
-    access.requireProducer();
+  private boolean belongsToGroup(String handle, String producerGroup) {
+    permissionChecker.requireProducer();
     Optional<TransactionEntry> found =
         desk.find(handle)
             .map(TransactionDesk.Details::entry)
             .filter(entry -> entry.producerGroup().equals(producerGroup));
-    found.ifPresent(entry -> access.require(toDecide(entry)));
+    found.ifPresent(entry -> permissionChecker.require(toDecide(entry)));
     return found.isPresent();
   }
 

@@ -6,31 +6,33 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks one caller's permissions on the retention report, which requires permissions on the cluster.
+ * Checks one caller's permissions on the retention report, which requires permissions on the
+ * cluster.
  */
-record CheckedRetention(RetentionReport report, Access access) implements RetentionReport {
+record CheckedRetention(RetentionReport report, PermissionChecker permissionChecker)
+    implements RetentionReport {
 
   @Override
   public List<Unread> deleted() {
-    access.requireCluster(Access.GET);
+    permissionChecker.requireCluster(PermissionChecker.GET);
     return report.deleted();
   }
 
   @Override
   public List<Unread> endangered() {
-    access.requireCluster(Access.GET);
+    permissionChecker.requireCluster(PermissionChecker.GET);
     return report.endangered();
   }
 
   @Override
   public Duration unseen() {
-    access.requireCluster(Access.GET);
+    permissionChecker.requireCluster(PermissionChecker.GET);
     return report.unseen();
   }
 
   @Override
   public Optional<Duration> keptFor(String topic) {
-    access.requireCluster(Access.LIST);
+    permissionChecker.requireCluster(PermissionChecker.LIST);
     return report.keptFor(topic);
   }
 }

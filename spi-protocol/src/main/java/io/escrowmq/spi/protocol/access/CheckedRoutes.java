@@ -8,18 +8,19 @@ import io.escrowmq.spi.protocol.security.Principal;
 import java.util.List;
 
 /**
- * Checks one caller's permissions on routes. Any authenticated user may look up a route, so that a client without permission on a topic reaches the broker and gets a permission error.
+ * Checks one caller's permissions on routes. Any authenticated user may look up a route, so that a
+ * client without permission on a topic reaches the broker and gets a permission error.
  */
-record CheckedRoutes(Routes routes, Access access) implements Routes {
+record CheckedRoutes(Routes routes, PermissionChecker permissionChecker) implements Routes {
 
   @Override
   public Routes as(Caller caller) {
-    return new CheckedRoutes(routes, access.of(caller));
+    return new CheckedRoutes(routes, permissionChecker.forCaller(caller));
   }
 
   @Override
   public List<Route> of(String topic) {
-    Principal _ = access.user();
+    Principal _ = permissionChecker.user();
     return routes.of(topic);
   }
 
@@ -30,19 +31,19 @@ record CheckedRoutes(Routes routes, Access access) implements Routes {
 
   @Override
   public List<BrokerIdentity> brokers() {
-    access.requireCluster(Access.LIST);
+    permissionChecker.requireCluster(PermissionChecker.LIST);
     return routes.brokers();
   }
 
   @Override
   public List<TopicConfig> topics() {
-    access.requireCluster(Access.LIST);
+    permissionChecker.requireCluster(PermissionChecker.LIST);
     return routes.topics();
   }
 
   @Override
   public int sending(String brokerName, boolean allowed) {
-    access.requireCluster(Access.UPDATE);
+    permissionChecker.requireCluster(PermissionChecker.UPDATE);
     return routes.sending(brokerName, allowed);
   }
 }

@@ -17,42 +17,45 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks one caller's permissions on sagas. A saga's commands count as sent by the caller; otherwise {@link SagaDesk#TOPIC} would bypass topic permissions.
+ * Checks one caller's permissions on sagas. A saga's commands count as sent by the caller;
+ * otherwise {@link SagaDesk#TOPIC} would bypass topic permissions.
  */
-record CheckedSagas(SagaDesk desk, Access access) implements SagaDesk {
+record CheckedSagas(SagaDesk desk, PermissionChecker permissionChecker) implements SagaDesk {
 
-  /**
-   * Rejects a saga start or a composed command for a topic to which the caller may not send.
-   */
-  static void requireToCause(BrokerServices broker, Access access, SendRequest request) {
+  /** Rejects a saga start or a composed command for a topic to which the caller may not send. */
+  static void requireStepTopics(
+      BrokerServices broker, PermissionChecker permissionChecker, SendRequest request) {
     if (request.topic().equals(TOPIC)) {
       broker
           .operations()
           .sagaDesk()
           .topicsOf(request.body(), request.systemFlag())
-          .forEach(topic -> access.requireTopic(topic, Access.PUB));
+          .forEach(topic -> permissionChecker.requireTopic(topic, PermissionChecker.PUB));
     }
   }
 
   @Override
   public Page list(Query query) {
-    requireToLook();
+    requireViewRole();
     Page page = desk.list(query);
     return new Page(
-        access.allowed(page.entries(), saga -> denial(saga, Access.READ)), page.cursor());
+        permissionChecker.filterAllowed(
+            page.entries(), saga -> denial(saga, PermissionChecker.READ)),
+        page.cursor());
   }
 
   @Override
   public Optional<SagaDetails> find(String id) {
-    requireToLook();
+    requireViewRole();
     return desk.find(id).map(this::asReadable);
   }
 
   private SagaDetails asReadable(SagaDetails all) {
-    access.refuse(denial(all.entry(), Access.READ));
+    permissionChecker.throwIfRejected(denial(all.entry(), PermissionChecker.READ));
     List<SagaDetails.Payloads> payloads = new ArrayList<>();
     for (SagaEntry.Step step : all.entry().steps()) {
-      boolean readable = access.allows(new Need(Resource.topic(step.name()), Access.READ));
+      boolean readable =
+          permissionChecker.allows(new Need(Resource.topic(step.name()), PermissionChecker.READ));
       payloads.add(
           readable ? all.payloads().get(payloads.size()) : new SagaDetails.Payloads("", "", true));
     }
@@ -61,30 +64,32 @@ record CheckedSagas(SagaDesk desk, Access access) implements SagaDesk {
 
   @Override
   public Verdict steer(String id, SagaWish wish, String operator, String reason) {
-    access.requireRole(
+    permissionChecker.requireRole(
         wish.kind() == SagaWish.Kind.RETRY ? Role.OPERATE : Role.SETTLE, "steer sagas in this way");
-    if (access.isDeniedTopics()) {
+    if (permissionChecker.isDeniedTopics()) {
       desk.find(id)
           .map(SagaDetails::entry)
-          .ifPresent(
-              saga -> access.refuse(denial(saga, Access.READ).or(() -> denial(saga, Access.PUB))));
+          .ifPresent(saga ->
+              permissionChecker.throwIfRejected(
+                  denial(saga, PermissionChecker.READ)
+                      .or(() -> denial(saga, PermissionChecker.PUB))));
     }
     return desk.steer(id, wish, operator, reason);
   }
 
   @Override
   public List<String> topicsOf(ByteBuffer body, int systemFlag) {
-    access.requireTopic(TOPIC, Access.PUB);
+    permissionChecker.requireTopic(TOPIC, PermissionChecker.PUB);
     return desk.topicsOf(body, systemFlag);
   }
 
-  private void requireToLook() {
-    access.requireRole(Role.LOOK, "see sagas");
+  private void requireViewRole() {
+    permissionChecker.requireRole(Role.LOOK, "see sagas");
   }
 
   private Optional<String> denial(SagaEntry saga, Set<Action> anyOf) {
     return saga.steps().stream()
-        .flatMap(step -> access.denial(Resource.topic(step.name()), anyOf).stream())
+        .flatMap(step -> permissionChecker.denial(Resource.topic(step.name()), anyOf).stream())
         .findFirst();
   }
 }

@@ -23,27 +23,30 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-record CheckedSending(BrokerServices broker, Access access) implements SendServices {
+record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker)
+    implements SendServices {
 
   private static final String DEAD_LETTERS = "%DLQ%";
   private static final String REPLIES = "_REPLY_TOPIC";
 
-  /**
-   * Runs the checks that have to read the store.
-   */
-  static final Executor BESIDE = task -> Thread.ofVirtual().name("rights-").start(task);
+  /** Runs the checks that have to read the store. */
+  static final Executor BLOCKING_EXECUTOR = task -> Thread.ofVirtual().name("rights-").start(task);
 
   @Override
   public CompletionStage<SendReceipt> send(SendRequest request) {
     Resource target = Resource.topic(request.topic());
-    if (!isHalf(request) && access.allowsByHand(Role.OPERATE, new Need(target, Access.PUB))) {
-      return access.user().superUser() ? broker.sending().send(request) : sendByHand(request);
+    if (!isHalf(request)
+        && permissionChecker.allowsByRole(Role.OPERATE, new Need(target, PermissionChecker.PUB))) {
+      return permissionChecker.user().superUser()
+          ? broker.sending().send(request)
+          : sendByHand(request);
     }
     if (target.type() == ResourceType.GROUP) {
-      return Access.stage(
-          () -> access.require(target, Access.SUB), () -> sendToRetry(request, target));
+      return PermissionChecker.checkThenCall(
+          () -> permissionChecker.require(target, PermissionChecker.SUB),
+          () -> sendToRetry(request, target));
     }
-    return Access.stage(
+    return PermissionChecker.checkThenCall(
         () -> {
           requirePub(request);
           requireProducer(request);
@@ -53,41 +56,40 @@ record CheckedSending(BrokerServices broker, Access access) implements SendServi
 
   @Override
   public CompletionStage<SendReceipt> sendByHand(SendRequest request) {
-    return Access.stage(
+    return PermissionChecker.checkThenCall(
         () -> {
-          Need need = new Need(Resource.topic(request.topic()), Access.PUB);
+          Need need = new Need(Resource.topic(request.topic()), PermissionChecker.PUB);
           // A step's reply decides a saga, which operators must do under the four-eyes rule
           // instead.
-          if (request.topic().equals(SagaDesk.TOPIC) || !access.allowsByHand(Role.OPERATE, need)) {
-            access.require(need);
+          if (request.topic().equals(SagaDesk.TOPIC)
+              || !permissionChecker.allowsByRole(Role.OPERATE, need)) {
+            permissionChecker.require(need);
           }
           origins(request)
-              .forEach(origin -> access.requireNotDenied(Resource.topic(origin), Access.PUB));
-          CheckedSagas.requireToCause(broker, access, request);
+              .forEach(origin ->
+                  permissionChecker.requireNotDenied(
+                      Resource.topic(origin), PermissionChecker.PUB));
+          CheckedSagas.requireStepTopics(broker, permissionChecker, request);
         },
-        () -> access.asAuthor(() -> broker.sending().sendByHand(request)));
+        () -> permissionChecker.asAuthor(() -> broker.sending().sendByHand(request)));
   }
 
-  /**
-   * A role alone is not sufficient, because every manual send by an operator must be audited.
-   */
+  /** A role alone is not sufficient, because every manual send by an operator must be audited. */
   @Override
   public CompletionStage<SentOnce> sendOnce(SendRequest request, SendKey key) {
-    return Access.stage(
+    return PermissionChecker.checkThenCall(
         () -> requirePub(request),
-        () -> broker.sending().sendOnce(request, key.ownedBy(access.user().name())));
+        () -> broker.sending().sendOnce(request, key.ownedBy(permissionChecker.user().name())));
   }
 
-  /**
-   * As with {@link #sendOnce}, a role alone is not sufficient.
-   */
+  /** As with {@link #sendOnce}, a role alone is not sufficient. */
   @Override
   public RepeatableSends repeatable() {
     return this::sendRepeatable;
   }
 
   private CompletionStage<SendReceipt> sendRepeatable(SendRequest request, boolean repeated) {
-    return Access.stage(
+    return PermissionChecker.checkThenCall(
         () -> {
           requirePub(request);
           requireProducer(request);
@@ -96,28 +98,33 @@ record CheckedSending(BrokerServices broker, Access access) implements SendServi
   }
 
   private void requirePub(SendRequest request) {
-    access.requireTopic(request.topic(), Access.PUB);
-    origins(request).forEach(origin -> access.requireTopic(origin, Access.PUB));
-    CheckedSagas.requireToCause(broker, access, request);
+    permissionChecker.requireTopic(request.topic(), PermissionChecker.PUB);
+    origins(request)
+        .forEach(origin -> permissionChecker.requireTopic(origin, PermissionChecker.PUB));
+    CheckedSagas.requireStepTopics(broker, permissionChecker, request);
   }
 
   /**
-   * Returns the topics that the message claims as its origin. Consumers treat the message as coming from those topics.
+   * Returns the topics that the message claims as its origin. Consumers treat the message as coming
+   * from those topics.
    */
   private static List<String> origins(SendRequest request) {
     return MessageOrigin.all(request.topic(), request.propertiesText());
   }
 
   /**
-   * Checks that the sender of a half message is not barred from producing transactions. If the group has its own check, the sender also needs permission on the group: the sender chooses the key that the check looks up, and could otherwise cancel another producer's business transaction.
+   * Checks that the sender of a half message is not barred from producing transactions. If the
+   * group has its own check, the sender also needs permission on the group: the sender chooses the
+   * key that the check looks up, and could otherwise cancel another producer's business
+   * transaction.
    */
   private void requireProducer(SendRequest request) {
     boolean checked = broker.sending().transactions().hasOwnCheck(request.producerGroup());
-    boolean fourEyes = access.authority().fourEyes();
+    boolean fourEyes = permissionChecker.authority().fourEyes();
     if ((checked || fourEyes) && isHalf(request)) {
-      access.requireProducer();
+      permissionChecker.requireProducer();
       if (checked) {
-        access.requireGroup(request.producerGroup(), Access.PUB);
+        permissionChecker.requireGroup(request.producerGroup(), PermissionChecker.PUB);
       }
     }
   }
@@ -130,92 +137,104 @@ record CheckedSending(BrokerServices broker, Access access) implements SendServi
   }
 
   /**
-   * Consumers treat a message in their retry topic as coming from the origin topic that the message names. To prevent forgery, either the sender may send to the origin topic, or the stored original message is sent instead.
+   * Consumers treat a message in their retry topic as coming from the origin topic that the message
+   * names. To prevent forgery, either the sender may send to the origin topic, or the stored
+   * original message is sent instead.
    */
   private CompletionStage<SendReceipt> sendToRetry(SendRequest request, Resource group) {
     List<String> origins = origins(request);
-    List<Need> toForge =
+    List<Need> publishPermissions =
         origins.isEmpty()
-            ? List.of(new Need(group, Access.PUB))
-            : origins.stream().map(it -> new Need(Resource.topic(it), Access.PUB)).toList();
-    if (toForge.stream().allMatch(access::allows)) {
+            ? List.of(new Need(group, PermissionChecker.PUB))
+            : origins.stream()
+                .map(it -> new Need(Resource.topic(it), PermissionChecker.PUB))
+                .toList();
+    if (publishPermissions.stream().allMatch(permissionChecker::allows)) {
       return broker.sending().send(request);
     }
     if (origins.isEmpty()) {
       return CompletableFuture.failedFuture(
-          access.refused(
+          permissionChecker.rejection(
               ("a message for the retry topic %s does not say which topic it came from"
                       + " (property %s), and user %s may not Pub %s")
                   .formatted(
                       request.topic(),
                       MessageProperties.RETRY_TOPIC,
-                      access.user().name(),
+                      permissionChecker.user().name(),
                       group.text())));
     }
     String origin = origins.getFirst();
-    StoredOriginal original = new StoredOriginal(broker.offsets(), request, origin);
+    OriginalMessageLookup original = new OriginalMessageLookup(broker.offsets(), request, origin);
     return CompletableFuture.supplyAsync(
             () -> {
-              access.requireTopic(origin, Access.SUB);
+              permissionChecker.requireTopic(origin, PermissionChecker.SUB);
               Message stored =
-                  original.find().orElseThrow(() -> notStored(origin, toForge.getFirst()));
-              access.requireMessage(stored, Access.SUB);
+                  original
+                      .find()
+                      .orElseThrow(() -> notStored(origin, publishPermissions.getFirst()));
+              permissionChecker.requireMessage(stored, PermissionChecker.SUB);
               return original.withContentsOf(stored);
             },
-            BESIDE)
+            BLOCKING_EXECUTOR)
         .thenCompose(broker.sending()::send);
   }
 
-  private RuntimeException notStored(String origin, Need toForge) {
-    return access.refused(
+  private RuntimeException notStored(String origin, Need publishPermissions) {
+    return permissionChecker.rejection(
         ("a consumer gives back a message of topic %s that is not stored there, and user %s"
                 + " may not Pub %s")
-            .formatted(origin, access.user().name(), toForge.resource().text()));
+            .formatted(
+                origin, permissionChecker.user().name(), publishPermissions.resource().text()));
   }
 
   @Override
   public CompletionStage<SendReceipt> sendBatch(BatchSendRequest request) {
-    return Access.stage(
-        () -> access.requireTopic(request.envelope().topic(), Access.PUB),
+    return PermissionChecker.checkThenCall(
+        () -> permissionChecker.requireTopic(request.envelope().topic(), PermissionChecker.PUB),
         () -> broker.sending().sendBatch(request));
   }
 
   @Override
   public CompletionStage<Void> sendBack(SendBackRequest request) {
-    return Access.stage(
-        () -> access.requireGroup(request.consumerGroup(), Access.SUB),
+    return PermissionChecker.checkThenCall(
+        () -> permissionChecker.requireGroup(request.consumerGroup(), PermissionChecker.SUB),
         () ->
-            CompletableFuture.runAsync(() -> requireToConsume(request), BESIDE)
+            CompletableFuture.runAsync(() -> requireToConsume(request), BLOCKING_EXECUTOR)
                 .thenCompose(_ -> broker.sending().sendBack(request)));
   }
 
   /**
-   * A position always refers to the same message, so the message checked here is the one that is sent back.
+   * A position always refers to the same message, so the message checked here is the one that is
+   * sent back.
    */
   private void requireToConsume(SendBackRequest request) {
     Optional<Message> found = broker.offsets().at(request.position());
     found.ifPresent(message ->
-        access.requireUnnamed(message, Access.SUB, "give back the message at this address"));
+        permissionChecker.requireWithoutNamingTopic(
+            message, PermissionChecker.SUB, "give back the message at this address"));
   }
 
   /**
-   * A reply goes to the client that it names regardless of its topic, so the cluster's reply topic is checked.
+   * A reply goes to the client that it names regardless of its topic, so the cluster's reply topic
+   * is checked.
    */
   @Override
   public CompletionStage<SendReceipt> reply(SendRequest request) {
-    return Access.stage(
-        () -> access.requireTopic(broker.identity().cluster() + REPLIES, Access.PUB),
+    return PermissionChecker.checkThenCall(
+        () ->
+            permissionChecker.requireTopic(
+                broker.identity().cluster() + REPLIES, PermissionChecker.PUB),
         () -> broker.sending().reply(request));
   }
 
   @Override
   public CompletionStage<String> recall(String topic, String recallHandle) {
-    return Access.stage(
+    return PermissionChecker.checkThenCall(
         () -> {
-          access.requireTopic(topic, Access.PUB);
+          permissionChecker.requireTopic(topic, PermissionChecker.PUB);
           if (MessageOrigin.holdsFailed(topic)) {
             // The message may come from any topic, and recalling it would lose it for the group.
-            access.requireSuperUser("take back a message that a group failed at");
+            permissionChecker.requireSuperUser("take back a message that a group failed at");
           }
         },
         () -> broker.sending().recall(topic, recallHandle));
@@ -223,11 +242,11 @@ record CheckedSending(BrokerServices broker, Access access) implements SendServi
 
   @Override
   public TransactionServices transactions() {
-    return new CheckedTransactions(broker.sending().transactions(), access);
+    return new CheckedTransactions(broker.sending().transactions(), permissionChecker);
   }
 
   @Override
   public JointServices joint() {
-    return new CheckedJoint(broker, broker.sending().joint(), access);
+    return new CheckedMultiMessageTx(broker, broker.sending().joint(), permissionChecker);
   }
 }

@@ -12,46 +12,49 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Checks one operator's permissions on stream applications. Denied input topics apply, because the reason why a task is parked may quote an input.
+ * Checks one operator's permissions on stream applications. Denied input topics apply, because the
+ * reason why a task is parked may quote an input.
  */
-record CheckedStreamDesk(StreamDesk desk, Access access) implements StreamDesk {
+record CheckedStreamDesk(StreamDesk desk, PermissionChecker permissionChecker)
+    implements StreamDesk {
 
   @Override
   public List<StreamApplication> list() {
-    access.requireRole(Role.LOOK, "see stream applications");
-    return access.allowed(desk.list(), it -> denial(it, Access.READ));
+    permissionChecker.requireRole(Role.LOOK, "see stream applications");
+    return permissionChecker.filterAllowed(desk.list(), it -> denial(it, PermissionChecker.READ));
   }
 
   @Override
   public Optional<StreamApplication> find(String application) {
-    access.requireRole(Role.LOOK, "see stream applications");
+    permissionChecker.requireRole(Role.LOOK, "see stream applications");
     Optional<StreamApplication> found = desk.find(application);
-    access.refuse(found.flatMap(it -> denial(it, Access.READ)));
+    permissionChecker.throwIfRejected(found.flatMap(it -> denial(it, PermissionChecker.READ)));
     return found;
   }
 
   @Override
   public List<TaskName> resume(String application, String task, boolean skip) {
     requireToChange(application, "resume tasks of stream applications");
-    return access.asAuthor(() -> desk.resume(application, task, skip));
+    return permissionChecker.asAuthor(() -> desk.resume(application, task, skip));
   }
 
   @Override
   public boolean reset(String application) {
     requireToChange(application, "reset stream applications");
-    return access.asAuthor(() -> desk.reset(application));
+    return permissionChecker.asAuthor(() -> desk.reset(application));
   }
 
   private void requireToChange(String application, String what) {
-    access.requireRole(Role.OPERATE, what);
-    access.refuse(desk.find(application).flatMap(it -> denial(it, Access.SUB_OR_UPDATE)));
+    permissionChecker.requireRole(Role.OPERATE, what);
+    permissionChecker.throwIfRejected(
+        desk.find(application).flatMap(it -> denial(it, PermissionChecker.SUB_OR_UPDATE)));
   }
 
   private Optional<String> denial(StreamApplication application, Set<Action> anyOf) {
     return Stream.concat(
             Stream.of(Resource.group(application.name())),
             application.row().everyInput().stream().map(Resource::topic))
-        .flatMap(thing -> access.denial(thing, anyOf).stream())
+        .flatMap(thing -> permissionChecker.denial(thing, anyOf).stream())
         .findFirst();
   }
 }

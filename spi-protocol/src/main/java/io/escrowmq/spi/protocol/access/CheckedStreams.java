@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Checks one caller's permissions on streams. State and intermediate events are derived from the inputs, so every call requires permission to consume all inputs as the application's group.
+ * Checks one caller's permissions on streams. State and intermediate events are derived from the
+ * inputs, so every call requires permission to consume all inputs as the application's group.
  */
-record CheckedStreams(StreamServices streams, Access access) implements StreamServices {
+record CheckedStreams(StreamServices streams, PermissionChecker permissionChecker)
+    implements StreamServices {
 
   @Override
   public Open.Answer open(Open request) {
@@ -23,8 +25,8 @@ record CheckedStreams(StreamServices streams, Access access) implements StreamSe
         .definition()
         .map(Open.Definition::plan)
         .ifPresent(plan -> {
-          require(plan.inputs(), Access.SUB);
-          require(plan.outputs(), Access.PUB);
+          require(plan.inputs(), PermissionChecker.SUB);
+          require(plan.outputs(), PermissionChecker.PUB);
         });
     return streams.open(request);
   }
@@ -35,9 +37,7 @@ record CheckedStreams(StreamServices streams, Access access) implements StreamSe
     return streams.take(request, from);
   }
 
-  /**
-   * Checks the permission again afterwards, because the user may lose it during the wait.
-   */
+  /** Checks the permission again afterwards, because the user may lose it during the wait. */
   @Override
   public ReadEvents.Answer events(ReadEvents request) {
     requireToRead(request.application());
@@ -61,7 +61,7 @@ record CheckedStreams(StreamServices streams, Access access) implements StreamSe
             .map(Commit.Output::name)
             .distinct()
             .toList(),
-        Access.PUB);
+        PermissionChecker.PUB);
     return streams.commit(request, from);
   }
 
@@ -72,11 +72,11 @@ record CheckedStreams(StreamServices streams, Access access) implements StreamSe
   }
 
   private void requireToRead(String application) {
-    access.requireGroup(application, Access.SUB);
-    require(streams.inputs(application), Access.SUB);
+    permissionChecker.requireGroup(application, PermissionChecker.SUB);
+    require(streams.inputs(application), PermissionChecker.SUB);
   }
 
   private void require(List<String> topics, Set<Action> anyOf) {
-    topics.forEach(topic -> access.requireTopic(topic, anyOf));
+    topics.forEach(topic -> permissionChecker.requireTopic(topic, anyOf));
   }
 }

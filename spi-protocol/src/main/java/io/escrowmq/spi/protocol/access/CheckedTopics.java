@@ -11,51 +11,52 @@ import io.escrowmq.spi.protocol.security.Role;
 import java.util.List;
 import java.util.Optional;
 
-record CheckedTopics(BrokerServices broker, TopicServices topics, Access access)
+record CheckedTopics(
+    BrokerServices broker, TopicServices topics, PermissionChecker permissionChecker)
     implements TopicServices {
 
-  /**
-   * Allowed for every authenticated user, like {@link CheckedRoutes#of}.
-   */
+  /** Allowed for every authenticated user, like {@link CheckedRoutes#of}. */
   @Override
   public Optional<TopicConfig> route(String topic) {
-    Principal _ = access.user();
+    Principal _ = permissionChecker.user();
     return topics.route(topic);
   }
 
   @Override
   public Optional<TopicConfig> configured(String topic) {
-    access.requireTopic(topic, Access.LOOK);
+    permissionChecker.requireTopic(topic, PermissionChecker.DESCRIBE);
     return topics.configured(topic);
   }
 
   @Override
   public void createOrUpdate(TopicConfig topic) {
-    access.requireTopic(topic.name(), Access.CREATE);
+    permissionChecker.requireTopic(topic.name(), PermissionChecker.CREATE);
     // Settings such as the retention also affect the topic's messages.
-    new FailedMessages(broker, access).require(topic.name(), Access.UPDATE);
+    new FailedTopicGuard(broker, permissionChecker).require(topic.name(), PermissionChecker.UPDATE);
     topics.createOrUpdate(topic);
   }
 
   @Override
   public List<TopicConfig> list() {
-    access.requireCluster(Access.LIST);
+    permissionChecker.requireCluster(PermissionChecker.LIST);
     return topics.list();
   }
 
   @Override
   public void requireToSend(String topic) {
     Resource target = Resource.topic(topic);
-    if (!access.allowsByHand(Role.OPERATE, new Need(target, Access.PUB))) {
+    if (!permissionChecker.allowsByRole(Role.OPERATE, new Need(target, PermissionChecker.PUB))) {
       // Any consumer of a group may send messages back to the group's retry topic.
-      access.require(target, target.type() == ResourceType.GROUP ? Access.SUB : Access.PUB);
+      permissionChecker.require(
+          target,
+          target.type() == ResourceType.GROUP ? PermissionChecker.SUB : PermissionChecker.PUB);
     }
   }
 
   @Override
   public void delete(String topic) {
-    access.requireTopic(topic, Access.DELETE);
-    new FailedMessages(broker, access).require(topic, Access.DELETE);
+    permissionChecker.requireTopic(topic, PermissionChecker.DELETE);
+    new FailedTopicGuard(broker, permissionChecker).require(topic, PermissionChecker.DELETE);
     topics.delete(topic);
   }
 }

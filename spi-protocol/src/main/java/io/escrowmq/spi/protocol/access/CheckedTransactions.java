@@ -10,9 +10,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Checks one caller's permission to end transactions. The check uses the held message's own topic and group, not those in the request, because the handle may have come from anywhere.
+ * Checks one caller's permission to end transactions. The check uses the held message's own topic
+ * and group, not those in the request, because the handle may have come from anywhere.
  */
-record CheckedTransactions(TransactionServices transactions, Access access)
+record CheckedTransactions(TransactionServices transactions, PermissionChecker permissionChecker)
     implements TransactionServices {
 
   @Override
@@ -22,8 +23,8 @@ record CheckedTransactions(TransactionServices transactions, Access access)
 
   @Override
   public CompletionStage<Ended> end(EndRequest request, Approval approval) {
-    return Access.stage(
-        access::requireProducer,
+    return PermissionChecker.checkThenCall(
+        permissionChecker::requireProducer,
         () ->
             transactions.end(
                 request,
@@ -38,12 +39,13 @@ record CheckedTransactions(TransactionServices transactions, Access access)
         topic.isEmpty()
             // Nothing is left to decide, but a user that may not send anywhere must not learn the
             // result.
-            ? access.user().mayAnywhere(Action.PUB)
-            : access.allows(ProducerRights.toDecide(topic, producerGroup));
+            ? permissionChecker.user().mayAnywhere(Action.PUB)
+            : permissionChecker.allows(ProducerRights.toDecide(topic, producerGroup));
     if (!may) {
-      throw access.refused(
-          ("user %s may not decide this transaction: that requires the right to Pub on the" + " message's topic, for several messages on their producer group")
-              .formatted(access.user().name()));
+      throw permissionChecker.rejection(
+          ("user %s may not decide this transaction: that requires the right to Pub on the"
+                  + " message's topic, for several messages on their producer group")
+              .formatted(permissionChecker.user().name()));
     }
   }
 
@@ -55,7 +57,7 @@ record CheckedTransactions(TransactionServices transactions, Access access)
   @Override
   public Optional<Message> parked(long position) {
     Optional<Message> found = transactions.parked(position);
-    found.ifPresent(message -> CheckedOffsets.requireToRead(access, message));
+    found.ifPresent(message -> CheckedOffsets.requireToRead(permissionChecker, message));
     return found;
   }
 
@@ -64,8 +66,8 @@ record CheckedTransactions(TransactionServices transactions, Access access)
    */
   @Override
   public CompletionStage<Boolean> resumeChecks(String topic, long position, String operator) {
-    return Access.stage(
-        () -> access.require(new Need(Resource.topic(topic), Access.UPDATE)),
+    return PermissionChecker.checkThenCall(
+        () -> permissionChecker.require(new Need(Resource.topic(topic), PermissionChecker.UPDATE)),
         () -> transactions.resumeChecks(topic, position, operator));
   }
 }

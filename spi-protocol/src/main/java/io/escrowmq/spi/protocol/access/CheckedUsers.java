@@ -8,30 +8,31 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks one caller's permissions on users. A caller that can change users could grant itself any permission, so only administrators may change users and see secrets.
+ * Checks one caller's permissions on users. A caller that can change users could grant itself any
+ * permission, so only administrators may change users and see secrets.
  */
-record CheckedUsers(Users users, Access access) implements Users {
+record CheckedUsers(Users users, PermissionChecker permissionChecker) implements Users {
 
   private static final Secret HIDDEN = new Secret("");
 
   private void requireAdministrator() {
-    access.requireRole(Role.ADMIN, "change users");
+    permissionChecker.requireRole(Role.ADMIN, "change users");
   }
 
   @Override
   public Optional<User> find(String name) {
-    access.requireCluster(Access.GET);
-    return users.find(name).map(this::shown);
+    permissionChecker.requireCluster(PermissionChecker.GET);
+    return users.find(name).map(this::redactUnlessAdmin);
   }
 
   @Override
   public List<User> list() {
-    access.requireCluster(Access.GET);
-    return users.list().stream().map(this::shown).toList();
+    permissionChecker.requireCluster(PermissionChecker.GET);
+    return users.list().stream().map(this::redactUnlessAdmin).toList();
   }
 
-  private User shown(User user) {
-    return access.user().has(Role.ADMIN)
+  private User redactUnlessAdmin(User user) {
+    return permissionChecker.user().has(Role.ADMIN)
         ? user
         : new User(user.name(), HIDDEN, user.type(), user.status(), user.roles());
   }
@@ -56,6 +57,6 @@ record CheckedUsers(Users users, Access access) implements Users {
 
   @Override
   public boolean secretsReadable() {
-    return users.secretsReadable() && access.user().superUser();
+    return users.secretsReadable() && permissionChecker.user().superUser();
   }
 }

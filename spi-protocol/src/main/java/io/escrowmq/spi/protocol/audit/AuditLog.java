@@ -4,22 +4,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * The log of changes made by operators. Blocking and thread-safe.
- */
+/** The log of changes made by operators. Blocking and thread-safe. */
 public interface AuditLog {
 
-  /**
-   * The maximum number of entries per page.
-   */
+  /** The maximum number of entries per page. */
   int MAX_LIMIT = 500;
 
   /**
    * A query for entries.
+   *
    * @param fromMs the start time, inclusive
    * @param toMs the end time, exclusive
    * @param user empty for all users
-   * @param action an action, or an action prefix that ends in a dot ({@code topic.}); empty for all actions
+   * @param action an action, or an action prefix that ends in a dot ({@code topic.}); empty for all
+   *     actions
    * @param subject a case-insensitive substring of the name; empty for all subjects
    * @param limit the maximum number of entries, 1 to {@link #MAX_LIMIT}
    * @param cursor the cursor of the previous page
@@ -34,7 +32,9 @@ public interface AuditLog {
       Optional<String> cursor) {}
 
   /**
-   * A page of entries, newest first. Each page scans a bounded number of entries, so a short or empty page is not necessarily the last.
+   * A page of entries, newest first. Each page scans a bounded number of entries, so a short or
+   * empty page is not necessarily the last.
+   *
    * @param cursor the cursor for the next page; empty at the end
    */
   record Page(List<AuditEntry> entries, Optional<String> cursor) {
@@ -44,17 +44,17 @@ public interface AuditLog {
   }
 
   /**
-   * Records an action of the current {@link Author} on something outside the store, such as the server itself.
+   * Records an action of the current {@link Author} on something outside the store, such as the
+   * server itself.
+   *
    * @param action for example {@code backup.begin}
    * @param subject the name of the affected resource
-   * @param what details for users and programs, without secrets
+   * @param details details for users and programs, without secrets
    */
-  default void note(String action, String subject, Map<String, ?> what) {
+  default void note(String action, String subject, Map<String, ?> details) {
     throw new UnsupportedOperationException("this server records only changes of its store");
   }
 
-  /**
-   * Returns a page of entries. Rejects an invalid limit or cursor.
-   */
+  /** Returns a page of entries. Rejects an invalid limit or cursor. */
   Page entries(Query query);
 }

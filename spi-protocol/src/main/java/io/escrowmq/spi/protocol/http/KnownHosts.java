@@ -9,7 +9,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The host names that this server accepts as its own, as a defense against DNS rebinding: an attacker can point a domain at this server after a browser has loaded the attacker's page, and the browser then treats the server as the same origin. IP addresses cannot be rebound, so all are accepted.
+ * The host names that this server accepts as its own, as a defense against DNS rebinding: an
+ * attacker can point a domain at this server after a browser has loaded the attacker's page, and
+ * the browser then treats the server as the same origin. IP addresses cannot be rebound, so all are
+ * accepted.
  */
 public final class KnownHosts {
 
@@ -24,6 +27,7 @@ public final class KnownHosts {
 
   /**
    * Creates the set of names for a server.
+   *
    * @param own the names and addresses in the server's settings
    * @param listed further names allowed by the operator; {@code *.name} matches all subdomains
    * @param onNetwork whether other machines can reach the server, possibly under private names
@@ -31,14 +35,15 @@ public final class KnownHosts {
    */
   public KnownHosts(
       Stream<String> own, List<String> listed, boolean onNetwork, Supplier<Set<String>> machine) {
-    this.own = own.map(KnownHosts::plain).collect(Collectors.toUnmodifiableSet());
-    this.listed = listed.stream().map(KnownHosts::plain).toList();
+    this.own = own.map(KnownHosts::normalize).collect(Collectors.toUnmodifiableSet());
+    this.listed = listed.stream().map(KnownHosts::normalize).toList();
     this.onNetwork = onNetwork;
     this.machine = machine;
   }
 
   /**
    * Creates the set of names from a server's settings.
+   *
    * @param advertised the name or address advertised to clients
    * @param bound the addresses on which the server listens
    * @param listed further names allowed by the operator
@@ -49,12 +54,13 @@ public final class KnownHosts {
     return new KnownHosts(
         Stream.concat(Stream.of(advertised), bound.stream()),
         listed,
-        bound.stream().anyMatch(address -> !isLocal(plain(address))),
+        bound.stream().anyMatch(address -> !isLocal(normalize(address))),
         machine);
   }
 
   /**
    * Whether the host is a name of this server.
+   *
    * @param host the header value, with or without a port
    */
   public boolean has(String host) {
@@ -64,19 +70,18 @@ public final class KnownHosts {
         || own.contains(name)
         || isListed(name)
         || (onNetwork && isPrivate(name))
-        || machine.get().stream().map(KnownHosts::plain).anyMatch(name::equals);
+        || machine.get().stream().map(KnownHosts::normalize).anyMatch(name::equals);
   }
 
   /**
-   * Whether the name cannot be registered on the internet, like the names of machines, containers and pods.
+   * Whether the name cannot be registered on the internet, like the names of machines, containers
+   * and pods.
    */
   private static boolean isPrivate(String name) {
     return PRIVATE.contains(name.substring(name.lastIndexOf('.') + 1)) || name.indexOf('.') < 0;
   }
 
-  /**
-   * Whether the operator has explicitly allowed the name.
-   */
+  /** Whether the operator has explicitly allowed the name. */
   public boolean isListed(String host) {
     String name = nameOf(host);
     return listed.stream()
@@ -86,17 +91,15 @@ public final class KnownHosts {
                 || (one.startsWith(ANY + ".") && name.endsWith(one.substring(1))));
   }
 
-  /**
-   * Returns the name in {@code name:port}, in lower case and without a trailing dot.
-   */
+  /** Returns the name in {@code name:port}, in lower case and without a trailing dot. */
   public static String nameOf(String host) {
     // An IPv6 address contains colons, and is enclosed in brackets if a port follows.
     int port = host.lastIndexOf(':');
     boolean hasPort = port >= 0 && (host.indexOf(':') == port || host.charAt(port - 1) == ']');
-    return plain(hasPort ? host.substring(0, port) : host);
+    return normalize(hasPort ? host.substring(0, port) : host);
   }
 
-  private static String plain(String name) {
+  private static String normalize(String name) {
     String plain = name.strip().toLowerCase(Locale.ROOT);
     if (plain.startsWith("[") && plain.endsWith("]")) {
       return plain.substring(1, plain.length() - 1);

@@ -7,40 +7,40 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects cross-site requests from browsers. A browser reports a request's origin in headers that a page cannot change ({@code Sec-Fetch-Site}, {@code Origin}); other clients omit these headers and are not affected. If authentication is disabled, the request must also use one of the server's own host names; see {@link KnownHosts}.
+ * Detects cross-site requests from browsers. A browser reports a request's origin in headers that a
+ * page cannot change ({@code Sec-Fetch-Site}, {@code Origin}); other clients omit these headers and
+ * are not affected. If authentication is disabled, the request must also use one of the server's
+ * own host names; see {@link KnownHosts}.
+ *
  * @param hosts the server's host names
  * @param asksUsers whether authentication is required
  */
 public record PageRules(KnownHosts hosts, boolean asksUsers) {
 
-  private static final Set<String> HARMLESS = Set.of("GET", "HEAD");
-  private static final Set<String> OWN = Set.of("same-origin", "none");
+  private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD");
+  private static final Set<String> SAME_ORIGIN_VALUES = Set.of("same-origin", "none");
 
-  /**
-   * The reason for rejecting a request with status 403.
-   */
+  /** The reason for rejecting a request with status 403. */
   public record Refusal(String code, String detail, String hint) {}
 
   public interface Asked {
 
-    /**
-     * Returns the HTTP method, for example {@code GET}.
-     */
+    /** Returns the HTTP method, for example {@code GET}. */
     String method();
 
     /**
-     * Returns the host that the client addressed, with or without a port; empty if the client sent none.
+     * Returns the host that the client addressed, with or without a port; empty if the client sent
+     * none.
      */
     String host();
 
-    /**
-     * Returns a header, or null if absent.
-     */
+    /** Returns a header, or null if absent. */
     @Nullable String header(String name);
   }
 
   /**
-   * Returns a rejection if authentication is disabled and the request's host is not one of the server's names.
+   * Returns a rejection if authentication is disabled and the request's host is not one of the
+   * server's names.
    */
   public Optional<Refusal> ofHost(Asked request) {
     String host = request.host();
@@ -53,43 +53,45 @@ public record PageRules(KnownHosts hosts, boolean asksUsers) {
             "HOST_NOT_ALLOWED",
             "This server does not know itself as "
                 + name
-                + ", and requires no authentication, so the request could come from another" + " site's page",
+                + ", and requires no authentication, so the request could come from another"
+                + " site's page",
             "If the name is yours, allow it with escrowmq.security.allowed-hosts="
                 + name
                 + ", or let users log in: docs/operating/security.md."));
   }
 
-  /**
-   * Returns a rejection if the request comes from a page of another site.
-   */
+  /** Returns a rejection if the request comes from a page of another site. */
   public Optional<Refusal> ofPage(Asked request) {
-    return isForeign(request) ? Optional.of(foreign(request)) : Optional.empty();
+    return isCrossSite(request) ? Optional.of(crossSiteRefusal(request)) : Optional.empty();
   }
 
-  /**
-   * Navigation by a link is allowed from any site, because only the user sees the response.
-   */
-  private boolean isForeign(Asked request) {
+  /** Navigation by a link is allowed from any site, because only the user sees the response. */
+  private boolean isCrossSite(Asked request) {
     boolean link =
-        HARMLESS.contains(request.method()) && "navigate".equals(request.header("Sec-Fetch-Mode"));
+        SAFE_METHODS.contains(request.method())
+            && "navigate".equals(request.header("Sec-Fetch-Mode"));
     String site = request.header("Sec-Fetch-Site");
     String origin = request.header("Origin");
     boolean own =
         site != null
-            ? OWN.contains(site.toLowerCase(Locale.ROOT))
-            : origin == null || isSame(authority(origin), request.host()) || isConfirmed(request);
+            ? SAME_ORIGIN_VALUES.contains(site.toLowerCase(Locale.ROOT))
+            : origin == null
+                || isSame(authority(origin), request.host())
+                || hasCustomHeader(request);
     return !own && !link && !(origin != null && hosts.isListed(authority(origin)));
   }
 
   /**
-   * Whether the request has a custom header. Browsers let a page set one only for its own server, whatever name a proxy gives that server.
+   * Whether the request has a custom header. Browsers let a page set one only for its own server,
+   * whatever name a proxy gives that server.
    */
-  private static boolean isConfirmed(Asked request) {
+  private static boolean hasCustomHeader(Asked request) {
     return request.header("X-Requested-With") != null;
   }
 
   /**
-   * Compares an origin with the host, ignoring the port if the host has none, because proxies often omit it.
+   * Compares an origin with the host, ignoring the port if the host has none, because proxies often
+   * omit it.
    */
   private static boolean isSame(String origin, String host) {
     String name = KnownHosts.nameOf(host);
@@ -103,9 +105,7 @@ public record PageRules(KnownHosts hosts, boolean asksUsers) {
     return authority.replaceFirst("^.*?(?::(\\d+))?$", "$1");
   }
 
-  /**
-   * Returns the host and port of an origin, or an empty string if the origin is invalid.
-   */
+  /** Returns the host and port of an origin, or an empty string if the origin is invalid. */
   private static String authority(String origin) {
     try {
       URI uri = URI.create(origin);
@@ -116,14 +116,15 @@ public record PageRules(KnownHosts hosts, boolean asksUsers) {
     }
   }
 
-  private static Refusal foreign(Asked request) {
+  private static Refusal crossSiteRefusal(Asked request) {
     String origin = request.header("Origin");
     String name = origin == null ? "" : KnownHosts.nameOf(authority(origin));
     return new Refusal(
         "FOREIGN_PAGE",
         "A page %s sent this request through the browser; nothing was done"
             .formatted(name.isEmpty() ? "of another site" : "from " + name),
-        ("Use the console or a program. To allow requests from the pages of a trusted site," + " list it: escrowmq.security.allowed-hosts=%s.")
+        ("Use the console or a program. To allow requests from the pages of a trusted site,"
+                + " list it: escrowmq.security.allowed-hosts=%s.")
             .formatted(name.isEmpty() ? "NAME" : name));
   }
 }

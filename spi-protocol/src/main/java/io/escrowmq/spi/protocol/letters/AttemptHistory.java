@@ -6,41 +6,39 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The times at which a group failed to process a message. Stored as a property of the copies that the server makes for retries: {@code attempt:time} entries separated by spaces, with the time in milliseconds since the epoch. Copies made by clients have no history or an incomplete one.
+ * The times at which a group failed to process a message. Stored as a property of the copies that
+ * the server makes for retries: {@code attempt:time} entries separated by spaces, with the time in
+ * milliseconds since the epoch. Copies made by clients have no history or an incomplete one.
  */
 public final class AttemptHistory {
 
   public static final String PROPERTY = "EMQ_FAILED_ATTEMPTS";
 
-  /**
-   * Older attempts are dropped to keep the property short.
-   */
-  static final int MOST = 20;
+  /** Older attempts are dropped to keep the property short. */
+  static final int MAX_ATTEMPTS = 20;
 
-  /**
-   * Leaves room for other added properties, even if every character takes three bytes.
-   */
-  private static final int MOST_CHARACTERS = MessageFormat.MAX_PROPERTIES_BYTES / 4;
+  /** Leaves room for other added properties, even if every character takes three bytes. */
+  private static final int MAX_PROPERTIES_CHARACTERS = MessageFormat.MAX_PROPERTIES_BYTES / 4;
 
   private AttemptHistory() {}
 
   /**
    * A failed attempt.
+   *
    * @param number starts at 1
    * @param atMs when the message was sent back, in milliseconds since the epoch
    */
   public record Attempt(int number, long atMs) {}
 
   /**
-   * Whether metadata can be added without the risk of exceeding the size limit, which would lose the message.
+   * Whether metadata can be added without the risk of exceeding the size limit, which would lose
+   * the message.
    */
   static boolean hasRoom(String propertiesText) {
-    return propertiesText.length() <= MOST_CHARACTERS;
+    return propertiesText.length() <= MAX_PROPERTIES_CHARACTERS;
   }
 
-  /**
-   * Returns the properties with one more failed attempt, or unchanged if there is no room.
-   */
+  /** Returns the properties with one more failed attempt, or unchanged if there is no room. */
   public static String add(String propertiesText, Attempt failed) {
     if (!hasRoom(propertiesText)) {
       return propertiesText;
@@ -48,15 +46,14 @@ public final class AttemptHistory {
     List<Attempt> attempts = new ArrayList<>(of(propertiesText));
     attempts.add(failed);
     StringBuilder text = new StringBuilder();
-    for (Attempt it : attempts.subList(Math.max(0, attempts.size() - MOST), attempts.size())) {
+    for (Attempt it :
+        attempts.subList(Math.max(0, attempts.size() - MAX_ATTEMPTS), attempts.size())) {
       text.append(text.isEmpty() ? "" : " ").append(it.number()).append(':').append(it.atMs());
     }
     return MessageProperties.set(propertiesText, PROPERTY, text.toString());
   }
 
-  /**
-   * Parses the history, oldest attempt first. Malformed entries are skipped.
-   */
+  /** Parses the history, oldest attempt first. Malformed entries are skipped. */
   public static List<Attempt> of(String propertiesText) {
     List<Attempt> attempts = new ArrayList<>();
     String text = MessageProperties.find(propertiesText, PROPERTY).orElse("");

@@ -6,24 +6,28 @@ import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Resends dead letters and records the resends. Blocking and thread-safe.
- */
+/** Resends dead letters and records the resends. Blocking and thread-safe. */
 public interface DeadLetterDesk {
 
+  /** The maximum number of dead letters per request. */
+  int MAX_LETTERS = 1_000;
+
   /**
-   * The maximum number of dead letters per request.
+   * @deprecated Use {@link #MAX_LETTERS}.
    */
-  int MOST_LETTERS = 1_000;
+  @Deprecated int MOST_LETTERS = MAX_LETTERS;
 
   /**
    * Returns the latest resend of each of these dead letters that was resent, by offset.
+   *
    * @param letters a queue of a dead-letter topic
    */
   Map<Long, Resend> resends(QueueId letters, List<Long> offsets);
 
   /**
-   * Counts the unresolved dead letters from an offset on. A dead letter is resolved if it was resent, or if its message reached the topic again and the group has since consumed it.
+   * Counts the unresolved dead letters from an offset on. A dead letter is resolved if it was
+   * resent, or if its message reached the topic again and the group has since consumed it.
+   *
    * @param letters a queue of a dead-letter topic
    * @param endOffset the end of the range, exclusive
    */
@@ -33,50 +37,52 @@ public interface DeadLetterDesk {
 
   /**
    * The unresolved dead letters of a queue.
+   *
    * @param firstOffset the offset of the oldest one, if there is any
    */
   record Open(long count, long firstOffset) {}
 
-  /**
-   * Returns the current destination for resent dead letters of the group.
-   */
+  /** Returns the current destination for resent dead letters of the group. */
   Target target(String consumerGroup);
 
   /**
-   * Resends dead letters with a fresh set of attempts. The resend record is written atomically with the message.
-   * @throws BrokerException with {@link ErrorCode#GROUP_NOT_FOUND}, or with {@link ErrorCode#ILLEGAL_OPERATION} if a dead letter does not name its origin topic and cannot be sent to its group
+   * Resends dead letters with a fresh set of attempts. The resend record is written atomically with
+   * the message.
+   *
+   * @throws BrokerException with {@link ErrorCode#GROUP_NOT_FOUND}, or with {@link
+   *     ErrorCode#ILLEGAL_OPERATION} if a dead letter does not name its origin topic and cannot be
+   *     sent to its group
    */
   Outcome resend(Order order);
 
   /**
-   * Records that the group has consumed a dead letter by other means, as if it had been resent. Does nothing if resends are not recorded.
+   * Records that the group has consumed a dead letter by other means, as if it had been resent.
+   * Does nothing if resends are not recorded.
+   *
    * @param operator the operator responsible
    */
   default void consumed(String consumerGroup, Letter letter, String operator) {}
 
-  /**
-   * The recipients of a resent dead letter.
-   */
+  /** The recipients of a resent dead letter. */
   enum Target {
-    /**
-     * Only the group in which the message failed, as a retry.
-     */
+    /** Only the group in which the message failed, as a retry. */
     GROUP,
     /**
-     * Every group that subscribes to the message's original topic. Used when the members do not read the group's retry topic, for example because they pop.
+     * Every group that subscribes to the message's original topic. Used when the members do not
+     * read the group's retry topic, for example because they pop.
      */
     TOPIC
   }
 
-  /**
-   * The position of a dead letter in its dead-letter topic.
-   */
+  /** The position of a dead letter in its dead-letter topic. */
   record Letter(int queue, long offset) {}
 
   /**
    * A resend request.
-   * @param letters at most {@link #MOST_LETTERS}
-   * @param again whether to include dead letters that were already resent; otherwise they are skipped
+   *
+   * @param letters at most {@link #MAX_LETTERS}
+   * @param again whether to include dead letters that were already resent; otherwise they are
+   *     skipped
    * @param operator the requesting operator
    * @param reason the operator's reason; may be empty
    */
@@ -90,6 +96,7 @@ public interface DeadLetterDesk {
 
   /**
    * The result of a resend.
+   *
    * @param sent the number of dead letters resent
    * @param before the number skipped because they had already been resent
    * @param gone the number that no longer exist
@@ -98,6 +105,7 @@ public interface DeadLetterDesk {
 
   /**
    * The record of a resend.
+   *
    * @param atMs milliseconds since the epoch
    */
   record Resend(long atMs, Target target, String operator, String reason) {}

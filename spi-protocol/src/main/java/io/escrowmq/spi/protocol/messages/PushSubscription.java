@@ -21,27 +21,31 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pushes the messages of a topic to one consumer of a group as they arrive, with credit-based flow control. The consumer grants credits, so a slow consumer causes no buffering. A waiting subscription occupies no thread. Thread-safe.
+ * Pushes the messages of a topic to one consumer of a group as they arrive, with credit-based flow
+ * control. The consumer grants credits, so a slow consumer causes no buffering. A waiting
+ * subscription occupies no thread. Thread-safe.
  */
 public final class PushSubscription implements AutoCloseable {
 
-  private static final int MOST_AT_ONCE = 32;
-  private static final long WAIT_MS = 20_000;
-  private static final long PAUSE_MS = 1_000;
+  private static final int MAX_BATCH_SIZE = 32;
+  private static final long LONG_POLL_MS = 20_000;
+  private static final long RETRY_BACKOFF_MS = 1_000;
 
   private final PopServices popping;
   private final ClientConnection connection;
-  private final Wish wish;
+  private final Wish options;
   private final Listener listener;
   private final Executor blocking;
   private long credits;
-  private boolean asking;
+  private boolean popInFlight;
   private boolean closed;
 
   /**
    * The options of a subscription.
+   *
    * @param filter empty for all messages
-   * @param ordered whether a queue's messages are delivered only after all earlier ones are acknowledged or returned
+   * @param ordered whether a queue's messages are delivered only after all earlier ones are
+   *     acknowledged or returned
    * @param fromEnd whether a new group starts with new messages instead of the oldest message
    * @param lease the lease duration of each message
    */
@@ -54,60 +58,55 @@ public final class PushSubscription implements AutoCloseable {
       Duration lease) {
 
     /**
-     * Returns the default options: all messages, starting at the oldest, with a lease of one minute.
+     * Returns the default options: all messages, starting at the oldest, with a lease of one
+     * minute.
      */
     public static Wish of(String consumerGroup, String topic) {
       return new Wish(consumerGroup, topic, Optional.empty(), false, false, Duration.ofMinutes(1));
     }
   }
 
-  /**
-   * The consumer's callbacks. Called on a virtual thread, one call at a time.
-   */
+  /** The consumer's callbacks. Called on a virtual thread, one call at a time. */
   public interface Listener {
 
-    /**
-     * Delivers a message, which uses one credit.
-     */
+    /** Delivers a message, which uses one credit. */
     void deliver(PushedMessage message);
 
     /**
-     * Reports that the subscription has ended with an error. Not called for transient errors or after a close.
+     * Reports that the subscription has ended with an error. Not called for transient errors or
+     * after a close.
      */
     void failed(BrokerException reason);
   }
 
   /**
    * Creates a subscription without credits, which starts with the first {@link #request}.
+   *
    * @param popping the caller's services; see {@link io.escrowmq.spi.protocol.BrokerServices#as}
    * @param blocking an executor that starts a virtual thread for each task
    */
   public PushSubscription(
       PopServices popping,
       ClientConnection connection,
-      Wish wish,
+      Wish options,
       Listener listener,
       Executor blocking) {
     this.popping = popping;
     this.connection = connection;
-    this.wish = wish;
+    this.options = options;
     this.listener = listener;
     this.blocking = blocking;
   }
 
-  /**
-   * Grants credits for more messages.
-   */
+  /** Grants credits for more messages. */
   public void request(int more) {
     synchronized (this) {
       credits += more;
     }
-    ask();
+    fetchIfNeeded();
   }
 
-  /**
-   * Stops delivering. Messages that were already delivered can still be acknowledged.
-   */
+  /** Stops delivering. Messages that were already delivered can still be acknowledged. */
   @Override
   public void close() {
     synchronized (this) {
@@ -115,20 +114,20 @@ public final class PushSubscription implements AutoCloseable {
     }
   }
 
-  private void ask() {
+  private void fetchIfNeeded() {
     int wanted;
     synchronized (this) {
-      if (closed || asking || credits <= 0) {
+      if (closed || popInFlight || credits <= 0) {
         return;
       }
-      asking = true;
-      wanted = (int) Math.min(credits, MOST_AT_ONCE);
+      popInFlight = true;
+      wanted = (int) Math.min(credits, MAX_BATCH_SIZE);
     }
     blocking.execute(() -> {
       try {
-        popping.pop(pop(wanted)).whenCompleteAsync(this::answered, blocking);
+        popping.pop(pop(wanted)).whenCompleteAsync(this::onPopComplete, blocking);
       } catch (RuntimeException e) {
-        answered(null, e);
+        onPopComplete(null, e);
       }
     });
   }
@@ -136,20 +135,20 @@ public final class PushSubscription implements AutoCloseable {
   private PopRequest pop(int wanted) {
     return new PopRequest(
         connection,
-        wish.consumerGroup(),
-        wish.topic(),
+        options.consumerGroup(),
+        options.topic(),
         PopRequest.ANY_QUEUE,
         QueueStride.ALL,
         wanted,
-        wish.lease().toMillis(),
-        WAIT_MS,
-        wish.fromEnd(),
-        wish.filter(),
-        wish.ordered(),
+        options.lease().toMillis(),
+        LONG_POLL_MS,
+        options.fromEnd(),
+        options.filter(),
+        options.ordered(),
         "");
   }
 
-  private void answered(@Nullable PopAnswer answer, @Nullable Throwable failure) {
+  private void onPopComplete(@Nullable PopAnswer answer, @Nullable Throwable failure) {
     boolean pause;
     if (answer == null) {
       BrokerException reason = reason(failure);
@@ -157,7 +156,7 @@ public final class PushSubscription implements AutoCloseable {
           reason.code().kind() == ErrorCode.Kind.RETRIABLE
               || reason.code() == ErrorCode.TOPIC_NOT_FOUND;
       if (!pause) {
-        end(reason);
+        fail(reason);
         return;
       }
     } else {
@@ -166,19 +165,19 @@ public final class PushSubscription implements AutoCloseable {
         deliver(answer);
       } catch (RuntimeException e) {
         // The listener failed. Its messages are redelivered when their leases expire.
-        end(reason(e));
+        fail(reason(e));
         return;
       }
     }
     Executor next =
         pause
-            ? CompletableFuture.delayedExecutor(PAUSE_MS, TimeUnit.MILLISECONDS, blocking)
+            ? CompletableFuture.delayedExecutor(RETRY_BACKOFF_MS, TimeUnit.MILLISECONDS, blocking)
             : Runnable::run;
     next.execute(() -> {
       synchronized (this) {
-        asking = false;
+        popInFlight = false;
       }
-      ask();
+      fetchIfNeeded();
     });
   }
 
@@ -208,12 +207,12 @@ public final class PushSubscription implements AutoCloseable {
         PlainMessage.of(message),
         message.reconsumeTimes() + 1,
         delivery,
-        wish.consumerGroup(),
+        options.consumerGroup(),
         popping,
         PushedMessage.Details.of(message));
   }
 
-  private void end(BrokerException reason) {
+  private void fail(BrokerException reason) {
     boolean first;
     synchronized (this) {
       first = !closed;

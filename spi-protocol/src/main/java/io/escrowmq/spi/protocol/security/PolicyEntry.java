@@ -6,15 +6,14 @@ import java.util.Set;
 
 /**
  * An ACL entry, which allows or denies actions on resources for requests from certain addresses.
+ *
  * @param actions at least one
  * @param sources empty for all addresses
  */
 public record PolicyEntry(
     ResourcePattern resources, Set<Action> actions, List<AddressRange> sources, Decision decision) {
 
-  /**
-   * The effect of an entry.
-   */
+  /** The effect of an entry. */
   public enum Decision {
     ALLOW("Allow"),
     DENY("Deny");
@@ -25,9 +24,7 @@ public record PolicyEntry(
       this.label = label;
     }
 
-    /**
-     * Returns the name that operators use.
-     */
+    /** Returns the name that operators use. */
     public String label() {
       return label;
     }
@@ -47,10 +44,8 @@ public record PolicyEntry(
         && (sources.isEmpty() || sources.stream().anyMatch(range -> range.contains(from)));
   }
 
-  /**
-   * Whether this entry takes precedence when both entries match.
-   */
-  boolean beats(PolicyEntry other, Resource resource) {
+  /** Whether this entry takes precedence when both entries match. */
+  boolean takesPrecedenceOver(PolicyEntry other, Resource resource) {
     int rank = Integer.compare(resources.rank(resource), other.resources().rank(resource));
     return rank > 0 || (rank == 0 && decision == Decision.DENY);
   }

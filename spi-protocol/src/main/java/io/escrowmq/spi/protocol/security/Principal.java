@@ -18,16 +18,16 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of a user and its permissions. Immutable: a change to the user or its access control list creates a new principal, so data that a protocol derived from this instance stays valid for as long as {@link Authority#principal} returns this instance.
+ * A snapshot of a user and its permissions. Immutable: a change to the user or its access control
+ * list creates a new principal, so data that a protocol derived from this instance stays valid for
+ * as long as {@link Authority#principal} returns this instance.
  */
 public final class Principal {
   private final User user;
   private final Acl acl;
   private final Set<Role> roles;
 
-  /**
-   * Creates a principal for a user with this access control list.
-   */
+  /** Creates a principal for a user with this access control list. */
   public Principal(User user, Acl acl) {
     this.user = user;
     this.acl = acl;
@@ -38,9 +38,7 @@ public final class Principal {
                 : Role.withParts(user.roles()));
   }
 
-  /**
-   * Returns the user name.
-   */
+  /** Returns the user name. */
   public String name() {
     return user.name();
   }
@@ -53,36 +51,29 @@ public final class Principal {
         || (name().equals(other.name()) && user.secret().equals(other.user.secret()));
   }
 
-  /**
-   * Whether the user has all permissions.
-   */
+  /** Whether the user has all permissions. */
   public boolean superUser() {
     return user.type() == User.Type.SUPER;
   }
 
-  /**
-   * Returns the user's operator roles, including implied roles.
-   */
+  /** Returns the user's operator roles, including implied roles. */
   public Set<Role> roles() {
     return roles;
   }
 
-  /**
-   * Whether the user has the role, directly or implied by another role.
-   */
+  /** Whether the user has the role, directly or implied by another role. */
   public boolean has(Role role) {
     return roles.contains(role);
   }
 
-  /**
-   * Whether the text equals the user's secret.
-   */
+  /** Whether the text equals the user's secret. */
   public boolean knows(String secret) {
     return user.secret().is(secret);
   }
 
   /**
-   * Returns a new MAC keyed with the user's secret, for example for the algorithm {@code HmacSHA1}. The MAC is not thread-safe and can be reused after {@code doFinal}.
+   * Returns a new MAC keyed with the user's secret, for example for the algorithm {@code HmacSHA1}.
+   * The MAC is not thread-safe and can be reused after {@code doFinal}.
    */
   public Mac keyed(String algorithm) {
     try {
@@ -95,16 +86,12 @@ public final class Principal {
     }
   }
 
-  /**
-   * Returns the user's secret as a pre-shared key, for protocols such as DTLS.
-   */
+  /** Returns the user's secret as a pre-shared key, for protocols such as DTLS. */
   public SecretKey sharedKey() {
     return new SecretKeySpec(user.secret().reveal().getBytes(StandardCharsets.UTF_8), "PSK");
   }
 
-  /**
-   * Whether the user is allowed this action on at least one resource.
-   */
+  /** Whether the user is allowed this action on at least one resource. */
   public boolean mayAnywhere(Action action) {
     return superUser()
         || Stream.concat(acl.custom().stream(), acl.defaults().stream())
@@ -114,7 +101,11 @@ public final class Principal {
   }
 
   /**
-   * Returns the reason for rejecting the request, or empty if the request is allowed. Among the matching entries, the most specific one decides: an exact name, then a longer prefix, then a shorter prefix, then all names. On a tie, a denial wins. If no entry matches, the user's roles decide, and the default is to deny.
+   * Returns the reason for rejecting the request, or empty if the request is allowed. Among the
+   * matching entries, the most specific one decides: an exact name, then a longer prefix, then a
+   * shorter prefix, then all names. On a tie, a denial wins. If no entry matches, the user's roles
+   * decide, and the default is to deny.
+   *
    * @param from the peer's address
    */
   public Optional<String> refusal(Need need, InetAddress from) {
@@ -135,7 +126,10 @@ public final class Principal {
   }
 
   /**
-   * Returns the ACL entry that denies the request regardless of the user's roles and other permissions, or empty if there is none. An entry that allows one of the actions overrides entries that deny other actions.
+   * Returns the ACL entry that denies the request regardless of the user's roles and other
+   * permissions, or empty if there is none. An entry that allows one of the actions overrides
+   * entries that deny other actions.
+   *
    * @param from the peer's address
    */
   public Optional<PolicyEntry> denial(Need need, InetAddress from) {
@@ -150,15 +144,14 @@ public final class Principal {
     return Optional.ofNullable(denial);
   }
 
-  /**
-   * Whether any ACL entry denies an action on topics.
-   */
+  /** Whether any ACL entry denies an action on topics. */
   public boolean isDeniedTopics() {
     return !deniedTopics().isEmpty();
   }
 
   /**
-   * Returns the resource patterns of the entries that deny actions on topics, regardless of their actions and source addresses.
+   * Returns the resource patterns of the entries that deny actions on topics, regardless of their
+   * actions and source addresses.
    */
   public List<ResourcePattern> deniedTopics() {
     return superUser()
@@ -166,12 +159,13 @@ public final class Principal {
         : Stream.concat(acl.custom().stream(), acl.defaults().stream())
             .filter(entry -> entry.decision() == Decision.DENY)
             .map(PolicyEntry::resources)
-            .filter(resources -> resources.isAbout(ResourceType.TOPIC))
+            .filter(resources -> resources.appliesTo(ResourceType.TOPIC))
             .toList();
   }
 
   /**
    * Whether the user has the role and, for at least one of the actions, no ACL entry matches.
+   *
    * @param from the peer's address
    */
   public boolean allowedBy(Role role, Need need, InetAddress from) {
@@ -189,7 +183,8 @@ public final class Principal {
       List<PolicyEntry> entries, Resource resource, Action action, InetAddress from) {
     PolicyEntry best = null;
     for (PolicyEntry entry : entries) {
-      if (entry.matches(resource, action, from) && (best == null || entry.beats(best, resource))) {
+      if (entry.matches(resource, action, from)
+          && (best == null || entry.takesPrecedenceOver(best, resource))) {
         best = entry;
       }
     }

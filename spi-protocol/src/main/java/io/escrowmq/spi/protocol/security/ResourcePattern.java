@@ -4,7 +4,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resources to which an entry applies: {@code *} for all, {@code Topic:*} for all of a type, {@code Topic:orders-*} for a prefix, and {@code Topic:orders} for one resource.
+ * The resources to which an entry applies: {@code *} for all, {@code Topic:*} for all of a type,
+ * {@code Topic:orders-*} for a prefix, and {@code Topic:orders} for one resource.
+ *
  * @param type null for every type
  * @param match how names are compared
  * @param name the name or prefix; empty if every name matches
@@ -13,9 +15,7 @@ public record ResourcePattern(@Nullable ResourceType type, Match match, String n
 
   private static final String ANY = "*";
 
-  /**
-   * Greater than the length of any name.
-   */
+  /** Greater than the length of any name. */
   private static final int LITERAL_RANK = 1 << 16;
 
   /** How names are compared. */
@@ -25,9 +25,7 @@ public record ResourcePattern(@Nullable ResourceType type, Match match, String n
     ANY
   }
 
-  /**
-   * Parses a pattern. Returns empty if the text is invalid.
-   */
+  /** Parses a pattern. Returns empty if the text is invalid. */
   public static Optional<ResourcePattern> parse(String text) {
     if (text.equals(ANY)) {
       return Optional.of(new ResourcePattern(null, Match.ANY, ""));
@@ -53,16 +51,12 @@ public record ResourcePattern(@Nullable ResourceType type, Match match, String n
         : Optional.empty();
   }
 
-  /**
-   * Whether the pattern can match resources of this type.
-   */
-  boolean isAbout(ResourceType wanted) {
+  /** Whether the pattern can match resources of this type. */
+  boolean appliesTo(ResourceType wanted) {
     return type == null || type == wanted;
   }
 
-  /**
-   * Whether the pattern matches the resource.
-   */
+  /** Whether the pattern matches the resource. */
   public boolean matches(Resource resource) {
     if (type == null) {
       return true;
@@ -70,22 +64,21 @@ public record ResourcePattern(@Nullable ResourceType type, Match match, String n
     return type == resource.type()
         && switch (match) {
           case ANY -> true;
-          case LITERAL -> resource.name().equals(name) || isAbove(resource);
+          case LITERAL -> resource.name().equals(name) || isAncestorOf(resource);
           case PREFIXED -> resource.name().startsWith(name);
         };
   }
 
-  /**
-   * A topic or device path also covers the paths below it.
-   */
-  private boolean isAbove(Resource resource) {
+  /** A topic or device path also covers the paths below it. */
+  private boolean isAncestorOf(Resource resource) {
     return type == ResourceType.TOPIC
         && resource.name().startsWith(name)
         && resource.name().startsWith("/", name.length());
   }
 
   /**
-   * Returns the specificity of this pattern for a resource that it matches. Broader patterns rank lower.
+   * Returns the specificity of this pattern for a resource that it matches. Broader patterns rank
+   * lower.
    */
   int rank(Resource resource) {
     if (type == null) {
@@ -94,13 +87,11 @@ public record ResourcePattern(@Nullable ResourceType type, Match match, String n
     return switch (match) {
       case ANY -> 1;
       case PREFIXED -> 2 + name.length();
-      case LITERAL -> isAbove(resource) ? 3 + name.length() : LITERAL_RANK;
+      case LITERAL -> isAncestorOf(resource) ? 3 + name.length() : LITERAL_RANK;
     };
   }
 
-  /**
-   * Returns the form that operators write.
-   */
+  /** Returns the form that operators write. */
   public String text() {
     if (type == null) {
       return ANY;

@@ -44,8 +44,9 @@ final class EveryCall {
     BrokerServices broker = (BrokerServices) answering(BrokerServices.class);
     Caller caller = Caller.of(samples.user(), InetAddress.getLoopbackAddress(), _ -> {});
     callAll(BrokerServices.class, CheckedBroker.of(broker, caller));
-    Access access = new Access(broker.authority(), caller, Resource.cluster("c"));
-    callAll(Routes.class, new CheckedRoutes((Routes) answering(Routes.class), access));
+    PermissionChecker permissionChecker =
+        new PermissionChecker(broker.authority(), caller, Resource.cluster("c"));
+    callAll(Routes.class, new CheckedRoutes((Routes) answering(Routes.class), permissionChecker));
   }
 
   /** How many were made. */

@@ -24,15 +24,15 @@ final class LoginPaceTest {
 
   @Test
   void theWaitDoublesUpToALimitAndEndsByItself() {
-    refused(LoginPace.FREE_TRIES - 1);
+    refused(LoginPace.ATTEMPTS_BEFORE_BACKOFF - 1);
     assertThat(pace.pause(HERE, "ann")).isZero();
     for (int seconds : new int[] {1, 2, 4, 8, 10, 10}) {
       refused(1);
       assertThat(pace.pause(HERE, "ann")).isEqualTo(Duration.ofSeconds(seconds));
     }
     refused(100);
-    assertThat(pace.pause(HERE, "ann")).isEqualTo(LoginPace.LONGEST);
-    time.advance(LoginPace.LONGEST);
+    assertThat(pace.pause(HERE, "ann")).isEqualTo(LoginPace.MAX_BACKOFF);
+    time.advance(LoginPace.MAX_BACKOFF);
     assertThat(pace.pause(HERE, "ann")).isZero();
     time.advance(Duration.ofMinutes(10));
     refused(1);

@@ -12,7 +12,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /**
- * The row that marks a store as an unfinished copy. The row is written first and removed last, after all other data is durable and has been compared. A store that has the row must not be served.
+ * The row that marks a store as an unfinished copy. The row is written first and removed last,
+ * after all other data is durable and has been compared. A store that has the row must not be
+ * served.
  */
 public final class CopyMark {
 
@@ -25,47 +27,41 @@ public final class CopyMark {
   private CopyMark() {}
 
   /**
-   * Returns the description of the source being copied into this store, or empty if the store may be served. Blocks for I/O.
+   * Returns the description of the source being copied into this store, or empty if the store may
+   * be served. Blocks for I/O.
    */
   public static Optional<String> of(Storage storage) {
     return of((StoreReads) storage);
   }
 
-  /**
-   * Like {@link #of(Storage)}, for a read-only view.
-   */
+  /** Like {@link #of(Storage)}, for a read-only view. */
   public static Optional<String> of(StoreReads storage) {
     return storage.tables().get(TABLE, KEY).map(TableRow::value).map(Bytes::asUtf8);
   }
 
-  /**
-   * Returns the remedy that was stored with the mark. Blocks for I/O.
-   */
+  /** Returns the remedy that was stored with the mark. Blocks for I/O. */
   public static Optional<String> remedy(Storage storage) {
     return storage.tables().get(TABLE, REMEDY_KEY).map(TableRow::value).map(Bytes::asUtf8);
   }
 
-  /**
-   * Marks a store and returns when the mark is durable.
-   */
-  public static void set(Storage target, String whatIsCopied) {
-    write(target, new Mutation.Put(TABLE, KEY, Bytes.utf8(whatIsCopied)));
+  /** Marks a store and returns when the mark is durable. */
+  public static void set(Storage target, String sourceDescription) {
+    write(target, new Mutation.Put(TABLE, KEY, Bytes.utf8(sourceDescription)));
   }
 
   /**
    * Marks a store and returns when the mark is durable.
+   *
    * @param remedy the action to take if the mark is found, in one or two sentences
    */
-  public static void set(Storage target, String whatIsCopied, String remedy) {
+  public static void set(Storage target, String sourceDescription, String remedy) {
     write(
         target,
-        new Mutation.Put(TABLE, KEY, Bytes.utf8(whatIsCopied)),
+        new Mutation.Put(TABLE, KEY, Bytes.utf8(sourceDescription)),
         new Mutation.Put(TABLE, REMEDY_KEY, Bytes.utf8(remedy)));
   }
 
-  /**
-   * Removes the mark. Returns when the removal and all earlier writes are durable.
-   */
+  /** Removes the mark. Returns when the removal and all earlier writes are durable. */
   public static void clear(Storage target) {
     write(target, new Mutation.Delete(TABLE, KEY), new Mutation.Delete(TABLE, REMEDY_KEY));
   }

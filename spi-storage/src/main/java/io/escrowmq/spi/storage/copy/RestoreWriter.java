@@ -15,20 +15,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Writes to the target in order, with several batches in flight, and checks each receipt. The data is durable only after a later durable write. Not thread-safe.
+ * Writes to the target in order, with several batches in flight, and checks each receipt. The data
+ * is durable only after a later durable write. Not thread-safe.
  */
 final class RestoreWriter {
 
   private static final int BATCH_BYTES = 512 * 1024;
   private static final int BATCH_MUTATIONS = 1000;
-  private static final int IN_FLIGHT = 8;
+  private static final int MAX_IN_FLIGHT = 8;
 
   private final Storage target;
-  private final ArrayDeque<Sent> sent = new ArrayDeque<>();
+  private final ArrayDeque<PendingBatch> pendingBatch = new ArrayDeque<>();
   private List<Mutation> batch = new ArrayList<>();
   private long batchBytes;
 
-  private record Sent(List<Mutation> mutations, CompletableFuture<WriteReceipt> receipt) {}
+  private record PendingBatch(List<Mutation> mutations, CompletableFuture<WriteReceipt> receipt) {}
 
   RestoreWriter(Storage target) {
     this.target = target;
@@ -36,6 +37,7 @@ final class RestoreWriter {
 
   /**
    * Adds a mutation.
+   *
    * @param bytes the approximate size of the mutation
    */
   void add(Mutation mutation, long bytes) {
@@ -46,9 +48,7 @@ final class RestoreWriter {
     batchBytes += bytes;
   }
 
-  /**
-   * Sends the remaining mutations and waits for all receipts.
-   */
+  /** Sends the remaining mutations and waits for all receipts. */
   void finish() {
     send();
     awaitAll();
@@ -58,15 +58,15 @@ final class RestoreWriter {
     if (batch.isEmpty()) {
       return;
     }
-    if (sent.size() == IN_FLIGHT) {
-      await(sent.remove());
+    if (pendingBatch.size() == MAX_IN_FLIGHT) {
+      await(pendingBatch.remove());
     }
     CompletableFuture<WriteReceipt> receipt = write();
     if (isOverloaded(receipt)) {
       awaitAll();
       receipt = write();
     }
-    sent.add(new Sent(batch, receipt));
+    pendingBatch.add(new PendingBatch(batch, receipt));
     batch = new ArrayList<>();
     batchBytes = 0;
   }
@@ -83,12 +83,12 @@ final class RestoreWriter {
   }
 
   private void awaitAll() {
-    while (!sent.isEmpty()) {
-      await(sent.remove());
+    while (!pendingBatch.isEmpty()) {
+      await(pendingBatch.remove());
     }
   }
 
-  private static void await(Sent next) {
+  private static void await(PendingBatch next) {
     WriteReceipt receipt;
     try {
       receipt = next.receipt().join();

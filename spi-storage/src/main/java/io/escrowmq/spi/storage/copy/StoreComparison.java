@@ -19,7 +19,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Reads two stores completely and finds the first difference, ignoring positions and row versions. Neither store may be written during the comparison. Single-use, blocking and not thread-safe.
+ * Reads two stores completely and finds the first difference, ignoring positions and row versions.
+ * Neither store may be written during the comparison. Single-use, blocking and not thread-safe.
  */
 public final class StoreComparison {
 
@@ -31,16 +32,12 @@ public final class StoreComparison {
   private long total;
   private long done;
 
-  /**
-   * Creates a comparison of two stores.
-   */
+  /** Creates a comparison of two stores. */
   public StoreComparison(Storage source, Storage target, CopyListener listener) {
     this((StoreReads) source, target, listener);
   }
 
-  /**
-   * Creates a comparison of two read-only views, such as snapshots.
-   */
+  /** Creates a comparison of two read-only views, such as snapshots. */
   public StoreComparison(StoreReads source, StoreReads target, CopyListener listener) {
     this.source = source;
     this.target = target;
@@ -49,6 +46,7 @@ public final class StoreComparison {
 
   /**
    * Runs the comparison.
+   *
    * @return the amount of data in each store
    * @throws CopyFailure naming the first difference
    */
@@ -69,31 +67,31 @@ public final class StoreComparison {
     long decisions =
         sameAll(
             "decisions",
-            Pages::decisions,
+            PagedScans::decisions,
             (decided, copy) -> same("decision", comparable(decided), comparable(copy)));
     long rows = sameRows();
     return new CopyFigures(queues.size(), messages, messageBytes, holds, decisions, rows);
   }
 
   private List<QueueId> sameQueues() {
-    List<QueueId> wanted = Pages.queues(source).sorted().toList();
-    List<QueueId> found = Pages.queues(target).sorted().toList();
-    same("number of queues", wanted.size(), found.size());
-    for (int i = 0; i < wanted.size(); i++) {
-      same("queue", wanted.get(i), found.get(i));
+    List<QueueId> expected = PagedScans.queues(source).sorted().toList();
+    List<QueueId> actual = PagedScans.queues(target).sorted().toList();
+    same("number of queues", expected.size(), actual.size());
+    for (int i = 0; i < expected.size(); i++) {
+      same("queue", expected.get(i), actual.get(i));
     }
-    return wanted;
+    return expected;
   }
 
   private long sameMessages(QueueId queue) {
     QueueBounds bounds = source.log().bounds(queue);
     same("bounds of " + queue, bounds, target.log().bounds(queue));
-    QueueCursor wanted = new QueueCursor(source.log(), queue, bounds, PAGE);
-    QueueCursor found = new QueueCursor(target.log(), queue, bounds, PAGE);
+    QueueCursor expected = new QueueCursor(source.log(), queue, bounds, PAGE);
+    QueueCursor actual = new QueueCursor(target.log(), queue, bounds, PAGE);
     long bytes = 0;
-    while (wanted.hasNext() && found.hasNext()) {
-      Message message = wanted.next();
-      if (!sameBytes(message, found.next())) {
+    while (expected.hasNext() && actual.hasNext()) {
+      Message message = expected.next();
+      if (!sameBytes(message, actual.next())) {
         throw difference(
             "the message at offset " + message.queueOffset() + " of " + queue, message, "another");
       }
@@ -104,22 +102,23 @@ public final class StoreComparison {
   }
 
   /**
-   * Compares all bytes except the position, which lies between the queue offset and the system flag.
+   * Compares all bytes except the position, which lies between the queue offset and the system
+   * flag.
    */
-  private static boolean sameBytes(Message wanted, Message found) {
+  private static boolean sameBytes(Message expected, Message actual) {
     int position = MessageFormat.QUEUE_OFFSET + Long.BYTES;
     int rest = position + Long.BYTES;
-    ByteBuffer a = wanted.bytes();
-    ByteBuffer b = found.bytes();
-    return wanted.size() == found.size()
+    ByteBuffer a = expected.bytes();
+    ByteBuffer b = actual.bytes();
+    return expected.size() == actual.size()
         && a.slice(0, position).equals(b.slice(0, position))
-        && a.slice(rest, wanted.size() - rest).equals(b.slice(rest, wanted.size() - rest));
+        && a.slice(rest, expected.size() - rest).equals(b.slice(rest, expected.size() - rest));
   }
 
   private long sameHolds(HoldKind kind) {
     return sameAll(
         "holds of kind " + kind,
-        store -> Pages.holds(store, kind),
+        store -> PagedScans.holds(store, kind),
         (entry, copied) -> {
           same("hold", entry, copied);
           Message message = StoreCopy.held(source, entry).message().stamped(0, 0, 0);
@@ -141,7 +140,7 @@ public final class StoreComparison {
       rows +=
           sameAll(
               "rows in table " + table,
-              store -> Pages.rows(store, table),
+              store -> PagedScans.rows(store, table),
               (row, copy) -> sameRow(table, row, copy));
     }
     return rows;
@@ -158,19 +157,17 @@ public final class StoreComparison {
     }
   }
 
-  /**
-   * Compares two sequences element by element and returns their length.
-   */
+  /** Compares two sequences element by element and returns their length. */
   private <T> long sameAll(
-      String what, Function<StoreReads, Stream<T>> sequence, BiConsumer<T, T> comparison) {
-    Iterator<T> wanted = sequence.apply(source).iterator();
-    Iterator<T> found = sequence.apply(target).iterator();
+      String subject, Function<StoreReads, Stream<T>> sequence, BiConsumer<T, T> comparison) {
+    Iterator<T> expected = sequence.apply(source).iterator();
+    Iterator<T> actual = sequence.apply(target).iterator();
     long length = 0;
-    while (wanted.hasNext() && found.hasNext()) {
-      comparison.accept(wanted.next(), found.next());
+    while (expected.hasNext() && actual.hasNext()) {
+      comparison.accept(expected.next(), actual.next());
       length++;
     }
-    same("more " + what, wanted.hasNext(), found.hasNext());
+    same("more " + subject, expected.hasNext(), actual.hasNext());
     return length;
   }
 
@@ -178,15 +175,15 @@ public final class StoreComparison {
     listener.progress(CopyStep.COMPARISON, ++done, total);
   }
 
-  private static void same(String what, Object wanted, Object found) {
-    if (!Objects.equals(wanted, found)) {
-      throw difference(what, wanted, found);
+  private static void same(String subject, Object expected, Object actual) {
+    if (!Objects.equals(expected, actual)) {
+      throw difference(subject, expected, actual);
     }
   }
 
-  private static CopyFailure difference(String what, Object wanted, Object found) {
+  private static CopyFailure difference(String subject, Object expected, Object actual) {
     return new CopyFailure(
-        what + " differs: the source has " + wanted + ", the target has " + found,
+        subject + " differs: the source has " + expected + ", the target has " + actual,
         "Do not use the target. Copy again into a new one while nothing writes to the source; if"
             + " the difference comes back, keep both and report it.");
   }

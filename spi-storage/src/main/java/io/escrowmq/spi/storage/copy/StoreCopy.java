@@ -16,22 +16,25 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Copies all data of a store into an empty store. Offsets, store times, holds with their original hold time, decisions and rows are preserved; positions and row versions are new. Neither store may have other writers; to copy a live store, use its {@link io.escrowmq.spi.storage.Snapshots}. Single-use, blocking and not thread-safe. <p>Messages are written in store time order across all queues, so that retention deletes the oldest first. The merge buffers {@link #READ_AHEAD_BYTES} for all queues together, but at least one message per queue.
+ * Copies all data of a store into an empty store. Offsets, store times, holds with their original
+ * hold time, decisions and rows are preserved; positions and row versions are new. Neither store
+ * may have other writers; to copy a live store, use its {@link io.escrowmq.spi.storage.Snapshots}.
+ * Single-use, blocking and not thread-safe.
+ *
+ * <p>Messages are written in store time order across all queues, so that retention deletes the
+ * oldest first. The merge buffers {@link #READ_AHEAD_BYTES} for all queues together, but at least
+ * one message per queue.
  */
 public final class StoreCopy {
 
-  /**
-   * The total read-ahead of all queues.
-   */
+  /** The total read-ahead of all queues. */
   static final long READ_AHEAD_BYTES = 64L << 20;
 
-  private static final long LARGEST_PAGE_BYTES = 1L << 20;
-  private static final long SMALLEST_PAGE_BYTES = 512;
+  private static final long MAX_PAGE_BYTES = 1L << 20;
+  private static final long MIN_PAGE_BYTES = 512;
   private static final int PAGE_MESSAGES = 1024;
 
-  /**
-   * The approximate size of a mutation, excluding messages, keys and values.
-   */
+  /** The approximate size of a mutation, excluding messages, keys and values. */
   private static final int MUTATION_BYTES = 64;
 
   private final StoreReads source;
@@ -44,16 +47,12 @@ public final class StoreCopy {
   private long decisions;
   private long rows;
 
-  /**
-   * Creates a copy of a store that has no writers.
-   */
+  /** Creates a copy of a store that has no writers. */
   public StoreCopy(Storage source, Storage target, CopyListener listener) {
     this((StoreReads) source, target, listener);
   }
 
-  /**
-   * Creates a copy of a read-only view, such as a snapshot.
-   */
+  /** Creates a copy of a read-only view, such as a snapshot. */
   public StoreCopy(StoreReads source, Storage target, CopyListener listener) {
     this.source = source;
     this.target = target;
@@ -61,34 +60,33 @@ public final class StoreCopy {
     this.writer = new RestoreWriter(target);
   }
 
-  /**
-   * Whether a store is completely empty.
-   */
+  /** Whether a store is completely empty. */
   public static boolean isEmpty(Storage storage) {
     return isEmpty((StoreReads) storage);
   }
 
-  /**
-   * Whether a read-only view is completely empty.
-   */
+  /** Whether a read-only view is completely empty. */
   public static boolean isEmpty(StoreReads storage) {
-    return Pages.queues(storage).findFirst().isEmpty()
+    return PagedScans.queues(storage).findFirst().isEmpty()
         && storage.escrow().counts().isEmpty()
-        && Pages.decisions(storage).findFirst().isEmpty()
+        && PagedScans.decisions(storage).findFirst().isEmpty()
         && storage.tables().names().isEmpty();
   }
 
   /**
-   * Marks the target (see {@link CopyMark}) and copies the data. The caller must remove the mark after comparing the copy.
-   * @param whatIsCopied a description of the source, shown if the unfinished copy is found later
+   * Marks the target (see {@link CopyMark}) and copies the data. The caller must remove the mark
+   * after comparing the copy.
+   *
+   * @param sourceDescription a description of the source, shown if the unfinished copy is found
+   *     later
    * @throws CopyFailure if the target is not empty or rejects a write
    */
-  public CopyFigures run(String whatIsCopied) {
+  public CopyFigures run(String sourceDescription) {
     if (!isEmpty(target)) {
       throw new CopyFailure(
           "the target is not empty", "Copy into a new directory, or an empty database schema.");
     }
-    CopyMark.set(target, whatIsCopied);
+    CopyMark.set(target, sourceDescription);
     List<QueueCursor> queues = begin();
     copyMessages(queues);
     copyHolds();
@@ -98,11 +96,9 @@ public final class StoreCopy {
     return new CopyFigures(queues.size(), messages, messageBytes, holds, decisions, rows);
   }
 
-  /**
-   * Sets the first offset of each queue and returns a cursor for each.
-   */
+  /** Sets the first offset of each queue and returns a cursor for each. */
   private List<QueueCursor> begin() {
-    List<QueueId> names = Pages.queues(source).toList();
+    List<QueueId> names = PagedScans.queues(source).toList();
     ReadLimits page = pageFor(names.size());
     List<QueueCursor> queues = new ArrayList<>(names.size());
     for (QueueId name : names) {
@@ -118,8 +114,7 @@ public final class StoreCopy {
 
   private static ReadLimits pageFor(int queues) {
     long bytes = READ_AHEAD_BYTES / Math.max(queues, 1);
-    return new ReadLimits(
-        PAGE_MESSAGES, (int) Math.clamp(bytes, SMALLEST_PAGE_BYTES, LARGEST_PAGE_BYTES));
+    return new ReadLimits(PAGE_MESSAGES, (int) Math.clamp(bytes, MIN_PAGE_BYTES, MAX_PAGE_BYTES));
   }
 
   private void copyMessages(List<QueueCursor> queues) {
@@ -148,7 +143,7 @@ public final class StoreCopy {
   private void copyHolds() {
     long total = totalHolds(source);
     for (HoldKind kind : HoldKind.values()) {
-      Pages.holds(source, kind)
+      PagedScans.holds(source, kind)
           .forEach(entry -> {
             HeldMessage held = held(source, entry);
             writer.add(
@@ -161,7 +156,7 @@ public final class StoreCopy {
   }
 
   private void copyDecisions() {
-    Pages.decisions(source)
+    PagedScans.decisions(source)
         .forEach(next -> {
           writer.add(
               new Mutation.Restore.Decided(next.id(), withoutPosition(next.status())),
@@ -173,7 +168,7 @@ public final class StoreCopy {
 
   private void copyRows() {
     for (String table : tables(source)) {
-      Pages.rows(source, table)
+      PagedScans.rows(source, table)
           .forEach(row -> {
             writer.add(
                 new Mutation.Put(table, row.key(), row.value()),
@@ -184,16 +179,12 @@ public final class StoreCopy {
     writer.finish();
   }
 
-  /**
-   * Returns the tables to copy.
-   */
+  /** Returns the tables to copy. */
   static List<String> tables(StoreReads storage) {
     return storage.tables().names().stream().filter(name -> !name.equals(CopyMark.TABLE)).toList();
   }
 
-  /**
-   * Removes the position, which is valid only within one store.
-   */
+  /** Removes the position, which is valid only within one store. */
   static HoldStatus withoutPosition(HoldStatus status) {
     return new HoldStatus(status.state(), status.queueOffset(), -1, status.decidedAtMs());
   }
@@ -209,7 +200,7 @@ public final class StoreCopy {
   }
 
   static long totalMessages(StoreReads storage) {
-    return Pages.queues(storage).mapToLong(queue -> storage.log().bounds(queue).size()).sum();
+    return PagedScans.queues(storage).mapToLong(queue -> storage.log().bounds(queue).size()).sum();
   }
 
   static long totalHolds(StoreReads storage) {

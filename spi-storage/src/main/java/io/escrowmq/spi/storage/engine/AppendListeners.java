@@ -9,25 +9,23 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A registry of append listeners. Thread-safe.
- */
+/** A registry of append listeners. Thread-safe. */
 public final class AppendListeners {
 
   private static final Logger LOG = LoggerFactory.getLogger(AppendListeners.class);
 
-  private final List<Listening> registered = new CopyOnWriteArrayList<>();
+  private final List<RegisteredListener> registered = new CopyOnWriteArrayList<>();
 
-  private static final class Listening {
+  private static final class RegisteredListener {
 
     private final AppendListener listener;
     private volatile boolean active = true;
 
-    private Listening(AppendListener listener) {
+    private RegisteredListener(AppendListener listener) {
       this.listener = listener;
     }
 
-    private void tell(QueueId queue, long maxOffset) {
+    private void notifyAppended(QueueId queue, long maxOffset) {
       try {
         if (active) {
           listener.appended(queue, maxOffset);
@@ -38,22 +36,21 @@ public final class AppendListeners {
     }
   }
 
-  /**
-   * Registers a listener until the registration is closed.
-   */
+  /** Registers a listener until the registration is closed. */
   public Registration add(AppendListener listener) {
-    Listening listening = new Listening(listener);
-    registered.add(listening);
+    RegisteredListener registeredListener = new RegisteredListener(listener);
+    registered.add(registeredListener);
     return () -> {
-      listening.active = false;
-      registered.remove(listening);
+      registeredListener.active = false;
+      registered.remove(registeredListener);
     };
   }
 
   /**
-   * Notifies all listeners of the queues' new max offsets. A failing listener does not affect the others.
+   * Notifies all listeners of the queues' new max offsets. A failing listener does not affect the
+   * others.
    */
   public void announce(Map<QueueId, Long> grown) {
-    registered.forEach(listening -> grown.forEach(listening::tell));
+    registered.forEach(registeredListener -> grown.forEach(registeredListener::notifyAppended));
   }
 }

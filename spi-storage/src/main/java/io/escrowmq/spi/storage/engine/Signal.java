@@ -6,11 +6,16 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets one thread park until other threads have work for it. Raising the signal is cheap while that thread is running. <p>Each side writes and then reads the other side's write; the fences keep each write before the following read. Without the fences, a processor could reorder the read first, and the waiter could miss its wake-up.
+ * Lets one thread park until other threads have work for it. Raising the signal is cheap while that
+ * thread is running.
+ *
+ * <p>Each side writes and then reads the other side's write; the fences keep each write before the
+ * following read. Without the fences, a processor could reorder the read first, and the waiter
+ * could miss its wake-up.
  */
 public final class Signal {
 
-  private volatile @Nullable Thread sleeper;
+  private volatile @Nullable Thread waiter;
 
   /**
    * Wakes the waiter, if there is one. Call this method after making the waiter's condition true.
@@ -20,37 +25,37 @@ public final class Signal {
   }
 
   /**
-   * Wakes the waiter unless another thread is about to do so. A thread that makes the supplier return true must raise the signal after the supplier stops returning true.
+   * Wakes the waiter unless another thread is about to do so. A thread that makes the supplier
+   * return true must raise the signal after the supplier stops returning true.
    */
   public void raiseUnless(BooleanSupplier raisedSoon) {
     VarHandle.fullFence();
-    Thread thread = sleeper;
+    Thread thread = waiter;
     if (thread != null && !raisedSoon.getAsBoolean()) {
       LockSupport.unpark(thread);
     }
   }
 
-  /**
-   * Parks until the condition holds. Only one thread may wait.
-   */
+  /** Parks until the condition holds. Only one thread may wait. */
   public void await(BooleanSupplier condition) {
-    sleeper = Thread.currentThread();
+    waiter = Thread.currentThread();
     VarHandle.fullFence();
     while (!condition.getAsBoolean()) {
       LockSupport.park(this);
     }
-    sleeper = null;
+    waiter = null;
   }
 
   /**
-   * Parks once, for at most the timeout, unless the condition already holds. May return early. Only one thread may wait.
+   * Parks once, for at most the timeout, unless the condition already holds. May return early. Only
+   * one thread may wait.
    */
   public void await(BooleanSupplier condition, long timeoutNanos) {
-    sleeper = Thread.currentThread();
+    waiter = Thread.currentThread();
     VarHandle.fullFence();
     if (!condition.getAsBoolean()) {
       LockSupport.parkNanos(this, timeoutNanos);
     }
-    sleeper = null;
+    waiter = null;
   }
 }

@@ -24,7 +24,9 @@ public final class DurableMark implements AutoCloseable {
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(BYTES);
 
   /**
-   * Opens or creates the file, at its full size: a mark that had to grow on a full disk would look like a device failure.
+   * Opens or creates the file, at its full size: a mark that had to grow on a full disk would look
+   * like a device failure.
+   *
    * @param storeId supplies the store id, since an empty replica may adopt that of another member
    */
   public DurableMark(Disk disk, Path path, LongSupplier storeId) throws IOException {
@@ -40,32 +42,28 @@ public final class DurableMark implements AutoCloseable {
     }
   }
 
-  /**
-   * Writes the mark of a store that is not open.
-   */
+  /** Writes the mark of a store that is not open. */
   public static void create(Path path, long storeId, long position) throws IOException {
     try (DurableMark mark = new DurableMark(Disk.real(), path, () -> storeId)) {
       mark.write(position);
     }
   }
 
-  /**
-   * Returns the last position written, or 0 if the file has no valid position.
-   */
+  /** Returns the last position written, or 0 if the file has no valid position. */
   public long read() throws IOException {
     ByteBuffer read = ByteBuffer.allocate(BYTES);
     file.readWhole(read, 0);
     boolean valid =
         !read.hasRemaining()
             && read.getLong(0) == storeId.getAsLong()
-            && read.getInt(CRC) == Records.crc(read.duplicate().clear(), 0, CRC);
+            && read.getInt(CRC) == RecordChecksums.crc(read.duplicate().clear(), 0, CRC);
     return valid ? read.getLong(8) : 0;
   }
 
   void write(long position) throws IOException {
     buffer.clear();
     buffer.putLong(0, storeId.getAsLong()).putLong(8, position);
-    buffer.putInt(CRC, Records.crc(buffer, 0, CRC));
+    buffer.putInt(CRC, RecordChecksums.crc(buffer, 0, CRC));
     buffer.putInt(CRC + 4, 0);
     buffer.clear();
     file.write(buffer, 0);

@@ -21,7 +21,8 @@ final class FrameDecoder {
   private FrameDecoder() {}
 
   /**
-   * Returns the length in the frame header, or -1 if the header cannot belong to this store at this position. Reads {@link FrameLayout#DECISIONS} bytes.
+   * Returns the length in the frame header, or -1 if the header cannot belong to this store at this
+   * position. Reads {@link FrameLayout#DECISIONS} bytes.
    */
   static int claimedLength(ByteBuffer view, int at, long position, long storeId) {
     if (view.getInt(at) != FrameLayout.MAGIC
@@ -34,15 +35,13 @@ final class FrameDecoder {
     return possible ? length : -1;
   }
 
-  /**
-   * Returns whether the header lies within the available bytes and its checksum matches.
-   */
+  /** Returns whether the header lies within the available bytes and its checksum matches. */
   static boolean headerValid(ByteBuffer view, int at, int available) {
     int end = FrameLayout.recordsAt(view.getShort(at + FrameLayout.COUNT));
     return end >= FrameLayout.DECISIONS
         && end <= available
         && view.getInt(at + FrameLayout.CRC)
-            == Records.crc(view, at + FrameLayout.LENGTH, at + end);
+            == RecordChecksums.crc(view, at + FrameLayout.LENGTH, at + end);
   }
 
   static boolean isPad(ByteBuffer view, int at) {
@@ -53,46 +52,42 @@ final class FrameDecoder {
     return view.getLong(at + FrameLayout.DURABLE);
   }
 
-  /**
-   * Decodes a frame with a valid header. Returns empty if a record is damaged.
-   */
-  static Optional<Frame> decode(ByteBuffer view, int at, int length) {
+  /** Decodes a frame with a valid header. Returns empty if a record is damaged. */
+  static Optional<LogFrame> decode(ByteBuffer view, int at, int length) {
     int count = view.getShort(at + FrameLayout.COUNT);
-    List<Op> ops = new ArrayList<>(count);
-    List<Frame.Decision> decisions = new ArrayList<>(count);
-    Frame frame =
-        new Frame(
+    List<LogOp> logOps = new ArrayList<>(count);
+    List<LogFrame.Decision> decisions = new ArrayList<>(count);
+    LogFrame logFrame =
+        new LogFrame(
             view.getLong(at + FrameLayout.POSITION),
             length,
             isPad(view, at),
             view.getLong(at + FrameLayout.STORE_TIME),
             durable(view, at),
-            ops,
+            logOps,
             decisions);
     int recordAt = FrameLayout.recordsAt(count);
-    Series series = new Series();
+    MessageSeries messageSeries = new MessageSeries();
     for (int i = 0; i < count; i++) {
       long decision = view.getLong(at + FrameLayout.DECISIONS + i * FrameLayout.DECISION_BYTES);
       decisions.add(
-          new Frame.Decision(
+          new LogFrame.Decision(
               FrameLayout.outcomeCode(decision), FrameLayout.decidedOffset(decision)));
       int recordLength = validRecord(view, at, recordAt, length);
       if (recordLength < 0) {
         return Optional.empty();
       }
-      Op op = record(view, at, recordAt, recordLength, series);
-      if (!stampsMatch(view, at, op, frame, decisions.get(i))) {
+      LogOp logOp = record(view, at, recordAt, recordLength, messageSeries);
+      if (!stampsMatch(view, at, logOp, logFrame, decisions.get(i))) {
         return Optional.empty();
       }
-      ops.add(op);
+      logOps.add(logOp);
       recordAt += FrameLayout.recordAligned(recordLength);
     }
-    return Optional.of(frame);
+    return Optional.of(logFrame);
   }
 
-  /**
-   * Returns the record's length, or -1 if the record is damaged.
-   */
+  /** Returns the record's length, or -1 if the record is damaged. */
   static int validRecord(ByteBuffer view, int frameAt, int recordAt, int frameLength) {
     int at = frameAt + recordAt;
     if (recordAt + FrameLayout.RECORD_FIELDS > frameLength) {
@@ -109,7 +104,7 @@ final class FrameDecoder {
       return -1;
     }
     int stored = view.getInt(at + FrameLayout.RECORD_CRC);
-    return stored == Records.crc(view, at, length, type) ? length : -1;
+    return stored == RecordChecksums.crc(view, at, length, type) ? length : -1;
   }
 
   private static boolean stampsInside(ByteBuffer view, int at, int length) {
@@ -122,32 +117,33 @@ final class FrameDecoder {
   }
 
   private static boolean stampsMatch(
-      ByteBuffer view, int frameAt, Op op, Frame frame, Frame.Decision decision) {
-    if (!(op instanceof Op.Append append)) {
+      ByteBuffer view, int frameAt, LogOp logOp, LogFrame logFrame, LogFrame.Decision decision) {
+    if (!(logOp instanceof LogOp.Append append)) {
       return true;
     }
-    int message = frameAt + op.recordAt() + RecordType.APPEND.fixedBytes();
+    int message = frameAt + logOp.recordAt() + RecordType.APPEND.fixedBytes();
     int flags = view.getInt(message + MessageFormat.SYSTEM_FLAG);
     return view.getLong(message + MessageFormat.QUEUE_OFFSET) == decision.queueOffset()
         && view.getLong(message + MessageFormat.QUEUE_OFFSET + Long.BYTES)
-            == frame.position() + op.recordAt()
+            == logFrame.position() + logOp.recordAt()
         && (append.isRestored()
-            || view.getLong(message + MessageFormat.storeTimeAt(flags)) == frame.storeTimeMs());
+            || view.getLong(message + MessageFormat.storeTimeAt(flags)) == logFrame.storeTimeMs());
   }
 
-  private static Op record(ByteBuffer view, int frameAt, int recordAt, int length, Series series) {
+  private static LogOp record(
+      ByteBuffer view, int frameAt, int recordAt, int length, MessageSeries messageSeries) {
     int at = frameAt + recordAt;
     int fields = at + FrameLayout.RECORD_FIELDS;
     RecordType type = RecordType.ofCode(view.get(at + FrameLayout.RECORD_TYPE));
     int extra = view.getInt(at + FrameLayout.RECORD_EXTRA);
-    Op.Body body = new Op.Body(type.fixedBytes(), length - type.fixedBytes());
+    LogOp.Body body = new LogOp.Body(type.fixedBytes(), length - type.fixedBytes());
     return switch (type) {
-      case APPEND, RESTORED -> append(type, recordAt, message(view, at, body), body, series);
+      case APPEND, RESTORED -> append(type, recordAt, message(view, at, body), body, messageSeries);
       case HOLD, RESTORED_HOLD -> hold(view, type, recordAt, at, length);
-      case RELEASE -> new Op.Release(recordAt, id(view, fields));
-      case DISCARD -> new Op.Discard(recordAt, id(view, fields));
+      case RELEASE -> new LogOp.Release(recordAt, id(view, fields));
+      case DISCARD -> new LogOp.Discard(recordAt, id(view, fields));
       case RESCHEDULE ->
-          new Op.Reschedule(
+          new LogOp.Reschedule(
               recordAt,
               id(view, fields + Long.BYTES),
               HoldKind.ofCode(view.get(at + FrameLayout.RECORD_KIND)),
@@ -157,26 +153,26 @@ final class FrameDecoder {
         int keyAt = fields + view.getShort(at + FrameLayout.RECORD_NAME);
         int valueAt = keyAt + extra;
         Bytes value = bytes(view, valueAt, at + length - valueAt);
-        yield new Op.Put(recordAt, name(view, at), bytes(view, keyAt, extra), value);
+        yield new LogOp.Put(recordAt, name(view, at), bytes(view, keyAt, extra), value);
       }
       case DELETE -> {
         int keyAt = fields + view.getShort(at + FrameLayout.RECORD_NAME);
-        yield new Op.Delete(recordAt, name(view, at), bytes(view, keyAt, extra));
+        yield new LogOp.Delete(recordAt, name(view, at), bytes(view, keyAt, extra));
       }
-      case TRIM -> new Op.Trim(recordAt, queue(view, at, length), view.getLong(fields));
+      case TRIM -> new LogOp.Trim(recordAt, queue(view, at, length), view.getLong(fields));
       case MOVE_HELD ->
-          new Op.MoveHeld(recordAt, view.getLong(fields), id(view, fields + Long.BYTES), body);
+          new LogOp.MoveHeld(recordAt, view.getLong(fields), id(view, fields + Long.BYTES), body);
       case MOVE_VISIBLE ->
-          new Op.MoveVisible(
+          new LogOp.MoveVisible(
               recordAt,
               view.getLong(fields),
               view.getLong(fields + Long.BYTES),
               view.getLong(fields + 2 * Long.BYTES),
               body);
-      case BEGIN -> new Op.Begin(recordAt, queue(view, at, length), view.getLong(fields));
+      case BEGIN -> new LogOp.Begin(recordAt, queue(view, at, length), view.getLong(fields));
       case RESTORED_DECISION -> decided(view, recordAt, at);
       case EXPIRED ->
-          new Op.Expired(
+          new LogOp.Expired(
               recordAt,
               view.getLong(fields),
               view.getLong(fields + Long.BYTES),
@@ -184,10 +180,10 @@ final class FrameDecoder {
     };
   }
 
-  private static Op decided(ByteBuffer view, int recordAt, int at) {
+  private static LogOp decided(ByteBuffer view, int recordAt, int at) {
     int fields = at + FrameLayout.RECORD_FIELDS;
     boolean released = view.get(at + FrameLayout.RECORD_KIND) == 1;
-    return new Op.Decided(
+    return new LogOp.Decided(
         recordAt,
         id(view, fields),
         new HoldStatus(
@@ -197,21 +193,29 @@ final class FrameDecoder {
             view.getLong(fields + 4 * Long.BYTES)));
   }
 
-  private static Op append(
-      RecordType type, int recordAt, Message message, Op.Body body, Series series) {
+  private static LogOp append(
+      RecordType type,
+      int recordAt,
+      Message message,
+      LogOp.Body body,
+      MessageSeries messageSeries) {
     QueueId queue = message.queueId();
     return type == RecordType.APPEND
-        ? new Op.Append(
-            recordAt, queue, body, series.keysOf(recordAt, queue.topic(), message), Op.OF_FRAME)
-        : new Op.Append(
+        ? new LogOp.Append(
+            recordAt,
+            queue,
+            body,
+            messageSeries.keysOf(recordAt, queue.topic(), message),
+            LogOp.OF_FRAME)
+        : new LogOp.Append(
             recordAt, queue, body, IndexKeys.of(queue.topic(), message), message.storeTimeMs());
   }
 
-  private static Op hold(ByteBuffer view, RecordType type, int recordAt, int at, int length) {
+  private static LogOp hold(ByteBuffer view, RecordType type, int recordAt, int at, int length) {
     int fields = at + FrameLayout.RECORD_FIELDS;
     int attributes = view.getInt(at + FrameLayout.RECORD_EXTRA);
     int messageAt = type.fixedBytes() + attributes;
-    Op.Body body = new Op.Body(messageAt, length - messageAt);
+    LogOp.Body body = new LogOp.Body(messageAt, length - messageAt);
     Message message = message(view, at, body);
     QueueId queue = message.queueId();
     HoldEntry entry =
@@ -219,22 +223,20 @@ final class FrameDecoder {
             id(view, fields + Long.BYTES),
             queue,
             HoldKind.ofCode(view.get(at + FrameLayout.RECORD_KIND)),
-            type == RecordType.HOLD ? Op.OF_FRAME : view.getLong(fields + 3 * Long.BYTES),
+            type == RecordType.HOLD ? LogOp.OF_FRAME : view.getLong(fields + 3 * Long.BYTES),
             view.getLong(fields),
             bytes(view, at + type.fixedBytes(), attributes));
-    return new Op.Hold(recordAt, entry, body, IndexKeys.of(queue.topic(), message));
+    return new LogOp.Hold(recordAt, entry, body, IndexKeys.of(queue.topic(), message));
   }
 
-  /**
-   * Decodes the queue of a record that ends with a topic name.
-   */
+  /** Decodes the queue of a record that ends with a topic name. */
   private static QueueId queue(ByteBuffer view, int at, int length) {
     int topicAt = FrameLayout.RECORD_FIELDS + Long.BYTES;
     String topic = bytes(view, at + topicAt, length - topicAt).asUtf8();
     return new QueueId(topic, view.getInt(at + FrameLayout.RECORD_EXTRA));
   }
 
-  private static Message message(ByteBuffer view, int recordAt, Op.Body body) {
+  private static Message message(ByteBuffer view, int recordAt, LogOp.Body body) {
     return Message.wrap(view.slice(recordAt + body.offset(), body.size()));
   }
 

@@ -14,68 +14,63 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes the records of a batch into claimed memory, on the caller's thread. The fields that the sequencer decides are left unset. Not thread-safe; one instance per frame.
+ * Encodes the records of a batch into claimed memory, on the caller's thread. The fields that the
+ * sequencer decides are left unset. Not thread-safe; one instance per frame.
+ *
  * @param target a view that only this encoder uses
  * @param frameAt the start of the frame in the view
  */
 public record FrameEncoder(ByteBuffer target, int frameAt) {
-  /**
-   * The size of a frame with an expiry record.
-   */
+  /** The size of a frame with an expiry record. */
   public static final int EXPIRED_FRAME_BYTES =
       FrameLayout.aligned(FrameLayout.recordsAt(1) + RecordType.EXPIRED.fixedBytes());
 
-  /**
-   * Encodes every mutation that has a record, and returns the ops in the same order.
-   */
-  public List<Op> encode(FramePlan plan) {
+  /** Encodes every mutation that has a record, and returns the ops in the same order. */
+  public List<LogOp> encode(FramePlan plan) {
     frame(plan.frameBytes(), plan.records());
-    List<Op> ops = new ArrayList<>(plan.records());
-    Series series = new Series();
+    List<LogOp> logOps = new ArrayList<>(plan.records());
+    MessageSeries messageSeries = new MessageSeries();
     for (int i = 0; i < plan.mutations().size(); i++) {
       if (plan.stored(i)) {
-        ops.add(encode(plan.mutations().get(i), plan.recordAt(i), plan.length(i), series));
+        logOps.add(
+            encode(plan.mutations().get(i), plan.recordAt(i), plan.length(i), messageSeries));
       }
     }
-    return ops;
+    return logOps;
   }
 
-  /**
-   * Encodes a record that moves a body, which must be the only record of its frame.
-   */
-  public List<Op> encodeMove(Op move, Message body) {
+  /** Encodes a record that moves a body, which must be the only record of its frame. */
+  public List<LogOp> encodeMove(LogOp move, Message body) {
     int recordAt = FrameLayout.recordsAt(1);
     int length = RecordType.MOVE_HELD.fixedBytes() + body.size();
     frame(moveFrameBytes(body), 1);
     int at = frameAt + recordAt;
-    Op.Body where = new Op.Body(RecordType.MOVE_HELD.fixedBytes(), body.size());
+    LogOp.Body where = new LogOp.Body(RecordType.MOVE_HELD.fixedBytes(), body.size());
     int fields = at + FrameLayout.RECORD_FIELDS;
-    Op op;
-    if (move instanceof Op.MoveHeld held) {
+    LogOp logOp;
+    if (move instanceof LogOp.MoveHeld held) {
       header(at, length, RecordType.MOVE_HELD, 0);
       target.putLong(fields, held.fromPosition());
       putId(fields + Long.BYTES, held.id());
-      op = new Op.MoveHeld(recordAt, held.fromPosition(), held.id(), where);
-    } else if (move instanceof Op.MoveVisible visible) {
+      logOp = new LogOp.MoveHeld(recordAt, held.fromPosition(), held.id(), where);
+    } else if (move instanceof LogOp.MoveVisible visible) {
       header(at, length, RecordType.MOVE_VISIBLE, 0);
       target.putLong(fields, visible.fromPosition());
       target.putLong(fields + Long.BYTES, visible.queueUid());
       target.putLong(fields + 2 * Long.BYTES, visible.queueOffset());
-      op =
-          new Op.MoveVisible(
+      logOp =
+          new LogOp.MoveVisible(
               recordAt, visible.fromPosition(), visible.queueUid(), visible.queueOffset(), where);
     } else {
       throw new IllegalArgumentException("not a move: " + move);
     }
     putMessage(at + where.offset(), body);
     sealRecord(at, length, RecordType.ofCode(target.get(at + FrameLayout.RECORD_TYPE)));
-    return List.of(op);
+    return List.of(logOp);
   }
 
-  /**
-   * Encodes the expiry record that all members apply, as the only record of its frame.
-   */
-  public List<Op> encodeExpired(long boundary, long firstTimeMs, long decisionsBeforeMs) {
+  /** Encodes the expiry record that all members apply, as the only record of its frame. */
+  public List<LogOp> encodeExpired(long boundary, long firstTimeMs, long decisionsBeforeMs) {
     int recordAt = FrameLayout.recordsAt(1);
     int at = frameAt + recordAt;
     int fields = at + FrameLayout.RECORD_FIELDS;
@@ -86,7 +81,7 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
     target.putLong(fields + Long.BYTES, firstTimeMs);
     target.putLong(fields + 2 * Long.BYTES, decisionsBeforeMs);
     sealRecord(at, length, RecordType.EXPIRED);
-    return List.of(new Op.Expired(recordAt, boundary, firstTimeMs, decisionsBeforeMs));
+    return List.of(new LogOp.Expired(recordAt, boundary, firstTimeMs, decisionsBeforeMs));
   }
 
   public static int moveFrameBytes(Message body) {
@@ -103,59 +98,59 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
     target.putShort(frameAt + FrameLayout.COUNT, (short) records);
   }
 
-  private Op encode(Mutation mutation, int recordAt, int length, Series series) {
+  private LogOp encode(Mutation mutation, int recordAt, int length, MessageSeries messageSeries) {
     int at = frameAt + recordAt;
-    Op op =
+    LogOp logOp =
         switch (mutation) {
           case Mutation.Append append ->
-              new Op.Append(
+              new LogOp.Append(
                   recordAt,
                   append.queue(),
                   append(RecordType.APPEND, append.message(), at, length),
-                  series.keysOf(recordAt, append.queue().topic(), append.message()),
-                  Op.OF_FRAME);
+                  messageSeries.keysOf(recordAt, append.queue().topic(), append.message()),
+                  LogOp.OF_FRAME);
           case Mutation.Hold hold ->
-              hold(hold.entry(Op.OF_FRAME), hold.message(), recordAt, length);
+              hold(hold.entry(LogOp.OF_FRAME), hold.message(), recordAt, length);
           case Mutation.Release release -> {
             header(at, length, RecordType.RELEASE, 0);
             putId(at + FrameLayout.RECORD_FIELDS, release.id());
-            yield new Op.Release(recordAt, release.id());
+            yield new LogOp.Release(recordAt, release.id());
           }
           case Mutation.Discard discard -> {
             header(at, length, RecordType.DISCARD, 0);
             putId(at + FrameLayout.RECORD_FIELDS, discard.id());
-            yield new Op.Discard(recordAt, discard.id());
+            yield new LogOp.Discard(recordAt, discard.id());
           }
           case Mutation.Reschedule change -> reschedule(change, recordAt, length);
           case Mutation.Put put -> put(put, recordAt, length);
           case Mutation.Delete delete -> {
             header(at, length, RecordType.DELETE, delete.key().size());
             putNameAndKey(at, delete.table(), delete.key());
-            yield new Op.Delete(recordAt, delete.table(), delete.key());
+            yield new LogOp.Delete(recordAt, delete.table(), delete.key());
           }
           case Mutation.Trim trim -> {
             queue(RecordType.TRIM, trim.queue(), trim.newMinOffset(), at, length);
-            yield new Op.Trim(recordAt, trim.queue(), trim.newMinOffset());
+            yield new LogOp.Trim(recordAt, trim.queue(), trim.newMinOffset());
           }
           case Mutation.Restore restore -> restore(restore, recordAt, length);
           case Mutation.Require ignored -> throw noRecord(mutation);
           case Mutation.RequireHeld ignored -> throw noRecord(mutation);
           case Mutation.Fence ignored -> throw noRecord(mutation);
         };
-    if (!(op instanceof Op.Release)) {
+    if (!(logOp instanceof LogOp.Release)) {
       sealRecord(at, length, RecordType.ofCode(target.get(at + FrameLayout.RECORD_TYPE)));
     }
-    return op;
+    return logOp;
   }
 
-  private Op.Body append(RecordType type, Message message, int at, int length) {
+  private LogOp.Body append(RecordType type, Message message, int at, int length) {
     header(at, length, type, 0);
     putMessage(at + type.fixedBytes(), message);
-    return new Op.Body(type.fixedBytes(), message.size());
+    return new LogOp.Body(type.fixedBytes(), message.size());
   }
 
-  private Op hold(HoldEntry entry, Message message, int recordAt, int length) {
-    boolean restored = entry.heldAtMs() != Op.OF_FRAME;
+  private LogOp hold(HoldEntry entry, Message message, int recordAt, int length) {
+    boolean restored = entry.heldAtMs() != LogOp.OF_FRAME;
     RecordType type = restored ? RecordType.RESTORED_HOLD : RecordType.HOLD;
     int at = frameAt + recordAt;
     int fields = at + FrameLayout.RECORD_FIELDS;
@@ -170,35 +165,33 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
     }
     target.put(at + attributesAt, entry.attributes().toArray());
     putMessage(at + messageAt, message);
-    return new Op.Hold(
+    return new LogOp.Hold(
         recordAt,
         entry,
-        new Op.Body(messageAt, message.size()),
+        new LogOp.Body(messageAt, message.size()),
         IndexKeys.of(entry.queue().topic(), message));
   }
 
-  private Op reschedule(Mutation.Reschedule change, int recordAt, int length) {
+  private LogOp reschedule(Mutation.Reschedule change, int recordAt, int length) {
     int at = frameAt + recordAt;
     header(at, length, RecordType.RESCHEDULE, change.attributes().size());
     target.put(at + FrameLayout.RECORD_KIND, (byte) change.kind().code());
     target.putLong(at + FrameLayout.RECORD_FIELDS, change.wakeAtMs());
     putId(at + FrameLayout.RECORD_FIELDS + Long.BYTES, change.id());
     target.put(at + RecordType.RESCHEDULE.fixedBytes(), change.attributes().toArray());
-    return new Op.Reschedule(
+    return new LogOp.Reschedule(
         recordAt, change.id(), change.kind(), change.wakeAtMs(), change.attributes());
   }
 
-  private Op put(Mutation.Put put, int recordAt, int length) {
+  private LogOp put(Mutation.Put put, int recordAt, int length) {
     int at = frameAt + recordAt;
     header(at, length, RecordType.PUT, put.key().size());
     int valueAt = putNameAndKey(at, put.table(), put.key());
     target.put(valueAt, put.value().toArray());
-    return new Op.Put(recordAt, put.table(), put.key(), put.value());
+    return new LogOp.Put(recordAt, put.table(), put.key(), put.value());
   }
 
-  /**
-   * Encodes a record with a queue and an offset.
-   */
+  /** Encodes a record with a queue and an offset. */
   private void queue(RecordType type, QueueId queue, long offset, int at, int length) {
     byte[] topic = queue.topic().getBytes(UTF_8);
     header(at, length, type, queue.queue());
@@ -207,16 +200,16 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
     target.put(at + type.fixedBytes(), topic);
   }
 
-  private Op restore(Mutation.Restore restore, int recordAt, int length) {
+  private LogOp restore(Mutation.Restore restore, int recordAt, int length) {
     int at = frameAt + recordAt;
     return switch (restore) {
       case Mutation.Restore.Begin begin -> {
         queue(RecordType.BEGIN, begin.queue(), begin.firstOffset(), at, length);
-        yield new Op.Begin(recordAt, begin.queue(), begin.firstOffset());
+        yield new LogOp.Begin(recordAt, begin.queue(), begin.firstOffset());
       }
       case Mutation.Restore.Visible visible -> {
         Message message = visible.message();
-        yield new Op.Append(
+        yield new LogOp.Append(
             recordAt,
             visible.queue(),
             append(RecordType.RESTORED, message, at, length),
@@ -234,7 +227,7 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
         target.putLong(fields + 2 * Long.BYTES, status.queueOffset());
         target.putLong(fields + 3 * Long.BYTES, status.position());
         target.putLong(fields + 4 * Long.BYTES, status.decidedAtMs());
-        yield new Op.Decided(recordAt, decided.id(), status);
+        yield new LogOp.Decided(recordAt, decided.id(), status);
       }
     };
   }
@@ -266,7 +259,7 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
   }
 
   private void sealRecord(int at, int length, RecordType type) {
-    target.putInt(at + FrameLayout.RECORD_CRC, Records.crc(target, at, length, type));
+    target.putInt(at + FrameLayout.RECORD_CRC, RecordChecksums.crc(target, at, length, type));
   }
 
   private static IllegalStateException noRecord(Mutation mutation) {

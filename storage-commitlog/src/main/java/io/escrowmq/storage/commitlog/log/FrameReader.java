@@ -5,48 +5,46 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/**
- * Reads complete frames in their stored form, for a member that lacks them. Thread-safe.
- */
-public record FrameReader(Segments segments) {
+/** Reads complete frames in their stored form, for a member that lacks them. Thread-safe. */
+public record FrameReader(LogSegments logSegments) {
   /**
-   * Consecutive frames of one segment in their stored form, and the log position after them. There are no frames if the requested position is before the first.
+   * Consecutive frames of one segment in their stored form, and the log position after them. There
+   * are no frames if the requested position is before the first.
    */
-  public record Extent(Segment segment, ByteBuffer bytes, long end) {}
+  public record Extent(LogSegment logSegment, ByteBuffer bytes, long end) {}
 
   /**
    * Reads at least one frame.
+   *
    * @param from the end of a frame, or the first frame of a segment
    * @param limit the end of the log
    * @param wantedBytes the approximate number of bytes to read
    * @return empty if this part of the log was deleted
    */
   public Optional<Extent> read(long from, long limit, int wantedBytes) throws IOException {
-    Optional<Segment> segment = segments.at(from);
-    if (segment.isEmpty()) {
+    Optional<LogSegment> logSegment = logSegments.at(from);
+    if (logSegment.isEmpty()) {
       return Optional.empty();
     }
-    long at = Math.max(from, segment.get().firstFrame());
-    long available = Math.min(segment.get().end(), limit) - at;
+    long at = Math.max(from, logSegment.get().firstFrame());
+    long available = Math.min(logSegment.get().end(), limit) - at;
     byte[] bytes =
         new byte[(int) Math.min(available, Math.max(wantedBytes, FrameLayout.ALIGNMENT))];
-    if (!segments.read(at, bytes, 0, bytes.length)) {
+    if (!logSegments.read(at, bytes, 0, bytes.length)) {
       return Optional.empty();
     }
     int first = lengthAt(ByteBuffer.wrap(bytes), 0, at);
     if (first > bytes.length && !FrameDecoder.isPad(ByteBuffer.wrap(bytes), 0)) {
       bytes = new byte[first];
-      if (!segments.read(at, bytes, 0, first)) {
+      if (!logSegments.read(at, bytes, 0, first)) {
         return Optional.empty();
       }
     }
-    return Optional.of(whole(segment.get(), bytes, at));
+    return Optional.of(whole(logSegment.get(), bytes, at));
   }
 
-  /**
-   * Drops a trailing frame that was not read completely.
-   */
-  private Extent whole(Segment segment, byte[] bytes, long from) {
+  /** Drops a trailing frame that was not read completely. */
+  private Extent whole(LogSegment logSegment, byte[] bytes, long from) {
     ByteBuffer frames = ByteBuffer.wrap(bytes);
     long position = from;
     int end = 0;
@@ -58,15 +56,15 @@ public record FrameReader(Segments segments) {
       }
       end += size;
       position += length;
-      if (position == segment.end()) {
+      if (position == logSegment.end()) {
         break;
       }
     }
-    return new Extent(segment, frames.limit(end), position);
+    return new Extent(logSegment, frames.limit(end), position);
   }
 
   private int lengthAt(ByteBuffer frames, int at, long position) {
-    int length = FrameDecoder.claimedLength(frames, at, position, segments.storeId());
+    int length = FrameDecoder.claimedLength(frames, at, position, logSegments.storeId());
     if (length < 0) {
       throw new StorageException.Corrupt("the log has no frame at position " + position);
     }

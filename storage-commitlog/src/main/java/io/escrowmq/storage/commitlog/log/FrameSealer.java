@@ -4,19 +4,16 @@ import io.escrowmq.spi.storage.MessageFormat;
 import java.nio.ByteBuffer;
 
 /**
- * Writes the sequencer's decisions into frames, through a view of their memory that only this sealer uses. Sequencer thread only.
+ * Writes the sequencer's decisions into frames, through a view of their memory that only this
+ * sealer uses. Sequencer thread only.
  */
 public record FrameSealer(ByteBuffer frame, long storeId) {
-  /**
-   * Returns a sealer of the same store for frames in another buffer.
-   */
+  /** Returns a sealer of the same store for frames in another buffer. */
   public FrameSealer over(ByteBuffer otherMemory) {
     return new FrameSealer(otherMemory, storeId);
   }
 
-  /**
-   * Records the decision for one record.
-   */
+  /** Records the decision for one record. */
   public void decide(int frameAt, int index, int outcomeCode, long queueOffset) {
     frame.putLong(
         frameAt + FrameLayout.DECISIONS + index * FrameLayout.DECISION_BYTES,
@@ -31,33 +28,31 @@ public record FrameSealer(ByteBuffer frame, long storeId) {
     frame.putLong(message + MessageFormat.storeTimeAt(flags), storeTimeMs);
   }
 
-  /**
-   * Stamps a release record, whether or not it took effect, and writes its checksum.
-   */
+  /** Stamps a release record, whether or not it took effect, and writes its checksum. */
   public void stampRelease(int recordAt, long queueUid, long queueOffset) {
     int fields = recordAt + FrameLayout.RECORD_FIELDS;
     frame.putLong(fields + 2 * Long.BYTES, queueUid);
     frame.putLong(fields + 3 * Long.BYTES, queueOffset);
     frame.putInt(
         recordAt + FrameLayout.RECORD_CRC,
-        Records.crc(frame, recordAt, RecordType.RELEASE.fixedBytes(), RecordType.RELEASE));
+        RecordChecksums.crc(frame, recordAt, RecordType.RELEASE.fixedBytes(), RecordType.RELEASE));
   }
 
-  /**
-   * Completes the frame header, after which the frame can be written to disk.
-   */
+  /** Completes the frame header, after which the frame can be written to disk. */
   public void seal(int frameAt, int records, long position, long storeTimeMs, long durable) {
     frame.putLong(frameAt + FrameLayout.POSITION, position);
     frame.putLong(frameAt + FrameLayout.STORE_TIME, storeTimeMs);
     frame.putLong(frameAt + FrameLayout.DURABLE, durable);
     frame.putLong(frameAt + FrameLayout.STORE_ID, storeId);
     int crc =
-        Records.crc(frame, frameAt + FrameLayout.LENGTH, frameAt + FrameLayout.recordsAt(records));
+        RecordChecksums.crc(
+            frame, frameAt + FrameLayout.LENGTH, frameAt + FrameLayout.recordsAt(records));
     frame.putInt(frameAt + FrameLayout.CRC, crc);
   }
 
   /**
-   * Encodes a padding frame, which marks the rest of the segment as unused. Only its header is written.
+   * Encodes a padding frame, which marks the rest of the segment as unused. Only its header is
+   * written.
    */
   public void pad(int frameAt, int lengthBytes, long position, long storeTimeMs) {
     frame.putInt(frameAt, FrameLayout.MAGIC);

@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The 64-bit hashes under which a message is indexed. Hits are verified against the message. Immutable.
+ * The 64-bit hashes under which a message is indexed. Hits are verified against the message.
+ * Immutable.
  */
 public final class IndexKeys {
 
@@ -23,9 +24,7 @@ public final class IndexKeys {
     this.hashes = hashes;
   }
 
-  /**
-   * Returns the hashes of the message's keys and unique id.
-   */
+  /** Returns the hashes of the message's keys and unique id. */
   public static IndexKeys of(String topic, Message message) {
     String properties = message.propertiesText();
     Optional<String> id = MessageProperties.find(properties, MessageProperties.UNIQUE_KEY);
@@ -38,9 +37,7 @@ public final class IndexKeys {
         : OptionalLong.of(hash(topic, Field.UNIQUE_ID, id.get()));
   }
 
-  /**
-   * Returns the hashes of the keys in the properties, plus the given hash of the id.
-   */
+  /** Returns the hashes of the keys in the properties, plus the given hash of the id. */
   static IndexKeys of(String topic, String properties, OptionalLong ofId) {
     Optional<String> words = MessageProperties.find(properties, MessageProperties.KEYS);
     if (words.isEmpty()) {
@@ -71,9 +68,7 @@ public final class IndexKeys {
     return hashes.length == 0 ? NONE : new IndexKeys(hashes);
   }
 
-  /**
-   * Returns the hash of one value. The hash is persisted and must never change.
-   */
+  /** Returns the hash of one value. The hash is persisted and must never change. */
   public static long hash(String topic, Field field, String value) {
     return hash(mix(SEED, topic, 0, topic.length()), field, value, 0, value.length());
   }
@@ -91,11 +86,11 @@ public final class IndexKeys {
   }
 
   private static int words(String text) {
-    int most = text.isEmpty() ? 0 : 1;
+    int count = text.isEmpty() ? 0 : 1;
     for (int at = text.indexOf(' '); at >= 0; at = text.indexOf(' ', at + 1)) {
-      most++;
+      count++;
     }
-    return most;
+    return count;
   }
 
   private static int wordEnd(String text, int from) {

@@ -12,14 +12,17 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Copies a log up to a position, as the log of another store. Complete segments are hard-linked, and the last segment is copied up to the position. No segment may be deleted meanwhile; appends may continue.
+ * Copies a log up to a position, as the log of another store. Complete segments are hard-linked,
+ * and the last segment is copied up to the position. No segment may be deleted meanwhile; appends
+ * may continue.
  */
-public record LogCopy(Segments segments, DiskPressure pressure) {
+public record LogCopy(LogSegments logSegments, DiskPressure pressure) {
 
   private static final int CHUNK_BYTES = 1 << 20;
 
   /**
    * Writes the files.
+   *
    * @param end the end of a frame; the log must be durable up to it
    * @param directory the segment directory, which is created if missing
    * @return the paths of the linked segments
@@ -28,38 +31,38 @@ public record LogCopy(Segments segments, DiskPressure pressure) {
   public Set<Path> write(long end, Path directory) throws IOException {
     Files.createDirectories(directory);
     Set<Path> finished = new HashSet<>();
-    for (Segment segment : segments.all()) {
-      Path copy = directory.resolve(segment.path().getFileName());
-      if (segment.end() <= end) {
-        HardLinks.linkOrCopy(segment.path(), copy);
+    for (LogSegment logSegment : logSegments.all()) {
+      Path copy = directory.resolve(logSegment.path().getFileName());
+      if (logSegment.end() <= end) {
+        HardLinks.linkOrCopy(logSegment.path(), copy);
         finished.add(copy);
-      } else if (segment.base() < end) {
-        pressure.checkNewSegment(end - segment.base());
-        copyBeginning(segment, end, copy);
+      } else if (logSegment.base() < end) {
+        pressure.checkNewSegment(end - logSegment.base());
+        copyBeginning(logSegment, end, copy);
       }
     }
     return finished;
   }
 
-  private static void copyBeginning(Segment segment, long end, Path copy) throws IOException {
-    if (!segment.acquire()) {
-      throw new IllegalStateException(segment.path() + " was deleted while it was copied");
+  private static void copyBeginning(LogSegment logSegment, long end, Path copy) throws IOException {
+    if (!logSegment.acquire()) {
+      throw new IllegalStateException(logSegment.path() + " was deleted while it was copied");
     }
     try (FileChannel channel =
         FileChannel.open(copy, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
-      long at = segment.base();
+      long at = logSegment.base();
       while (at < end) {
         chunk.clear().limit((int) Math.min(CHUNK_BYTES, end - at));
-        segment.readFully(chunk, at);
+        logSegment.readFully(chunk, at);
         at += chunk.flip().limit();
         write(channel, chunk);
       }
       // Extends the file sparsely: the gap up to the last byte reads as zeros and takes no space.
-      channel.position(segment.end() - segment.base() - 1);
+      channel.position(logSegment.end() - logSegment.base() - 1);
       write(channel, ByteBuffer.allocate(1));
     } finally {
-      segment.release();
+      logSegment.release();
     }
   }
 

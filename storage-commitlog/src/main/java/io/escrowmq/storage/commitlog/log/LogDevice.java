@@ -12,7 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the written and the synced position of the log on the local device. A failed write or sync is permanent: nothing after the last successful sync is ever reported as durable. One thread writes; all other methods are thread-safe.
+ * Tracks the written and the synced position of the log on the local device. A failed write or sync
+ * is permanent: nothing after the last successful sync is ever reported as durable. One thread
+ * writes; all other methods are thread-safe.
  */
 public final class LogDevice {
 
@@ -20,7 +22,7 @@ public final class LogDevice {
 
   private final DurableMark mark;
   private final Runnable onFailure;
-  private final ConcurrentSkipListMap<Long, Segment> unsynced = new ConcurrentSkipListMap<>();
+  private final ConcurrentSkipListMap<Long, LogSegment> unsynced = new ConcurrentSkipListMap<>();
   private final ReentrantLock forcing = new ReentrantLock();
   private final AtomicLong syncs = new AtomicLong();
   private volatile long written;
@@ -28,7 +30,8 @@ public final class LogDevice {
   private volatile @Nullable StorageException failure;
 
   /**
-   * Creates a device whose log is durable up to the given end. After each failure, {@code onFailure} runs on the thread that encountered the failure.
+   * Creates a device whose log is durable up to the given end. After each failure, {@code
+   * onFailure} runs on the thread that encountered the failure.
    */
   public LogDevice(DurableMark mark, long end, Runnable onFailure) {
     this.mark = mark;
@@ -37,16 +40,12 @@ public final class LogDevice {
     this.durable = end;
   }
 
-  /**
-   * Returns the position up to which the log is in the page cache.
-   */
+  /** Returns the position up to which the log is in the page cache. */
   public long written() {
     return written;
   }
 
-  /**
-   * Returns the position up to which the log is synced.
-   */
+  /** Returns the position up to which the log is synced. */
   public long durable() {
     return durable;
   }
@@ -55,16 +54,12 @@ public final class LogDevice {
     return syncs.get();
   }
 
-  /**
-   * Returns the failure that prevents further writes, if any.
-   */
+  /** Returns the failure that prevents further writes, if any. */
   public Optional<StorageException> failure() {
     return Optional.ofNullable(failure);
   }
 
-  /**
-   * Syncs all written data, on the caller's thread.
-   */
+  /** Syncs all written data, on the caller's thread. */
   public void force() {
     try {
       forceWritten();
@@ -73,26 +68,22 @@ public final class LogDevice {
     }
   }
 
-  /**
-   * Fails the device permanently, which makes the store read-only.
-   */
+  /** Fails the device permanently, which makes the store read-only. */
   public void fail(Throwable cause) {
     if (failure == null) {
-      StorageException met = failureOf(cause);
-      failure = met;
+      StorageException error = failureOf(cause);
+      failure = error;
       LOG.error(
           "the store is read-only now, {} bytes of log are durable: {} {}",
           durable,
-          met.getMessage(),
-          met.remedy(),
+          error.getMessage(),
+          error.remedy(),
           cause);
     }
     onFailure.run();
   }
 
-  /**
-   * Converts a failure to the fatal exception that waiting callers receive.
-   */
+  /** Converts a failure to the fatal exception that waiting callers receive. */
   public static StorageException failureOf(Throwable cause) {
     return cause instanceof StorageException known && known.kind() == StorageException.Kind.FATAL
         ? known
@@ -103,9 +94,9 @@ public final class LogDevice {
   }
 
   /** Writes at a position; {@code end} is the log position after it. */
-  void write(Segment segment, ByteBuffer source, long position, long end) throws IOException {
-    segment.write(source, position);
-    unsynced.putIfAbsent(segment.base(), segment);
+  void write(LogSegment logSegment, ByteBuffer source, long position, long end) throws IOException {
+    logSegment.write(source, position);
+    unsynced.putIfAbsent(logSegment.base(), logSegment);
     written = end;
   }
 
@@ -120,10 +111,10 @@ public final class LogDevice {
       if (upTo == durable) {
         return;
       }
-      for (Segment segment : unsynced.values()) {
-        segment.force();
-        if (segment.end() <= upTo) {
-          unsynced.remove(segment.base());
+      for (LogSegment logSegment : unsynced.values()) {
+        logSegment.force();
+        if (logSegment.end() <= upTo) {
+          unsynced.remove(logSegment.base());
         }
       }
       durable = upTo;

@@ -4,28 +4,27 @@ import io.escrowmq.spi.storage.StorageException;
 import java.util.Optional;
 
 /**
- * Receives sealed frames and reports their progress. Only the sequencer calls {@link #submit} and {@link #wake}; all other methods are thread-safe and cheap.
+ * Receives sealed frames and reports their progress. Only the sequencer calls {@link #submit} and
+ * {@link #wake}; all other methods are thread-safe and cheap.
  */
 public interface LogOutput extends AutoCloseable {
 
   /**
-   * Submits the next log chunk. The sequencer calls {@link #wake} after the last chunk of a round, so that the chunks are written as one group.
+   * Submits the next log chunk. The sequencer calls {@link #wake} after the last chunk of a round,
+   * so that the chunks are written as one group.
    */
-  void submit(LogWriter.Piece piece);
+  void submit(LogWriter.WriteRequest writeRequest);
 
-  /**
-   * Starts processing the submitted chunks.
-   */
+  /** Starts processing the submitted chunks. */
   void wake();
 
   /**
-   * Returns whether the output is about to wake the sequencer anyway, in which case a submitter of new batches need not wake it.
+   * Returns whether the output is about to wake the sequencer anyway, in which case a submitter of
+   * new batches need not wake it.
    */
   boolean isBusy();
 
-  /**
-   * Returns the position up to which the log is written, and so survives a kill of the server.
-   */
+  /** Returns the position up to which the log is written, and so survives a kill of the server. */
   long written();
 
   /**
@@ -34,35 +33,31 @@ public interface LogOutput extends AutoCloseable {
   long durable();
 
   /**
-   * Returns the position that a frame may record as durable: wherever the frame is read, the log before this position has been synced.
+   * Returns the position that a frame may record as durable: wherever the frame is read, the log
+   * before this position has been synced.
    */
   long provenDurable();
 
-  /**
-   * Returns the reason why writes are currently rejected, if they are.
-   */
+  /** Returns the reason why writes are currently rejected, if they are. */
   Optional<StorageException> refusal();
 
   /**
-   * Like {@link #refusal()}, for a write that is valid only in the given leader epoch; 0 means any epoch.
+   * Like {@link #refusal()}, for a write that is valid only in the given leader epoch; 0 means any
+   * epoch.
    */
   default Optional<StorageException> refusal(long epoch) {
     return refusal();
   }
 
-  /**
-   * Returns the failure that prevents the submitted chunks from ever being written, if any.
-   */
+  /** Returns the failure that prevents the submitted chunks from ever being written, if any. */
   Optional<StorageException> failure();
 
   /**
    * Returns an error if another member may have written to the log, so that the views may be stale.
    */
-  Optional<StorageException> doubt();
+  Optional<StorageException> staleness();
 
-  /**
-   * Finishes the submitted chunks as far as possible, and stops.
-   */
+  /** Finishes the submitted chunks as far as possible, and stops. */
   @Override
   void close();
 }

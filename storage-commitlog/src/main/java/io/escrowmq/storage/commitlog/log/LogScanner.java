@@ -6,22 +6,18 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads frames in order and verifies each. Reads the files in large blocks. Not thread-safe.
- */
+/** Reads frames in order and verifies each. Reads the files in large blocks. Not thread-safe. */
 public final class LogScanner {
 
   private static final int CHUNK_BYTES = 4 * 1024 * 1024;
 
-  /**
-   * Receives each valid frame, whose bytes are valid only during the call.
-   */
+  /** Receives each valid frame, whose bytes are valid only during the call. */
   @FunctionalInterface
   public interface FrameHandler {
-    void frame(Frame frame);
+    void frame(LogFrame logFrame);
   }
 
-  private final Segments segments;
+  private final LogSegments logSegments;
   private ByteBuffer buffer = ByteBuffer.allocateDirect(CHUNK_BYTES);
   private long bufferFrom;
   private int bufferLength;
@@ -30,63 +26,61 @@ public final class LogScanner {
   /**
    * Creates a scanner at the position, which must be the start of a frame or the end of the log.
    */
-  public LogScanner(Segments segments, long from) {
-    this.segments = segments;
+  public LogScanner(LogSegments logSegments, long from) {
+    this.logSegments = logSegments;
     this.position = from;
   }
 
-  /**
-   * Returns the scan position, which is the end of the last valid frame.
-   */
+  /** Returns the scan position, which is the end of the last valid frame. */
   public long position() {
     return position;
   }
 
   /**
-   * Passes frames to the handler until one ends at or after the limit. Returns false if a valid frame is missing before the limit.
+   * Passes frames to the handler until one ends at or after the limit. Returns false if a valid
+   * frame is missing before the limit.
    */
   public boolean scan(long limit, FrameHandler handler) throws IOException {
     while (position < limit) {
-      Optional<Segment> segment = segments.at(position);
-      if (segment.isEmpty()) {
+      Optional<LogSegment> logSegment = logSegments.at(position);
+      if (logSegment.isEmpty()) {
         return false;
       }
-      if (position == segment.get().base()) {
-        position = segment.get().firstFrame();
+      if (position == logSegment.get().base()) {
+        position = logSegment.get().firstFrame();
         continue;
       }
-      Optional<Frame> frame = frameAt(segment.get(), position);
-      if (frame.isEmpty()) {
+      Optional<LogFrame> logFrame = frameAt(logSegment.get(), position);
+      if (logFrame.isEmpty()) {
         return false;
       }
-      handler.frame(frame.get());
-      position = frame.get().end();
+      handler.frame(logFrame.get());
+      position = logFrame.get().end();
     }
     return true;
   }
 
   /**
-   * Describes the data after the last valid frame: whether it contains non-zero bytes, and the highest position that a later valid frame header records as durable.
+   * Describes the data after the last valid frame: whether it contains non-zero bytes, and the
+   * highest position that a later valid frame header records as durable.
    */
   public record Remainder(boolean damaged, long provenDurable) {}
 
-  /**
-   * Inspects all data after the last valid frame.
-   */
+  /** Inspects all data after the last valid frame. */
   public Remainder remainder() throws IOException {
     boolean damaged = false;
     long proven = 0;
-    for (Segment segment : segments.all()) {
-      if (segment.end() <= position) {
+    for (LogSegment logSegment : logSegments.all()) {
+      if (logSegment.end() <= position) {
         continue;
       }
-      long at = Math.max(position, segment.firstFrame());
-      while (at < segment.end()) {
-        load(segment, at, (int) Math.min(CHUNK_BYTES, segment.end() - at));
+      long at = Math.max(position, logSegment.firstFrame());
+      while (at < logSegment.end()) {
+        load(logSegment, at, (int) Math.min(CHUNK_BYTES, logSegment.end() - at));
         for (int i = 0; i < bufferLength; i += FrameLayout.ALIGNMENT) {
           if (!isZero(i)) {
             damaged = true;
-            proven = Math.max(proven, provenBy(segment, bufferFrom + i, i));
+            proven = Math.max(proven, provenBy(logSegment, bufferFrom + i, i));
           }
         }
         at = bufferFrom + bufferLength;
@@ -95,63 +89,61 @@ public final class LogScanner {
     return new Remainder(damaged, proven);
   }
 
-  /**
-   * Overwrites all non-zero data after the last valid frame with zeros, and syncs.
-   */
-  public void cut() throws IOException {
+  /** Overwrites all non-zero data after the last valid frame with zeros, and syncs. */
+  public void truncate() throws IOException {
     ByteBuffer zeros = ByteBuffer.allocateDirect(CHUNK_BYTES);
-    for (Segment segment : segments.all()) {
-      long at = Math.max(position, segment.firstFrame());
-      while (at < segment.end()) {
-        load(segment, at, (int) Math.min(CHUNK_BYTES, segment.end() - at));
+    for (LogSegment logSegment : logSegments.all()) {
+      long at = Math.max(position, logSegment.firstFrame());
+      while (at < logSegment.end()) {
+        load(logSegment, at, (int) Math.min(CHUNK_BYTES, logSegment.end() - at));
         if (!isZero()) {
           zeros.clear().limit(bufferLength);
-          segment.write(zeros, at);
+          logSegment.write(zeros, at);
         }
         at += bufferLength;
       }
-      if (segment.end() > position) {
-        segment.force();
+      if (logSegment.end() > position) {
+        logSegment.force();
       }
     }
     bufferLength = 0;
   }
 
   /**
-   * Rewrites the frames from a position to the last valid frame unchanged, and syncs them. The data that was read may exist only in the page cache, and after a failed sync the operating system may consider those pages clean.
+   * Rewrites the frames from a position to the last valid frame unchanged, and syncs them. The data
+   * that was read may exist only in the page cache, and after a failed sync the operating system
+   * may consider those pages clean.
    */
   public void rewrite(long from) throws IOException {
-    for (Segment segment : segments.all()) {
-      long at = Math.max(from, segment.firstFrame());
-      long end = Math.min(position, segment.end());
+    for (LogSegment logSegment : logSegments.all()) {
+      long at = Math.max(from, logSegment.firstFrame());
+      long end = Math.min(position, logSegment.end());
       boolean touched = at < end;
       while (at < end) {
-        load(segment, at, (int) Math.min(CHUNK_BYTES, end - at));
-        segment.write(buffer.duplicate().clear().limit(bufferLength), at);
+        load(logSegment, at, (int) Math.min(CHUNK_BYTES, end - at));
+        logSegment.write(buffer.duplicate().clear().limit(bufferLength), at);
         at += bufferLength;
       }
       if (touched) {
-        segment.force();
+        logSegment.force();
       }
     }
   }
 
-  /**
-   * Returns an error that describes the damage at the scan position.
-   */
+  /** Returns an error that describes the damage at the scan position. */
   public StorageException.Corrupt damage() {
-    String file = segments.at(position).map(found -> found.path().toString()).orElse("the log");
-    long base = segments.at(position).map(Segment::base).orElse(0L);
+    String file = logSegments.at(position).map(found -> found.path().toString()).orElse("the log");
+    long base = logSegments.at(position).map(LogSegment::base).orElse(0L);
     return new StorageException.Corrupt(
         "%s is damaged at byte %s (log position %s), in data that was acknowledged"
             .formatted(file, position - base, position));
   }
 
-  private Optional<Frame> frameAt(Segment segment, long at) throws IOException {
-    int header = (int) Math.min(FrameLayout.ALIGNMENT, segment.end() - at);
-    int index = ensure(segment, at, header);
-    int length = FrameDecoder.claimedLength(buffer, index, at, segments.storeId());
-    if (length < 0 || length > segment.end() - at) {
+  private Optional<LogFrame> frameAt(LogSegment logSegment, long at) throws IOException {
+    int header = (int) Math.min(FrameLayout.ALIGNMENT, logSegment.end() - at);
+    int index = ensure(logSegment, at, header);
+    int length = FrameDecoder.claimedLength(buffer, index, at, logSegments.storeId());
+    if (length < 0 || length > logSegment.end() - at) {
       return Optional.empty();
     }
     if (FrameDecoder.isPad(buffer, index)) {
@@ -159,29 +151,27 @@ public final class LogScanner {
           ? FrameDecoder.decode(buffer, index, length)
           : Optional.empty();
     }
-    index = ensure(segment, at, length);
+    index = ensure(logSegment, at, length);
     return FrameDecoder.headerValid(buffer, index, length)
         ? FrameDecoder.decode(buffer, index, length)
         : Optional.empty();
   }
 
-  /**
-   * Loads the bytes if necessary, and returns their index in the buffer.
-   */
-  private int ensure(Segment segment, long at, int length) throws IOException {
+  /** Loads the bytes if necessary, and returns their index in the buffer. */
+  private int ensure(LogSegment logSegment, long at, int length) throws IOException {
     boolean loaded = at >= bufferFrom && at + length <= bufferFrom + bufferLength;
     if (!loaded) {
-      load(segment, at, (int) Math.min(Math.max(CHUNK_BYTES, length), segment.end() - at));
+      load(logSegment, at, (int) Math.min(Math.max(CHUNK_BYTES, length), logSegment.end() - at));
     }
     return (int) (at - bufferFrom);
   }
 
-  private void load(Segment segment, long at, int length) throws IOException {
+  private void load(LogSegment logSegment, long at, int length) throws IOException {
     if (buffer.capacity() < length) {
       buffer = ByteBuffer.allocateDirect(length);
     }
     buffer.clear().limit(length);
-    segment.readFully(buffer, at);
+    logSegment.readFully(buffer, at);
     buffer.clear();
     bufferFrom = at;
     bufferLength = length;
@@ -205,27 +195,26 @@ public final class LogScanner {
     return true;
   }
 
-  private long provenBy(Segment segment, long at, int index) {
-    int length = FrameDecoder.claimedLength(buffer, index, at, segments.storeId());
-    boolean inside = length > 0 && length <= segment.end() - at;
+  private long provenBy(LogSegment logSegment, long at, int index) {
+    int length = FrameDecoder.claimedLength(buffer, index, at, logSegments.storeId());
+    boolean inside = length > 0 && length <= logSegment.end() - at;
     int available = bufferLength - index;
     return inside && FrameDecoder.headerValid(buffer, index, available)
         ? FrameDecoder.durable(buffer, index)
         : 0;
   }
 
-  /**
-   * Returns the first frame of a segment, or null if there is none.
-   */
-  public static @Nullable Frame firstFrame(Segments segments, Segment segment) throws IOException {
-    if (!segment.acquire()) {
+  /** Returns the first frame of a segment, or null if there is none. */
+  public static @Nullable LogFrame firstFrame(LogSegments logSegments, LogSegment logSegment)
+      throws IOException {
+    if (!logSegment.acquire()) {
       return null;
     }
     try {
-      LogScanner scanner = new LogScanner(segments, segment.firstFrame());
-      return scanner.frameAt(segment, segment.firstFrame()).orElse(null);
+      LogScanner scanner = new LogScanner(logSegments, logSegment.firstFrame());
+      return scanner.frameAt(logSegment, logSegment.firstFrame()).orElse(null);
     } finally {
-      segment.release();
+      logSegment.release();
     }
   }
 }

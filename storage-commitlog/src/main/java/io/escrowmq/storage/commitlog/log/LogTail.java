@@ -5,57 +5,51 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/**
- * Assigns log positions to frames, and rolls to the next segment. Sequencer only.
- */
+/** Assigns log positions to frames, and rolls to the next segment. Sequencer only. */
 public final class LogTail {
 
-  private final Segments segments;
-  private final SegmentSupply supply;
-  private final NextSegment next;
-  private Segment active;
+  private final LogSegments logSegments;
+  private final SegmentPreallocator supply;
+  private final NextSegmentPacer next;
+  private LogSegment active;
   private long position;
 
-  /**
-   * Creates a tail at the end of the log, whose segments grow up to the given size.
-   */
-  public LogTail(Segments segments, SegmentSupply supply, long position, long segmentBytes) {
-    this.segments = segments;
+  /** Creates a tail at the end of the log, whose segments grow up to the given size. */
+  public LogTail(
+      LogSegments logSegments, SegmentPreallocator supply, long position, long segmentBytes) {
+    this.logSegments = logSegments;
     this.supply = supply;
-    this.next = new NextSegment(segments, supply, segmentBytes);
-    this.active = segments.at(position).orElseGet(segments::last);
+    this.next = new NextSegmentPacer(logSegments, supply, segmentBytes);
+    this.active = logSegments.at(position).orElseGet(logSegments::last);
     this.position = Math.max(position, active.firstFrame());
   }
 
-  public Segment active() {
+  public LogSegment active() {
     return active;
   }
 
-  /**
-   * Returns the position of the next frame, provided that the frame fits.
-   */
+  /** Returns the position of the next frame, provided that the frame fits. */
   public long position() {
     return position;
   }
 
-  /**
-   * Returns whether the frame fits into the active segment.
-   */
+  /** Returns whether the frame fits into the active segment. */
   public boolean hasRoom(long frameBytes) {
     return position + frameBytes <= active.end();
   }
 
   /**
    * Rolls to the next segment if that is prepared and large enough; otherwise starts preparing it.
+   *
    * @param pad receives the padding frame that must be written at the end of the old segment
    * @return false if the next segment is not ready yet
    */
   public boolean roll(int frameBytes, long storeTimeMs, PadHandler pad) throws IOException {
     long capacity = next.capacityAfter(active, frameBytes);
-    Segment following = segments.at(active.end()).orElse(null);
+    LogSegment following = logSegments.at(active.end()).orElse(null);
     if (following != null
         && following.end() - following.base() < SegmentHeader.BYTES + (long) frameBytes) {
-      segments.delete(following);
+      logSegments.delete(following);
       following = null;
     }
     if (following == null) {
@@ -63,7 +57,7 @@ public final class LogTail {
       if (following == null) {
         return false;
       }
-      segments.add(following);
+      logSegments.add(following);
     }
     if (position < active.end()) {
       pad.pad(active, position, padFrame(storeTimeMs));
@@ -74,32 +68,26 @@ public final class LogTail {
     return true;
   }
 
-  /**
-   * Receives the padding frame that ends a segment.
-   */
+  /** Receives the padding frame that ends a segment. */
   @FunctionalInterface
   public interface PadHandler {
-    void pad(Segment segment, long position, ByteBuffer frame);
+    void pad(LogSegment logSegment, long position, ByteBuffer frame);
   }
 
-  /**
-   * Advances past a frame. The next segment is prepared while the active one fills.
-   */
+  /** Advances past a frame. The next segment is prepared while the active one fills. */
   public void advance(int frameBytes) {
     position += frameBytes;
     next.filled(active, position);
   }
 
-  /**
-   * Returns the failure to prepare the next segment, if any.
-   */
+  /** Returns the failure to prepare the next segment, if any. */
   public Optional<StorageException> failure() {
     return supply.failure();
   }
 
   private ByteBuffer padFrame(long storeTimeMs) {
     ByteBuffer frame = ByteBuffer.allocateDirect(FrameLayout.ALIGNMENT);
-    FrameSealer sealer = new FrameSealer(frame, segments.storeId());
+    FrameSealer sealer = new FrameSealer(frame, logSegments.storeId());
     sealer.pad(0, (int) (active.end() - position), position, storeTimeMs);
     return frame;
   }

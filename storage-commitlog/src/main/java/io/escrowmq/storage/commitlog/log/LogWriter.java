@@ -10,18 +10,21 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes sealed frames to their segments with group commit: all frames that arrive during one sync form the next group. Runs on one platform thread. A failed write or sync is permanent: nothing after the last successful sync is ever reported as durable, and the writer stops.
+ * Writes sealed frames to their segments with group commit: all frames that arrive during one sync
+ * form the next group. Runs on one platform thread. A failed write or sync is permanent: nothing
+ * after the last successful sync is ever reported as durable, and the writer stops.
  */
 public final class LogWriter implements LogOutput, AutoCloseable {
 
   /**
    * A contiguous chunk of the log to be written.
+   *
    * @param external the buffer outside the ring, or null for ring memory
    * @param offset the offset of the bytes in that memory
    * @param ringEnd the ring position up to which space is released once the chunk is written
    */
-  public record Piece(
-      Segment segment,
+  public record WriteRequest(
+      LogSegment logSegment,
       long position,
       @Nullable ByteBuffer external,
       int offset,
@@ -30,44 +33,53 @@ public final class LogWriter implements LogOutput, AutoCloseable {
       boolean sync) {
 
     /**
-     * Returns the log position after the chunk. A padding frame covers more of the log than its own length.
+     * Returns the log position after the chunk. A padding frame covers more of the log than its own
+     * length.
      */
     public long end() {
       boolean pad = external != null && length > 0 && FrameDecoder.isPad(external, offset);
-      return pad ? segment.end() : position + length;
+      return pad ? logSegment.end() : position + length;
     }
 
-    boolean continuedBy(Piece next) {
+    boolean continuedBy(WriteRequest next) {
       return external == null
           && next.external == null
-          && segment.equals(next.segment)
+          && logSegment.equals(next.logSegment)
           && position + length == next.position
           && offset + length == next.offset;
     }
 
-    Piece with(Piece next) {
-      return new Piece(
-          segment, position, null, offset, length + next.length, next.ringEnd, sync || next.sync);
+    WriteRequest with(WriteRequest next) {
+      return new WriteRequest(
+          logSegment,
+          position,
+          null,
+          offset,
+          length + next.length,
+          next.ringEnd,
+          sync || next.sync);
     }
   }
 
-  private final Ring<?> ring;
+  private final FrameRingBuffer<?> frameRingBuffer;
   private final ByteBuffer memory;
   private final LogDevice device;
   private final int groupBytes;
   private final Signal wakeUp = new Signal();
   private final Runnable onProgress;
-  private final ConcurrentLinkedQueue<Piece> queue = new ConcurrentLinkedQueue<>();
+  private final ConcurrentLinkedQueue<WriteRequest> queue = new ConcurrentLinkedQueue<>();
   private final Thread thread;
   private volatile boolean stopping;
   private volatile boolean busy;
 
   /**
-   * Creates the writer without starting it. The writer syncs on request after at most the given number of bytes, and calls {@code onProgress} on its thread after each write and sync.
+   * Creates the writer without starting it. The writer syncs on request after at most the given
+   * number of bytes, and calls {@code onProgress} on its thread after each write and sync.
    */
-  public LogWriter(Ring<?> ring, LogDevice device, int groupBytes, Runnable onProgress) {
-    this.ring = ring;
-    this.memory = ring.view();
+  public LogWriter(
+      FrameRingBuffer<?> frameRingBuffer, LogDevice device, int groupBytes, Runnable onProgress) {
+    this.frameRingBuffer = frameRingBuffer;
+    this.memory = frameRingBuffer.view();
     this.device = device;
     this.groupBytes = groupBytes;
     this.onProgress = onProgress;
@@ -79,8 +91,8 @@ public final class LogWriter implements LogOutput, AutoCloseable {
   }
 
   @Override
-  public void submit(Piece piece) {
-    queue.add(piece);
+  public void submit(WriteRequest writeRequest) {
+    queue.add(writeRequest);
   }
 
   @Override
@@ -114,21 +126,21 @@ public final class LogWriter implements LogOutput, AutoCloseable {
   }
 
   @Override
-  public Optional<StorageException> doubt() {
+  public Optional<StorageException> staleness() {
     return Optional.empty();
   }
 
   /**
-   * Returns true while a group is being written and synced. The writer calls {@code onProgress} afterwards, so submitters need not wake the engine thread, which then takes all new batches at once. Under load, a wake-up per message costs more than the handover after a sync.
+   * Returns true while a group is being written and synced. The writer calls {@code onProgress}
+   * afterwards, so submitters need not wake the engine thread, which then takes all new batches at
+   * once. Under load, a wake-up per message costs more than the handover after a sync.
    */
   @Override
   public boolean isBusy() {
     return busy;
   }
 
-  /**
-   * Writes and syncs the submitted chunks, and stops.
-   */
+  /** Writes and syncs the submitted chunks, and stops. */
   @Override
   public void close() {
     stopping = true;
@@ -164,39 +176,37 @@ public final class LogWriter implements LogOutput, AutoCloseable {
     onProgress.run();
   }
 
-  /**
-   * Writes the queued chunks, up to the group size. Returns whether the group must be synced.
-   */
+  /** Writes the queued chunks, up to the group size. Returns whether the group must be synced. */
   private boolean writeGroup() throws IOException {
     boolean sync = false;
     long bytes = 0;
     while (bytes < groupBytes) {
-      Piece piece = queue.poll();
-      if (piece == null) {
+      WriteRequest writeRequest = queue.poll();
+      if (writeRequest == null) {
         break;
       }
-      Piece next = queue.peek();
-      while (next != null && piece.length() < groupBytes && piece.continuedBy(next)) {
+      WriteRequest next = queue.peek();
+      while (next != null && writeRequest.length() < groupBytes && writeRequest.continuedBy(next)) {
         queue.remove();
-        piece = piece.with(next);
+        writeRequest = writeRequest.with(next);
         next = queue.peek();
       }
-      write(piece);
-      sync |= piece.sync();
-      bytes += piece.length();
+      write(writeRequest);
+      sync |= writeRequest.sync();
+      bytes += writeRequest.length();
     }
     return sync;
   }
 
-  private void write(Piece piece) throws IOException {
-    ByteBuffer source = piece.external();
+  private void write(WriteRequest writeRequest) throws IOException {
+    ByteBuffer source = writeRequest.external();
     if (source == null) {
       source = memory;
     }
-    source.limit(piece.offset() + piece.length()).position(piece.offset());
-    long end = piece.position() + piece.length();
-    device.write(piece.segment(), source, piece.position(), end);
+    source.limit(writeRequest.offset() + writeRequest.length()).position(writeRequest.offset());
+    long end = writeRequest.position() + writeRequest.length();
+    device.write(writeRequest.logSegment(), source, writeRequest.position(), end);
     memory.clear();
-    ring.release(piece.ringEnd());
+    frameRingBuffer.release(writeRequest.ringEnd());
   }
 }

@@ -12,25 +12,20 @@ import java.util.function.Predicate;
  * Reads single records and verifies them on every read. Thread-safe. May block for I/O; a page
  * fault on a cold segment blocks the carrier of a virtual thread.
  */
-public record RecordReader(Segments segments) {
-  /**
-   * The kind of record at a position.
-   */
+public record RecordReader(LogSegments logSegments) {
+  /** The kind of record at a position. */
   public sealed interface Found {
 
-    /**
-     * An appended message, with the stamps that it has on disk.
-     */
+    /** An appended message, with the stamps that it has on disk. */
     record Appended(Message message) implements Found {}
 
-    /**
-     * A release that assigned this queue offset.
-     */
+    /** A release that assigned this queue offset. */
     record Released(long queueUid, long queueOffset) implements Found {}
   }
 
   /**
    * Returns the message of a record, in a new writable buffer that starts with the message.
+   *
    * @param offset the offset of the message in the record
    * @return empty if the segment was deleted
    * @throws StorageException.Corrupt if the checksum does not match
@@ -47,13 +42,15 @@ public record RecordReader(Segments segments) {
 
   /**
    * Reads many records, each into an array of the record's length.
-   * @return the number of records read; fewer than requested if the segment of the next record was deleted
+   *
+   * @return the number of records read; fewer than requested if the segment of the next record was
+   *     deleted
    * @throws StorageException.Corrupt if a checksum does not match
    */
   public int fill(long[] positions, byte[][] records) {
     int read;
     try {
-      read = segments.read(positions, records);
+      read = logSegments.read(positions, records);
     } catch (IOException | InternalError e) {
       throw unreadable("the records from log position " + positions[0] + " on", e);
     }
@@ -89,9 +86,10 @@ public record RecordReader(Segments segments) {
   }
 
   /**
-   * Returns the position of the next record, if the record at the given position looks like an append.
+   * Returns the position of the next record, if the record at the given position looks like an
+   * append.
    */
-  public OptionalLong behindAppend(long position) {
+  public OptionalLong positionAfterAppend(long position) {
     int length = announcedLength(position, type -> type == RecordType.APPEND);
     return length < 0
         ? OptionalLong.empty()
@@ -99,7 +97,8 @@ public record RecordReader(Segments segments) {
   }
 
   /**
-   * Returns the unverified length in the record header at a position, or -1 if the header cannot be of a wanted type.
+   * Returns the unverified length in the record header at a position, or -1 if the header cannot be
+   * of a wanted type.
    */
   private int announcedLength(long position, Predicate<RecordType> wanted) {
     byte[] header = new byte[FrameLayout.RECORD_FIELDS];
@@ -131,15 +130,15 @@ public record RecordReader(Segments segments) {
 
   private boolean read(long position, byte[] target, int length) {
     try {
-      return segments.read(position, target, 0, length);
+      return logSegments.read(position, target, 0, length);
     } catch (IOException | InternalError e) {
       throw unreadable(length + " bytes at log position " + position, e);
     }
   }
 
-  private static StorageException unreadable(String what, Throwable cause) {
+  private static StorageException unreadable(String description, Throwable cause) {
     return StorageException.retriable(
-        "cannot read " + what + ": " + cause.getMessage(),
+        "cannot read " + description + ": " + cause.getMessage(),
         "Check the device that holds the data directory.",
         cause);
   }

@@ -12,22 +12,15 @@ import java.util.Optional;
  * 24 base position  32 capacity bytes  40 created ms
  * </pre>
  *
- *
  * @param storeId the random id of the store, the same in all its segments
- *
  * @param base the log position of the file's first byte
- *
  * @param capacity the length of the file
- *
  * @param createdMs the creation time, in milliseconds since the epoch
- *
  * @param kind the kind of log, which determines the format version
  */
 record SegmentHeader(long storeId, long base, long capacity, long createdMs, LogKind kind) {
 
-  /**
-   * The space reserved for the header; frames begin after it.
-   */
+  /** The space reserved for the header; frames begin after it. */
   static final int BYTES = 4096;
 
   private static final long MAGIC = 0x454D515345474D54L;
@@ -41,19 +34,17 @@ record SegmentHeader(long storeId, long base, long capacity, long createdMs, Log
     page.putLong(FIELDS + 8, base);
     page.putLong(FIELDS + 16, capacity);
     page.putLong(FIELDS + 24, createdMs);
-    page.putInt(12, Records.crc(page.duplicate(), FIELDS, END));
+    page.putInt(12, RecordChecksums.crc(page.duplicate(), FIELDS, END));
     return page;
   }
 
-  /**
-   * Decodes a header. Returns empty if the page is not a valid header.
-   */
+  /** Decodes a header. Returns empty if the page is not a valid header. */
   static Optional<SegmentHeader> decode(ByteBuffer page) {
     boolean valid =
         page.limit() >= END
             && page.getLong(0) == MAGIC
             && kindOf(page).isPresent()
-            && page.getInt(12) == Records.crc(page.duplicate(), FIELDS, END);
+            && page.getInt(12) == RecordChecksums.crc(page.duplicate(), FIELDS, END);
     return valid
         ? Optional.of(
             new SegmentHeader(

@@ -32,33 +32,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's store as the broker that serves clients sees it. Closing this view does not close the underlying store. Thread-safe.
+ * The leader's store as the broker that serves clients sees it. Closing this view does not close
+ * the underlying store. Thread-safe.
  */
 final class LeaderStorage extends AssembledStorage {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeaderStorage.class);
 
-  /**
-   * Longer than a write can wait for its outcome after the leadership is lost.
-   */
-  private static final long CLOSE_PATIENCE_SECONDS = 10;
+  /** Longer than a write can wait for its outcome after the leadership is lost. */
+  private static final long CLOSE_TIMEOUT_SECONDS = 10;
 
   private final ReplicaEngine engine;
   private final long epoch;
-  private final AgreedOutput output;
-  private final LeaderReads reads;
-  private final AtomicLong underWay = new AtomicLong();
+  private final ReplicatingOutput output;
+  private final LeaderReadGuard reads;
+  private final AtomicLong inFlight = new AtomicLong();
   private final CompletableFuture<Boolean> idle = new CompletableFuture<>();
 
-  /**
-   * Creates the view for the given leader epoch, or for {@link AgreedOutput#ANY} epoch.
-   */
-  LeaderStorage(ReplicaEngine engine, AgreedOutput output, TimeSource time, long epoch) {
-    this(engine, output, time, epoch, new LeaderReads(output, epoch));
+  /** Creates the view for the given leader epoch, or for {@link ReplicatingOutput#ANY} epoch. */
+  LeaderStorage(ReplicaEngine engine, ReplicatingOutput output, TimeSource time, long epoch) {
+    this(engine, output, time, epoch, new LeaderReadGuard(output, epoch));
   }
 
   private LeaderStorage(
-      ReplicaEngine engine, AgreedOutput output, TimeSource time, long epoch, LeaderReads reads) {
+      ReplicaEngine engine,
+      ReplicatingOutput output,
+      TimeSource time,
+      long epoch,
+      LeaderReadGuard reads) {
     super(parts(engine, reads), time);
     this.engine = engine;
     this.epoch = epoch;
@@ -66,7 +67,7 @@ final class LeaderStorage extends AssembledStorage {
     this.reads = reads;
   }
 
-  private static Parts parts(ReplicaEngine engine, LeaderReads reads) {
+  private static Parts parts(ReplicaEngine engine, LeaderReadGuard reads) {
     Storage store = engine.storage();
     return new Parts(
         reads.checked(MessageLog.class, store.log()),
@@ -89,7 +90,7 @@ final class LeaderStorage extends AssembledStorage {
 
   @Override
   public CompletionStage<WriteReceipt> write(WriteBatch batch) {
-    underWay.incrementAndGet();
+    inFlight.incrementAndGet();
     if (reads.isClosed()) {
       finished();
       return CompletableFuture.failedStage(new StorageException.Closed());
@@ -111,13 +112,13 @@ final class LeaderStorage extends AssembledStorage {
   @Override
   public void close() {
     reads.close();
-    if (underWay.get() == 0) {
+    if (inFlight.get() == 0) {
       idle.complete(true);
     }
     try {
-      idle.get(CLOSE_PATIENCE_SECONDS, TimeUnit.SECONDS);
+      idle.get(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
-      LOG.warn("{} writes are still in flight", underWay.get());
+      LOG.warn("{} writes are still in flight", inFlight.get());
     } catch (ExecutionException e) {
       throw new IllegalStateException("this future never fails", e);
     } catch (InterruptedException e) {
@@ -126,12 +127,12 @@ final class LeaderStorage extends AssembledStorage {
   }
 
   private void finished() {
-    if (underWay.decrementAndGet() == 0 && reads.isClosed()) {
+    if (inFlight.decrementAndGet() == 0 && reads.isClosed()) {
       idle.complete(true);
     }
   }
 
-  private record OpenMaintenance(Maintenance maintenance, LeaderReads reads)
+  private record OpenMaintenance(Maintenance maintenance, LeaderReadGuard reads)
       implements Maintenance {
 
     private Maintenance open() {

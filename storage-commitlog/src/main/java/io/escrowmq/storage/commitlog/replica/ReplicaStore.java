@@ -1,6 +1,6 @@
 package io.escrowmq.storage.commitlog.replica;
 
-import io.escrowmq.rocksdb.files.StoreChores;
+import io.escrowmq.rocksdb.files.BackgroundScheduler;
 import io.escrowmq.spi.storage.Snapshots;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
@@ -9,10 +9,10 @@ import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.StoreReads;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.commitlog.ReplicaEngine;
-import io.escrowmq.storage.commitlog.log.AgreedLog;
-import io.escrowmq.storage.commitlog.log.Frame;
-import io.escrowmq.storage.commitlog.log.Segments;
-import io.escrowmq.storage.commitlog.views.Views;
+import io.escrowmq.storage.commitlog.log.LogFrame;
+import io.escrowmq.storage.commitlog.log.LogSegments;
+import io.escrowmq.storage.commitlog.log.ReplicaLog;
+import io.escrowmq.storage.commitlog.views.LogViews;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,69 +22,80 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One member's copy of a replicated commitlog. Every member applies the committed entries; the leader also accepts writes and decides them. <p>{@link #apply}, {@link #lead}, {@link #follow}, {@link #load} and {@link #loaded} are called by the state machine: one thread at a time, in the order of the consensus log. All other methods are thread-safe. Every method may block for I/O, unless it says otherwise. <p>After a {@link StorageException} of kind FATAL, this object is unusable. Close it and reopen the directory, which truncates incomplete writes; the entries since the last checkpoint are then applied again.
+ * One member's copy of a replicated commitlog. Every member applies the committed entries; the
+ * leader also accepts writes and decides them.
+ *
+ * <p>{@link #apply}, {@link #lead}, {@link #follow}, {@link #load} and {@link #loaded} are called
+ * by the state machine: one thread at a time, in the order of the consensus log. All other methods
+ * are thread-safe. Every method may block for I/O, unless it says otherwise.
+ *
+ * <p>After a {@link StorageException} of kind FATAL, this object is unusable. Close it and reopen
+ * the directory, which truncates incomplete writes; the entries since the last checkpoint are then
+ * applied again.
  */
 public final class ReplicaStore implements AutoCloseable {
 
-  /**
-   * The maximum number of chunks that a leader has proposed without a result.
-   */
-  public static final int MOST_UNDER_WAY = 2;
+  /** The maximum number of chunks that a leader has proposed without a result. */
+  public static final int MAX_IN_FLIGHT = 2;
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaStore.class);
 
-  /**
-   * A position before every batch.
-   */
+  /** A position before every batch. */
   private static final long NOTHING = -1;
 
-  private static final long NEWS_NANOS = 2_500_000_000L;
-  private static final long NEWS_PAUSE_MS = 100;
+  private static final long OUTCOME_TIMEOUT_NANOS = 2_500_000_000L;
+  private static final long OUTCOME_POLL_INTERVAL_MS = 100;
   private static final long SYNC_BYTES = 8L << 20;
-  private static final long SYNC_PAUSE_MS = 200;
+  private static final long SYNC_INTERVAL_MS = 200;
 
   private final ReplicaEngine engine;
-  private final AgreedOutput output;
+  private final ReplicatingOutput output;
   private final TimeSource time;
-  private final StoreChores chores = new StoreChores("commitlog-replica", 2);
+  private final BackgroundScheduler chores = new BackgroundScheduler("commitlog-replica", 2);
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile ReplicaCheckpoint checkpoint;
 
-  /**
-   * The last applied entry, and the end of the log after that entry.
-   */
-  private Views.Agreed last;
+  /** The last applied entry, and the end of the log after that entry. */
+  private LogViews.AppliedEntry last;
 
   /**
-   * The time at which this member stepped down, while writes of that leadership may be pending. Confined to the engine thread.
+   * The time at which this member stepped down, while writes of that leadership may be pending.
+   * Confined to the engine thread.
    */
-  private long leftNanos;
+  private long steppedDownNanos;
 
   /**
    * Whether such writes may be pending, so that an idle engine thread need not be woken to check.
    */
-  private volatile boolean awaitsNews;
+  private volatile boolean awaitsOutcomes;
 
   private ReplicaStore(StorageSettings settings, StorageContext context) {
-    AgreedOutput[] made = new AgreedOutput[1];
+    ReplicatingOutput[] made = new ReplicatingOutput[1];
     this.engine =
         ReplicaEngine.open(
             settings,
             context,
-            (ring, device, groupBytes, wake) ->
-                made[0] = new AgreedOutput(ring, device, groupBytes));
+            (frameRingBuffer, device, groupBytes, wake) ->
+                made[0] = new ReplicatingOutput(frameRingBuffer, device, groupBytes));
     this.output = made[0];
     this.time = context.time();
-    Views.Checkpoint opened = engine.opened();
-    this.last = opened.agreed();
+    LogViews.Checkpoint opened = engine.opened();
+    this.last = opened.appliedEntry();
     this.checkpoint = checkpointAt(last);
-    chores.repeat("failing writes with an unknown outcome", NEWS_PAUSE_MS, this::answerWithoutNews);
-    chores.repeat("syncing the log", SYNC_PAUSE_MS, () -> engine.sync(SYNC_BYTES));
+    chores.repeat(
+        "failing writes with an unknown outcome",
+        OUTCOME_POLL_INTERVAL_MS,
+        this::failTimedOutWrites);
+    chores.repeat("syncing the log", SYNC_INTERVAL_MS, () -> engine.sync(SYNC_BYTES));
   }
 
   /**
-   * Opens a member's directory, creating an empty one if needed, and replays its log. The durability in the settings is ignored: a write completes when it is committed and applied locally.
-   * @throws StorageException.Corrupt if synced data is damaged or missing; the directory must then be emptied and refilled from another member
+   * Opens a member's directory, creating an empty one if needed, and replays its log. The
+   * durability in the settings is ignored: a write completes when it is committed and applied
+   * locally.
+   *
+   * @throws StorageException.Corrupt if synced data is damaged or missing; the directory must then
+   *     be emptied and refilled from another member
    * @throws StorageException.Unavailable if the directory cannot be read or is in use
    */
   public static ReplicaStore open(StorageSettings settings, StorageContext context) {
@@ -92,59 +103,62 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /**
-   * Opens a member's directory read-only, outside any consensus group. This also works for the store of a single node that is to become a member. Writes are rejected. Closing the result closes the files.
+   * Opens a member's directory read-only, outside any consensus group. This also works for the
+   * store of a single node that is to become a member. Writes are rejected. Closing the result
+   * closes the files.
+   *
    * @throws StorageException as {@link #open} does
    */
   public static Storage openToRead(StorageSettings settings, StorageContext context) {
     return ReplicaEngine.open(
             settings,
             context,
-            (ring, device, groupBytes, _) -> new AgreedOutput(ring, device, groupBytes))
+            (frameRingBuffer, device, groupBytes, _) ->
+                new ReplicatingOutput(frameRingBuffer, device, groupBytes))
         .storage();
   }
 
-  /**
-   * Returns the last durable checkpoint; {@link EntryId#NONE} and 0 for an empty store.
-   */
+  /** Returns the last durable checkpoint; {@link EntryId#NONE} and 0 for an empty store. */
   public ReplicaCheckpoint lastCheckpoint() {
     return checkpoint;
   }
 
-  /**
-   * Returns the log position after this member's last frame. Does not block.
-   */
+  /** Returns the log position after this member's last frame. Does not block. */
   public long end() {
     return engine.log().end();
   }
 
-  /**
-   * Returns the failure after which this store must be reopened, if any. Does not block.
-   */
+  /** Returns the failure after which this store must be reopened, if any. Does not block. */
   public Optional<StorageException> failure() {
     return output.failure();
   }
 
   /**
-   * Returns the reason why this member rejects messages for lack of space, or would as the leader. Does not block.
+   * Returns the reason why this member rejects messages for lack of space, or would as the leader.
+   * Does not block.
    */
   public Optional<StorageException> full() {
     return engine.full();
   }
 
-  /**
-   * Returns the first log position that this member has. Does not block.
-   */
+  /** Returns the first log position that this member has. Does not block. */
   public long first() {
-    return engine.segments().firstPosition();
+    return engine.logSegments().firstPosition();
   }
 
   /**
-   * Applies a committed entry. The chunk takes effect if it was decided in the entry's own epoch and starts where the previous entries ended; every member skips any other chunk. Frames that the log already has from before a restart are not written again. Entries up to that of the last checkpoint are skipped. Returns when the frames are written (not synced) and visible to reads.
+   * Applies a committed entry. The chunk takes effect if it was decided in the entry's own epoch
+   * and starts where the previous entries ended; every member skips any other chunk. Frames that
+   * the log already has from before a restart are not written again. Entries up to that of the last
+   * checkpoint are skipped. Returns when the frames are written (not synced) and visible to reads.
+   *
    * @return false if the entry was skipped
-   * @throws StorageException.Full if there is no space for the chunk's segment; retry with the same entry when there is
-   * @throws StorageException.Corrupt if the chunk belongs to another store, or is inconsistent with this one
+   * @throws StorageException.Full if there is no space for the chunk's segment; retry with the same
+   *     entry when there is
+   * @throws StorageException.Corrupt if the chunk belongs to another store, or is inconsistent with
+   *     this one
    */
-  public boolean apply(EntryId entry, LogPiece piece) {
+  public boolean apply(EntryId entry, LogChunk piece) {
     checkWorking();
     if (entry.index() <= last.index()) {
       return false;
@@ -154,20 +168,22 @@ public final class ReplicaStore implements AutoCloseable {
     }
     boolean counts = piece.epoch() == entry.epoch() && piece.from() == last.end();
     if (counts) {
-      last = new Views.Agreed(entry.epoch(), entry.index(), add(piece, entry));
+      last = new LogViews.AppliedEntry(entry.epoch(), entry.index(), add(piece, entry));
     } else {
-      last = new Views.Agreed(entry.epoch(), entry.index(), last.end());
+      last = new LogViews.AppliedEntry(entry.epoch(), entry.index(), last.end());
       skip(piece, last);
     }
     return counts;
   }
 
   /**
-   * Makes this member the leader: it accepts writes, and immediately proposes an empty chunk. All entries of earlier epochs must have been applied.
+   * Makes this member the leader: it accepts writes, and immediately proposes an empty chunk. All
+   * entries of earlier epochs must have been applied.
+   *
    * @param epoch higher than the epoch of every entry so far
    * @throws StorageException.Corrupt if this member has frames that came from no entry
    */
-  public void lead(long epoch, Agreement agreement) {
+  public void lead(long epoch, LogConsensus logConsensus) {
     if (epoch <= last.epoch()) {
       throw new IllegalArgumentException(
           "epoch " + epoch + " is not above " + last.epoch() + ", that of the last entry");
@@ -177,24 +193,32 @@ public final class ReplicaStore implements AutoCloseable {
           "the log ends at " + end() + ", the agreed entries left it at " + last.end());
     }
     onEngine(() -> {
-      engine.dropAfter(NOTHING, AgreedOutput.notLeading());
-      engine.backToApplied();
-      long storeId = engine.segments().storeId();
+      engine.dropAfter(NOTHING, ReplicatingOutput.notLeading());
+      engine.resetToApplied();
+      long storeId = engine.logSegments().storeId();
       output.lead(
-          new AgreedOutput.Leadership(epoch, agreement, engine::post, this::notAgreed), storeId);
+          new ReplicatingOutput.Leadership(
+              epoch, logConsensus, engine::post, this::onProposalFailed),
+          storeId);
     });
   }
 
   /**
-   * Makes this member a follower, which rejects new writes. A write in flight completes when its entry or the first entry of another epoch arrives; after 2.5 s it fails with an unknown outcome. Does nothing if the member was not the leader.
+   * Makes this member a follower, which rejects new writes. A write in flight completes when its
+   * entry or the first entry of another epoch arrives; after 2.5 s it fails with an unknown
+   * outcome. Does nothing if the member was not the leader.
    */
   public void follow() {
-    onEngine(this::leave);
+    onEngine(this::stepDown);
   }
 
   /**
-   * Syncs the log and persists the views, at least up to the last entry applied before the call. Entries up to the returned one are no longer needed. Reads, writes and {@link #apply} continue meanwhile, so this method is best called on a separate thread.
-   * @throws StorageException.Full if the disk has no space for the checkpoint; the store remains usable
+   * Syncs the log and persists the views, at least up to the last entry applied before the call.
+   * Entries up to the returned one are no longer needed. Reads, writes and {@link #apply} continue
+   * meanwhile, so this method is best called on a separate thread.
+   *
+   * @throws StorageException.Full if the disk has no space for the checkpoint; the store remains
+   *     usable
    */
   public ReplicaCheckpoint checkpoint() {
     ReplicaCheckpoint written = checkpointAt(engine.checkpoint());
@@ -203,53 +227,70 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /**
-   * Reads the log for a member that lacks it: at least one frame, and at most up to {@link #end()} at the time of the call.
+   * Reads the log for a member that lacks it: at least one frame, and at most up to {@link #end()}
+   * at the time of the call.
+   *
    * @param from the {@link #end()} of another member, or the end of a chunk read earlier
    * @param bytes the approximate number of bytes to read
    * @return a chunk of epoch 0, which is empty if the log ends at {@code from}
    * @throws StorageException.Unavailable of kind USER if that part of the log has been deleted
    */
-  public LogPiece read(long from, int bytes) {
-    return new PieceReader(engine.segments(), engine.frames()).read(from, end(), bytes);
+  public LogChunk read(long from, int bytes) {
+    return new LogChunkReader(engine.logSegments(), engine.frames()).read(from, end(), bytes);
   }
 
   /**
-   * Adds a chunk from another member's {@link #read}. The chunk must not start after {@link #end()}; frames that the log already has are not written again.
+   * Adds a chunk from another member's {@link #read}. The chunk must not start after {@link
+   * #end()}; frames that the log already has are not written again.
+   *
    * @throws StorageException as {@link #apply} does
    */
-  public void load(LogPiece piece) {
+  public void load(LogChunk piece) {
     checkWorking();
     if (piece.from() > end()) {
       throw new IllegalArgumentException(
           "the log chunk begins at " + piece.from() + ", this log ends at " + end());
     }
     onEngine(this::settle);
-    List<Frame> frames = write(piece, true);
-    onEngine(() -> replay(frames, last));
+    List<LogFrame> logFrames = write(piece, true);
+    onEngine(() -> replay(logFrames, last));
   }
 
   /**
-   * Records that the log was loaded at least up to the end of another member's checkpoint, so that the entry after that checkpoint is applied next. The call must be repeated after a restart, until a local checkpoint has recorded it.
+   * Records that the log was loaded at least up to the end of another member's checkpoint, so that
+   * the entry after that checkpoint is applied next. The call must be repeated after a restart,
+   * until a local checkpoint has recorded it.
    */
   public void loaded(ReplicaCheckpoint other) {
     if (other.end() > end()) {
       throw new IllegalArgumentException("the log ends at " + end() + ", before " + other);
     }
     EntryId entry = other.entry();
-    Views.Agreed agreed = new Views.Agreed(entry.epoch(), entry.index(), other.end());
-    onEngine(() -> replay(List.of(), agreed));
-    last = agreed;
+    LogViews.AppliedEntry appliedEntry =
+        new LogViews.AppliedEntry(entry.epoch(), entry.index(), other.end());
+    onEngine(() -> replay(List.of(), appliedEntry));
+    last = appliedEntry;
   }
 
   /**
-   * Returns the store for a broker that serves clients. It accepts writes while this member is the leader, and serves reads only if no other member can have been the leader meanwhile. Each call returns a new view; its {@link Storage#close()} waits for the view's writes and leaves this store open. <p>On a member that is not the leader, writes and reads fail with {@link StorageException.Fenced} and have no effect. A write whose outcome is unknown fails with {@link StorageException.Unavailable}.
+   * Returns the store for a broker that serves clients. It accepts writes while this member is the
+   * leader, and serves reads only if no other member can have been the leader meanwhile. Each call
+   * returns a new view; its {@link Storage#close()} waits for the view's writes and leaves this
+   * store open.
+   *
+   * <p>On a member that is not the leader, writes and reads fail with {@link
+   * StorageException.Fenced} and have no effect. A write whose outcome is unknown fails with {@link
+   * StorageException.Unavailable}.
    */
   public Storage storage() {
-    return storage(AgreedOutput.ANY);
+    return storage(ReplicatingOutput.ANY);
   }
 
   /**
-   * Like {@link #storage()}, but bound to one leader epoch. Once that epoch ends, every call is rejected, even if this member becomes the leader again, because the broker's state may be stale by then.
+   * Like {@link #storage()}, but bound to one leader epoch. Once that epoch ends, every call is
+   * rejected, even if this member becomes the leader again, because the broker's state may be stale
+   * by then.
+   *
    * @param epoch the leader epoch
    */
   public Storage storage(long epoch) {
@@ -257,38 +298,36 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /**
-   * Returns reads of this member's current state, regardless of leadership; the leader may be ahead.
+   * Returns reads of this member's current state, regardless of leadership; the leader may be
+   * ahead.
    */
   public StoreReads reads() {
     return engine.storage();
   }
 
-  /**
-   * Returns the snapshots of this member's files, from which another member can start.
-   */
+  /** Returns the snapshots of this member's files, from which another member can start. */
   public Snapshots.OfFiles snapshots() {
     return engine.snapshots();
   }
 
   /**
-   * Completes the writes in flight, with an unknown outcome if their entry has not arrived, writes a checkpoint and closes the files. Idempotent.
+   * Completes the writes in flight, with an unknown outcome if their entry has not arrived, writes
+   * a checkpoint and closes the files. Idempotent.
    */
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {
       chores.close();
       engine.post(() -> {
-        leave();
-        engine.answerUnknown(withoutNews());
-        engine.dropAfter(NOTHING, withoutNews());
+        stepDown();
+        engine.failWithUnknownOutcome(unknownOutcome());
+        engine.dropAfter(NOTHING, unknownOutcome());
       });
       engine.close();
     }
   }
 
-  /**
-   * Nothing may be written after a failure, because recovery would truncate the log at the gap.
-   */
+  /** Nothing may be written after a failure, because recovery would truncate the log at the gap. */
   private void checkWorking() {
     Optional<StorageException> failure = output.failure();
     if (failure.isPresent()) {
@@ -296,60 +335,58 @@ public final class ReplicaStore implements AutoCloseable {
     }
   }
 
-  /**
-   * Writes a chunk and applies it to the views. Returns the log position after the chunk.
-   */
-  private long add(LogPiece piece, EntryId entry) {
-    Views.Agreed agreed = new Views.Agreed(entry.epoch(), entry.index(), piece.to());
+  /** Writes a chunk and applies it to the views. Returns the log position after the chunk. */
+  private long add(LogChunk piece, EntryId entry) {
+    LogViews.AppliedEntry appliedEntry =
+        new LogViews.AppliedEntry(entry.epoch(), entry.index(), piece.to());
     boolean own = output.isOwn(piece);
-    List<Frame> frames = write(piece, !own);
+    List<LogFrame> logFrames = write(piece, !own);
     onEngine(() -> {
       if (own) {
         output.written(piece.to(), true);
-        engine.commit(agreed);
+        engine.commit(appliedEntry);
       } else {
-        replay(frames, agreed);
+        replay(logFrames, appliedEntry);
       }
     });
     return piece.to();
   }
 
-  private void skip(LogPiece piece, Views.Agreed agreed) {
+  private void skip(LogChunk piece, LogViews.AppliedEntry appliedEntry) {
     boolean own = output.isOwn(piece);
     onEngine(() -> {
       if (own) {
         // An earlier chunk was lost, so this chunk and all following ones start beyond the end of
         // the log.
-        output.lose(piece.from());
-        notAgreed(piece.epoch());
+        output.markLostFrom(piece.from());
+        onProposalFailed(piece.epoch());
       }
-      engine.commit(agreed);
+      engine.commit(appliedEntry);
     });
   }
 
-  /**
-   * Applies frames from another member to the views. Engine thread only.
-   */
-  private void replay(List<Frame> frames, Views.Agreed agreed) {
-    engine.replay(frames, engine.log().end(), agreed);
+  /** Applies frames from another member to the views. Engine thread only. */
+  private void replay(List<LogFrame> logFrames, LogViews.AppliedEntry appliedEntry) {
+    engine.replay(logFrames, engine.log().end(), appliedEntry);
     output.written(engine.log().end(), false);
   }
 
   /**
-   * Writes the frames that this member lacks. If requested, returns the decoded frames that the views lack.
+   * Writes the frames that this member lacks. If requested, returns the decoded frames that the
+   * views lack.
    */
-  private List<Frame> write(LogPiece piece, boolean decoded) {
-    AgreedLog log = engine.log();
-    List<Frame> frames = new ArrayList<>();
+  private List<LogFrame> write(LogChunk piece, boolean decoded) {
+    ReplicaLog log = engine.log();
+    List<LogFrame> logFrames = new ArrayList<>();
     try {
       long position = piece.from();
-      for (LogPiece.Step step : piece.steps()) {
+      for (LogChunk.Step step : piece.steps()) {
         switch (step) {
-          case LogPiece.Segment segment ->
+          case LogChunk.Segment segment ->
               position = log.begin(piece.storeId(), segment.base(), segment.capacity());
-          case LogPiece.Frames bytes -> {
+          case LogChunk.Frames bytes -> {
             if (decoded) {
-              frames.addAll(log.decode(bytes.bytes(), position, engine.applied()));
+              logFrames.addAll(log.decode(bytes.bytes(), position, engine.applied()));
             }
             position = log.write(bytes.bytes(), position);
           }
@@ -360,61 +397,65 @@ public final class ReplicaStore implements AutoCloseable {
       throw output.failure().orElseThrow();
     }
     if (decoded) {
-      log.foresee();
+      log.prepareNextSegment();
     }
-    return frames;
+    return logFrames;
   }
 
   /**
-   * Another member is the leader, so the locally decided batches that have not been committed never will be.
+   * Another member is the leader, so the locally decided batches that have not been committed never
+   * will be.
    */
   private void settle() {
     if (output.isUnsettled()) {
-      leave();
-      engine.dropAfter(NOTHING, AgreedOutput.notLeading());
-      engine.backToApplied();
+      stepDown();
+      engine.dropAfter(NOTHING, ReplicatingOutput.notLeading());
+      engine.resetToApplied();
       output.settled();
     }
   }
 
-  private void leave() {
+  private void stepDown() {
     if (output.isLeading()) {
-      leftNanos = time.nanos();
-      awaitsNews = true;
+      steppedDownNanos = time.nanos();
+      awaitsOutcomes = true;
     }
-    engine.dropAfter(output.leave(), AgreedOutput.notLeading());
+    engine.dropAfter(output.stepDown(), ReplicatingOutput.notLeading());
   }
 
-  private void notAgreed(long epoch) {
+  private void onProposalFailed(long epoch) {
     // If this member's own log has failed, all writes have already been failed, and reads may
     // continue.
     if (output.failure().isEmpty()) {
-      LOG.warn("a proposal of epoch {} may not have been committed: this member steps down as leader", epoch);
-      leave();
+      LOG.warn(
+          "a proposal of epoch {} may not have been committed: this member steps down as leader",
+          epoch);
+      stepDown();
     }
   }
 
-  private void answerWithoutNews() {
-    if (awaitsNews) {
+  private void failTimedOutWrites() {
+    if (awaitsOutcomes) {
       engine.post(() -> {
         if (!output.isUnsettled() || output.isLeading()) {
-          awaitsNews = false;
-        } else if (time.nanos() - leftNanos >= NEWS_NANOS) {
-          engine.answerUnknown(withoutNews());
+          awaitsOutcomes = false;
+        } else if (time.nanos() - steppedDownNanos >= OUTCOME_TIMEOUT_NANOS) {
+          engine.failWithUnknownOutcome(unknownOutcome());
         }
       });
     }
   }
 
-  private ReplicaCheckpoint checkpointAt(Views.Agreed agreed) {
-    EntryId entry = new EntryId(agreed.epoch(), agreed.index());
-    Segments segments = engine.segments();
-    long storeId = end() == 0 ? 0 : segments.storeId();
-    return new ReplicaCheckpoint(storeId, entry, agreed.end(), segments.firstPosition());
+  private ReplicaCheckpoint checkpointAt(LogViews.AppliedEntry appliedEntry) {
+    EntryId entry = new EntryId(appliedEntry.epoch(), appliedEntry.index());
+    LogSegments logSegments = engine.logSegments();
+    long storeId = end() == 0 ? 0 : logSegments.storeId();
+    return new ReplicaCheckpoint(storeId, entry, appliedEntry.end(), logSegments.firstPosition());
   }
 
   /**
-   * Runs an action on the engine thread. A failure there leaves the views in an unknown state, and so fails the store.
+   * Runs an action on the engine thread. A failure there leaves the views in an unknown state, and
+   * so fails the store.
    */
   private void onEngine(Runnable action) {
     var _ =
@@ -429,7 +470,7 @@ public final class ReplicaStore implements AutoCloseable {
         });
   }
 
-  private static StorageException withoutNews() {
+  private static StorageException unknownOutcome() {
     return StorageException.retriable(
         "this member lost the leadership before it learned whether the write was committed",
         "Check with the new leader whether the write took effect, or retry it.");

@@ -11,7 +11,9 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Merges the holds in memory and in the database into one ordered page. The holds in memory must be added first, because holds only move from memory to the database. A hold that is seen in both places counts once, in its in-memory version.
+ * Merges the holds in memory and in the database into one ordered page. The holds in memory must be
+ * added first, because holds only move from memory to the database. A hold that is seen in both
+ * places counts once, in its in-memory version.
  */
 final class HoldPage {
 
@@ -19,12 +21,13 @@ final class HoldPage {
   private final byte[] from;
   private final byte[] end;
   private final int limit;
-  private final Set<HoldId> young = new HashSet<>();
+  private final Set<HoldId> buffered = new HashSet<>();
   private final TreeMap<byte[], HoldEntry> entries = new TreeMap<>(Arrays::compareUnsigned);
   private int stored;
 
   /**
    * Creates an empty page.
+   *
    * @param order the key whose unsigned bytes order the holds
    * @param from the first key of the range, inclusive
    * @param end the end of the range, exclusive
@@ -38,18 +41,19 @@ final class HoldPage {
   }
 
   /**
-   * Adds a hold from memory, unless it is outside the range or sorts after a full page; thousands may be offered for a page of one.
+   * Adds a hold from memory, unless it is outside the range or sorts after a full page; thousands
+   * may be offered for a page of one.
    */
-  void young(HoldEntry entry) {
+  void buffered(HoldEntry entry) {
     byte[] key = order.apply(entry);
     if (Arrays.compareUnsigned(key, from) < 0 || Arrays.compareUnsigned(key, last()) >= 0) {
       return;
     }
-    young.add(entry.id());
+    buffered.add(entry.id());
     entries.put(key, entry);
     if (entries.size() > limit) {
       Map.Entry<byte[], HoldEntry> behind = entries.pollLastEntry();
-      young.remove(behind.getValue().id());
+      buffered.remove(behind.getValue().id());
     }
   }
 
@@ -57,19 +61,15 @@ final class HoldPage {
     return entries.isEmpty() || entries.size() < limit ? end : entries.lastKey();
   }
 
-  /**
-   * Adds a hold from the database, which must be in the range.
-   */
+  /** Adds a hold from the database, which must be in the range. */
   void stored(HoldEntry entry) {
-    if (!young.contains(entry.id())) {
+    if (!buffered.contains(entry.id())) {
       entries.put(order.apply(entry), entry);
       stored++;
     }
   }
 
-  /**
-   * Returns whether enough holds have been read from the database, which returns them in order.
-   */
+  /** Returns whether enough holds have been read from the database, which returns them in order. */
   boolean isFull() {
     return stored >= limit;
   }

@@ -29,16 +29,15 @@ public final class KeyIndex {
   static final int TIME = 1;
   static final int POSITION = 2;
   private static final int WORDS = 3;
-  private static final int MOST_YOUNG = 1 << 20;
+  private static final int MAX_BUFFERED_ROWS = 1 << 20;
 
-  /**
-   * The order of search results: the latest day first, and byte order within a day.
-   */
+  /** The order of search results: the latest day first, and byte order within a day. */
   static final Comparator<byte[]> NEWEST_FIRST =
       Comparator.<byte[]>comparingInt(key -> -dayOf(key)).thenComparing(Arrays::compareUnsigned);
 
   private final ViewStore store;
-  private final Generations young = new Generations(() -> YoungRows.plain(WORDS, MOST_YOUNG));
+  private final RowGenerations buffered =
+      new RowGenerations(() -> RowBuffer.plain(WORDS, MAX_BUFFERED_ROWS));
 
   private long latestMs;
 
@@ -46,25 +45,25 @@ public final class KeyIndex {
     this.store = store;
   }
 
-  /**
-   * The position of a message in the search order, which is newest first.
-   */
-  public record Place(long timeMs, long position) implements Comparable<Place> {
+  /** The position of a message in the search order, which is newest first. */
+  public record SearchPosition(long timeMs, long position) implements Comparable<SearchPosition> {
 
-    public static Place of(Message message) {
-      return new Place(message.storeTimeMs(), message.position());
+    public static SearchPosition of(Message message) {
+      return new SearchPosition(message.storeTimeMs(), message.position());
     }
 
     /**
      * Decodes the result of {@link #cursor}.
+     *
      * @throws IllegalArgumentException if the bytes are not such a cursor
      */
-    public static Place of(Bytes cursor) {
+    public static SearchPosition of(Bytes cursor) {
       if (cursor.size() != KEY_BYTES) {
-        throw new IllegalArgumentException("the continuation does not belong to a search in this store");
+        throw new IllegalArgumentException(
+            "the continuation does not belong to a search in this store");
       }
       byte[] key = cursor.toArray();
-      return new Place(~number(key, TIME_AT), ~number(key, POSITION_AT));
+      return new SearchPosition(~number(key, TIME_AT), ~number(key, POSITION_AT));
     }
 
     public Bytes cursor(long hash) {
@@ -72,7 +71,7 @@ public final class KeyIndex {
     }
 
     @Override
-    public int compareTo(Place other) {
+    public int compareTo(SearchPosition other) {
       return timeMs != other.timeMs
           ? Long.compare(other.timeMs, timeMs)
           : Long.compare(other.position, position);
@@ -81,15 +80,16 @@ public final class KeyIndex {
 
   /**
    * Visits the positions of the rows with a hash, newest first, until the visitor returns false.
+   *
    * @param after the last result of the previous page
    */
   public void find(
-      long hash, long fromMs, long toMs, Optional<Place> after, LongPredicate visitor) {
+      long hash, long fromMs, long toMs, Optional<SearchPosition> after, LongPredicate visitor) {
     byte[] from =
         after
             .map(last -> RowKeys.after(key(hash, last.timeMs(), last.position())))
             .orElseGet(() -> key(dayOf(toMs), hash, toMs, Long.MAX_VALUE));
-    YoungKeys fresh = new YoungKeys(young.both(), hash, fromMs, from);
+    BufferedKeyCursor fresh = new BufferedKeyCursor(buffered.both(), hash, fromMs, from);
     boolean[] more = {true};
     Predicate<byte[]> visit = key -> more[0] = visitor.test(~number(key, POSITION_AT));
     int oldest = Math.max(dayOf(fromMs), firstDay());
@@ -119,27 +119,27 @@ public final class KeyIndex {
     }
   }
 
-  /** Stages the keys of a message, for {@link YoungRows#show()}. */
-  void stage(Effect.Visible visible, RowSink rows) {
+  /** Stages the keys of a message, for {@link RowBuffer#publish()}. */
+  void stage(ViewEffect.Visible visible, RowSink rows) {
     if (visible.storeTimeMs() < latestMs) {
-      young.current().addsOutOfOrder();
+      buffered.current().markUnsorted();
     }
     latestMs = Math.max(latestMs, visible.storeTimeMs());
     for (int i = 0; i < visible.keys().size(); i++) {
       long hash = visible.keys().hash(i);
-      if (young.current().isFull()) {
+      if (buffered.current().isFull()) {
         rows.mark(ViewFamily.KEYS, key(hash, visible.storeTimeMs(), visible.position()));
       } else {
-        young.current().add(hash, hash, visible.storeTimeMs(), visible.position());
+        buffered.current().add(hash, hash, visible.storeTimeMs(), visible.position());
       }
     }
   }
 
-  Generations young() {
-    return young;
+  RowGenerations buffered() {
+    return buffered;
   }
 
-  static void store(YoungRows keys, RowOrder order, RowSink sink) {
+  static void store(RowBuffer keys, RowOrder order, RowSink sink) {
     order.visit(
         keys,
         HASH,
@@ -150,18 +150,19 @@ public final class KeyIndex {
   }
 
   /** Drops the buckets that end before the time. */
-  void forget(long beforeMs, Rows rows) {
+  void dropBefore(long beforeMs, ViewWriteBatch viewWriteBatch) {
     int day = dayOf(beforeMs);
     if (firstDay() < day) {
-      rows.deleteRange(ViewFamily.KEYS, new byte[0], key(day, 0, -1, -1));
+      viewWriteBatch.deleteRange(ViewFamily.KEYS, new byte[0], key(day, 0, -1, -1));
     }
   }
 
-  private static void visitBefore(YoungKeys young, byte[] key, Predicate<byte[]> visitor) {
-    byte[] first = young.peek();
+  private static void visitBefore(
+      BufferedKeyCursor buffered, byte[] key, Predicate<byte[]> visitor) {
+    byte[] first = buffered.peek();
     while (first != null && NEWEST_FIRST.compare(first, key) < 0 && visitor.test(first)) {
-      young.skip();
-      first = young.peek();
+      buffered.skip();
+      first = buffered.peek();
     }
   }
 
@@ -197,9 +198,7 @@ public final class KeyIndex {
     return ByteBuffer.wrap(key).getLong(at);
   }
 
-  /**
-   * Returns a key that sorts before every key of the hash in the day's bucket.
-   */
+  /** Returns a key that sorts before every key of the hash in the day's bucket. */
   private static byte[] firstOf(int day, long hash) {
     return key(day, hash, Long.MAX_VALUE, Long.MAX_VALUE);
   }

@@ -6,7 +6,10 @@ import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one queue: its bounds, and the index entries of its last, incomplete block. <p>The state exists in three versions: decided by the sequencer, staged for the next apply, and published to readers. Other threads may read only the published version.
+ * The state of one queue: its bounds, and the index entries of its last, incomplete block.
+ *
+ * <p>The state exists in three versions: decided by the sequencer, staged for the next apply, and
+ * published to readers. Other threads may read only the published version.
  */
 public final class QueueState {
 
@@ -28,17 +31,11 @@ public final class QueueState {
   private Change change = Change.IN_DATABASE;
   private boolean touched;
 
-  /**
-   * Whether the queue has changed since the last checkpoints.
-   */
+  /** Whether the queue has changed since the last checkpoints. */
   private enum Change {
-    /**
-     * The queue has changes that are not in the database.
-     */
+    /** The queue has changes that are not in the database. */
     DIRTY,
-    /**
-     * The queue was dirty before the last checkpoint.
-     */
+    /** The queue was dirty before the last checkpoint. */
     IN_DATABASE,
     /** Nothing changed between the last two checkpoints. */
     IDLE
@@ -60,14 +57,16 @@ public final class QueueState {
   }
 
   /**
-   * Returns the number that identifies the queue in keys and records: the position of its first record.
+   * Returns the number that identifies the queue in keys and records: the position of its first
+   * record.
    */
   public long uid() {
     return uid;
   }
 
   /**
-   * Returns the published bounds. A reader that has seen a batch's effect on one queue also sees its effect on the others.
+   * Returns the published bounds. A reader that has seen a batch's effect on one queue also sees
+   * its effect on the others.
    */
   public QueueBounds bounds() {
     long stamp = publication.tryOptimisticRead();
@@ -88,38 +87,28 @@ public final class QueueState {
     return new QueueBounds(visibleMin, Math.max(visibleMin, max));
   }
 
-  /**
-   * Returns the next offset to assign. Sequencer only.
-   */
+  /** Returns the next offset to assign. Sequencer only. */
   public long decidedMax() {
     return decidedMax;
   }
 
-  /**
-   * Assigns the next offset. Sequencer only.
-   */
+  /** Assigns the next offset. Sequencer only. */
   public long takeOffset() {
     return decidedMax++;
   }
 
-  /**
-   * Returns whether the queue has had a message or was given a first offset. Sequencer only.
-   */
+  /** Returns whether the queue has had a message or was given a first offset. Sequencer only. */
   public boolean hasBegun() {
     return decidedMax > 0;
   }
 
-  /**
-   * Sets the first offset of a queue that has not begun. Sequencer only.
-   */
+  /** Sets the first offset of a queue that has not begun. Sequencer only. */
   public void begin(long firstOffset) {
     decidedMax = firstOffset;
   }
 
-  /**
-   * Reverts the offsets that were assigned but not staged. Sequencer only.
-   */
-  void backToApplied() {
+  /** Reverts the offsets that were assigned but not staged. Sequencer only. */
+  void resetToApplied() {
     decidedMax = stagedMax;
   }
 
@@ -143,9 +132,7 @@ public final class QueueState {
     stagedMax = newMax;
   }
 
-  /**
-   * Raises the minimum offset, at most to the maximum; never lowers it.
-   */
+  /** Raises the minimum offset, at most to the maximum; never lowers it. */
   void stageMin(long newMin) {
     stagedMin = Math.max(stagedMin, Math.min(newMin, stagedMax));
   }
@@ -155,9 +142,7 @@ public final class QueueState {
     stagedMax = firstOffset;
   }
 
-  /**
-   * Marks the queue as dirty, and returns whether it was clean before.
-   */
+  /** Marks the queue as dirty, and returns whether it was clean before. */
   boolean makeDirty() {
     boolean first = change != Change.DIRTY;
     change = Change.DIRTY;
@@ -165,7 +150,8 @@ public final class QueueState {
   }
 
   /**
-   * Marks the queue as touched, and returns whether this is the first time since the last publication.
+   * Marks the queue as touched, and returns whether this is the first time since the last
+   * publication.
    */
   boolean makeTouched() {
     boolean first = !touched;
@@ -177,9 +163,7 @@ public final class QueueState {
     change = Change.IN_DATABASE;
   }
 
-  /**
-   * Returns whether nothing has changed since the previous checkpoint. Call at each checkpoint.
-   */
+  /** Returns whether nothing has changed since the previous checkpoint. Call at each checkpoint. */
   boolean isIdle() {
     boolean wasIdle = change == Change.IDLE;
     change = change == Change.DIRTY ? change : Change.IDLE;
@@ -187,14 +171,16 @@ public final class QueueState {
   }
 
   /**
-   * Returns whether the database has the complete state, and no decided change is waiting to be staged.
+   * Returns whether the database has the complete state, and no decided change is waiting to be
+   * staged.
    */
   boolean isStored() {
     return change != Change.DIRTY && !touched && decidedMax == stagedMax;
   }
 
   /**
-   * Publishes the staged state to readers. The blocks that left the tail must already be in the database.
+   * Publishes the staged state to readers. The blocks that left the tail must already be in the
+   * database.
    */
   void publish() {
     touched = false;
@@ -203,9 +189,7 @@ public final class QueueState {
     min = stagedMin;
   }
 
-  /**
-   * Returns the published tail block if it covers the offset. Check the bounds first.
-   */
+  /** Returns the published tail block if it covers the offset. Check the bounds first. */
   @Nullable IndexBlock tailWith(long offset) {
     IndexBlock block = tail;
     return block != null && offset >= block.start() ? block : null;

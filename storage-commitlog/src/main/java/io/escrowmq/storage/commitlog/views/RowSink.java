@@ -1,19 +1,15 @@
 package io.escrowmq.storage.commitlog.views;
 
-/**
- * Receives rows for the database.
- */
+/** Receives rows for the database. */
 interface RowSink {
 
-  /**
-   * The value of a key-only row.
-   */
-  byte[] NOTHING = new byte[0];
+  /** The value of a key-only row. */
+  byte[] EMPTY_VALUE = new byte[0];
 
   void put(ViewFamily family, byte[] key, byte[] value);
 
   /** Puts a row without a value. */
   default void mark(ViewFamily family, byte[] key) {
-    put(family, key, NOTHING);
+    put(family, key, EMPTY_VALUE);
   }
 }

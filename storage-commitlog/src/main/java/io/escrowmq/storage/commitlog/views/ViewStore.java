@@ -1,13 +1,13 @@
 package io.escrowmq.storage.commitlog.views;
 
 import io.escrowmq.rocksdb.files.BatchBuffer;
-import io.escrowmq.rocksdb.files.EndlessRecords;
+import io.escrowmq.rocksdb.files.CompactionSpaceLimiter;
 import io.escrowmq.rocksdb.files.ErrorRecovery;
 import io.escrowmq.rocksdb.files.FlushedFiles;
-import io.escrowmq.rocksdb.files.MergeRoom;
 import io.escrowmq.rocksdb.files.NativeLibrary;
 import io.escrowmq.rocksdb.files.OpenFamilies;
-import io.escrowmq.rocksdb.files.OpenFamilies.Visit;
+import io.escrowmq.rocksdb.files.OpenFamilies.Access;
+import io.escrowmq.rocksdb.files.RecycledRecordRepair;
 import io.escrowmq.rocksdb.files.RowVisitor;
 import io.escrowmq.rocksdb.files.StoredTables;
 import io.escrowmq.spi.storage.StorageException;
@@ -37,7 +37,12 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * The sole owner of the embedded database and of all native objects. Reads are thread-safe and fail if the database is closed; one thread writes. <p>There is no write-ahead log, and memtables are written to files only by {@link #startFlush()}, so the files always contain exactly the last checkpoint. A failed flush stops all writes until the database is reopened; reads continue.
+ * The sole owner of the embedded database and of all native objects. Reads are thread-safe and fail
+ * if the database is closed; one thread writes.
+ *
+ * <p>There is no write-ahead log, and memtables are written to files only by {@link #startFlush()},
+ * so the files always contain exactly the last checkpoint. A failed flush stops all writes until
+ * the database is reopened; reads continue.
  */
 public final class ViewStore implements AutoCloseable {
 
@@ -48,23 +53,26 @@ public final class ViewStore implements AutoCloseable {
   private static final int MEMORY_TABLES = 6;
 
   /**
-   * The space that must stay free in addition to the files of a flush, for manifests and RocksDB's own log.
+   * The space that must stay free in addition to the files of a flush, for manifests and RocksDB's
+   * own log.
    */
   private static final long SPARE_BYTES = 8L << 20;
 
   private static final String NO_SPACE = "No space left";
 
-  private static final long MOST_LIBRARY_LOG_BYTES = 1L << 20;
+  private static final long MAX_INFO_LOG_BYTES = 1L << 20;
 
   /**
-   * Files may pile up in a family that cannot be compacted for lack of space, but must never stall writers.
+   * Files may pile up in a family that cannot be compacted for lack of space, but must never stall
+   * writers.
    */
   private static final int NO_STOP = 1 << 20;
 
   /**
-   * For families with scattered keys. Each additional file is another Bloom filter to check, and each compaction rewrites all files.
+   * For families with scattered keys. Each additional file is another Bloom filter to check, and
+   * each compaction rewrites all files.
    */
-  private static final int FILES_BEFORE_MERGE = 10;
+  private static final int FILES_BEFORE_COMPACTION = 10;
 
   static {
     NativeLibrary.load();
@@ -74,7 +82,7 @@ public final class ViewStore implements AutoCloseable {
   private final RocksDB database;
   private final OpenFamilies<ViewFamily> families;
   private final WriteOptions writing;
-  private final MergeRoom merges;
+  private final CompactionSpaceLimiter merges;
   private volatile long usableBytes = Long.MAX_VALUE;
   private long errorsSeen;
 
@@ -86,7 +94,7 @@ public final class ViewStore implements AutoCloseable {
       descriptors.add(
           new ColumnFamilyDescriptor(family.storedName(), optionsOf(family, cache, bloom)));
     }
-    merges = own(new MergeRoom());
+    merges = own(new CompactionSpaceLimiter());
     DBOptions options =
         own(new DBOptions())
             .setSstFileManager(merges.files())
@@ -98,7 +106,7 @@ public final class ViewStore implements AutoCloseable {
             .setStatsDumpPeriodSec(0)
             .setStatsPersistPeriodSec(0)
             .setKeepLogFileNum(2)
-            .setMaxLogFileSize(MOST_LIBRARY_LOG_BYTES)
+            .setMaxLogFileSize(MAX_INFO_LOG_BYTES)
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL);
     writing = own(new WriteOptions()).setDisableWAL(true);
     ReadOptions reading = own(new ReadOptions());
@@ -106,7 +114,7 @@ public final class ViewStore implements AutoCloseable {
     database = RocksDB.open(options, directory.toString(), descriptors, handles);
     families =
         new OpenFamilies<>(
-            database, reading, ViewFamily.class, handles.iterator(), ViewStore::broken);
+            database, reading, ViewFamily.class, handles.iterator(), ViewStore::failure);
   }
 
   private ColumnFamilyOptions optionsOf(ViewFamily family, Cache cache, BloomFilter bloom) {
@@ -128,7 +136,7 @@ public final class ViewStore implements AutoCloseable {
     if (family.scattered()) {
       options
           .setCompactionStyle(CompactionStyle.UNIVERSAL)
-          .setLevel0FileNumCompactionTrigger(FILES_BEFORE_MERGE)
+          .setLevel0FileNumCompactionTrigger(FILES_BEFORE_COMPACTION)
           .setCompressionType(CompressionType.NO_COMPRESSION);
     }
     return options;
@@ -136,26 +144,27 @@ public final class ViewStore implements AutoCloseable {
 
   /**
    * Opens the database, creating it if it does not exist.
+   *
    * @throws StorageException.Corrupt if RocksDB rejects the files
    * @throws StorageException.Unavailable if the files cannot be read or the disk is full
    */
   public static ViewStore open(Path directory) {
     try {
-      new EndlessRecords(directory).defuse();
+      new RecycledRecordRepair(directory).repair();
       return new ViewStore(directory);
     } catch (IOException e) {
-      throw unopened(directory, e);
+      throw openFailure(directory, e);
     } catch (RocksDBException e) {
       // An error during opening loses its status code, but keeps its message.
       if (String.valueOf(e.getMessage()).contains(NO_SPACE)) {
-        throw unopened(directory, e);
+        throw openFailure(directory, e);
       }
       throw new StorageException.Corrupt(
           "the views in " + directory + " cannot be opened: " + e.getMessage(), e);
     }
   }
 
-  private static StorageException unopened(Path directory, Exception e) {
+  private static StorageException openFailure(Path directory, Exception e) {
     return StorageException.fatal(
         "the views in " + directory + " cannot be opened: " + e.getMessage(),
         "Check that the directory is readable and writable and has room; then start again.",
@@ -163,7 +172,8 @@ public final class ViewStore implements AutoCloseable {
   }
 
   /**
-   * Throws {@code Closed} if the database is closed; for reads that are served without the database.
+   * Throws {@code Closed} if the database is closed; for reads that are served without the
+   * database.
    */
   void requireOpen() {
     families.enter().close();
@@ -173,16 +183,12 @@ public final class ViewStore implements AutoCloseable {
     return new StoredTables<>(families, ViewFamily.ROWS);
   }
 
-  /**
-   * Returns the value, or null if there is none.
-   */
+  /** Returns the value, or null if there is none. */
   byte @Nullable [] get(ViewFamily family, byte[] key) {
     return families.get(family, key);
   }
 
-  /**
-   * Visits rows in key order, starting at the given key.
-   */
+  /** Visits rows in key order, starting at the given key. */
   void scan(ViewFamily family, byte[] from, RowVisitor visitor) {
     families.scan(family, from, visitor);
   }
@@ -191,7 +197,7 @@ public final class ViewStore implements AutoCloseable {
    * Returns the greatest key of the family that is less than or equal to the given key, or null.
    */
   byte @Nullable [] floorKey(ViewFamily family, byte[] key) {
-    try (Visit _ = families.enter();
+    try (Access _ = families.enter();
         RocksIterator rows = database.newIterator(families.handle(family))) {
       rows.seekForPrev(key);
       if (rows.isValid()) {
@@ -202,27 +208,25 @@ public final class ViewStore implements AutoCloseable {
       rows.status();
       return null;
     } catch (RocksDBException e) {
-      throw broken("reading", e);
+      throw failure("reading", e);
     }
   }
 
-  Rows newRows() {
-    return new Rows(this);
+  ViewWriteBatch newRows() {
+    return new ViewWriteBatch(this);
   }
 
   /** Applies a batch of {@link io.escrowmq.rocksdb.files.BatchBuffer}. */
   void write(byte[] serialized) {
-    try (Visit _ = families.enter();
+    try (Access _ = families.enter();
         WriteBatch batch = new WriteBatch(serialized)) {
       database.write(writing, batch);
     } catch (RocksDBException e) {
-      throw broken("writing", e);
+      throw failure("writing", e);
     }
   }
 
-  /**
-   * Starts an atomic flush of all memtables, and returns immediately.
-   */
+  /** Starts an atomic flush of all memtables, and returns immediately. */
   void startFlush() {
     flush(false);
   }
@@ -231,17 +235,13 @@ public final class ViewStore implements AutoCloseable {
     flush(true);
   }
 
-  /**
-   * Records the free space of the file system.
-   */
-  public void noteRoom(long bytes) {
+  /** Records the free space of the file system. */
+  public void setUsableBytes(long bytes) {
     usableBytes = bytes;
     merges.set(Math.max(bytes - memoryTableBytes() - SPARE_BYTES, 0));
   }
 
-  /**
-   * Returns whether the disk has space for a flush of all memtables.
-   */
+  /** Returns whether the disk has space for a flush of all memtables. */
   public boolean hasRoomForFlush() {
     return usableBytes >= memoryTableBytes() + SPARE_BYTES;
   }
@@ -258,9 +258,7 @@ public final class ViewStore implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the number of background errors so far.
-   */
+  /** Returns the number of background errors so far. */
   public long backgroundErrors() {
     return property(ViewFamily.META, "rocksdb.background-errors");
   }
@@ -269,9 +267,7 @@ public final class ViewStore implements AutoCloseable {
     return sum("rocksdb.num-immutable-mem-table") > 0;
   }
 
-  /**
-   * Returns the native memory in use, in bytes: memtables, table readers and block cache.
-   */
+  /** Returns the native memory in use, in bytes: memtables, table readers and block cache. */
   long memoryBytes() {
     return memoryTableBytes()
         + sum("rocksdb.estimate-table-readers-mem")
@@ -282,27 +278,21 @@ public final class ViewStore implements AutoCloseable {
     return sum("rocksdb.total-sst-files-size");
   }
 
-  /**
-   * Creates a database in the directory from hard links to the files of the last flush.
-   */
+  /** Creates a database in the directory from hard links to the files of the last flush. */
   public void linkFiles(Path directory) throws IOException {
-    try (Visit _ = families.enter()) {
+    try (Access _ = families.enter()) {
       FlushedFiles.link(database, directory);
     } catch (RocksDBException e) {
-      throw broken("copying", e);
+      throw failure("copying", e);
     }
   }
 
-  /**
-   * Returns the id of the family in a write batch.
-   */
+  /** Returns the id of the family in a write batch. */
   int idOf(ViewFamily family) {
     return families.number(family);
   }
 
-  /**
-   * Closes the database without flushing. Waits for reads in progress. Idempotent.
-   */
+  /** Closes the database without flushing. Waits for reads in progress. Idempotent. */
   @Override
   public void close() {
     families.close(() -> {}, this::closeDatabase);
@@ -320,11 +310,11 @@ public final class ViewStore implements AutoCloseable {
   }
 
   private void flush(boolean wait) {
-    try (Visit _ = families.enter();
+    try (Access _ = families.enter();
         FlushOptions options = new FlushOptions().setWaitForFlush(wait).setAllowWriteStall(true)) {
       database.flush(options, families.all());
     } catch (RocksDBException e) {
-      throw broken("flushing", e);
+      throw failure("flushing", e);
     }
   }
 
@@ -341,10 +331,10 @@ public final class ViewStore implements AutoCloseable {
   }
 
   private long property(ViewFamily family, String property) {
-    try (Visit _ = families.enter()) {
+    try (Access _ = families.enter()) {
       return database.getLongProperty(families.handle(family), property);
     } catch (RocksDBException e) {
-      throw broken("reading properties of", e);
+      throw failure("reading properties of", e);
     }
   }
 
@@ -353,9 +343,9 @@ public final class ViewStore implements AutoCloseable {
     return owned;
   }
 
-  private static StorageException broken(String doing, RocksDBException e) {
+  private static StorageException failure(String operation, RocksDBException e) {
     return StorageException.fatal(
-        doing + " the views failed: " + e.getMessage(),
+        operation + " the views failed: " + e.getMessage(),
         "Check the device; then restart the server, which rebuilds the views from the log.",
         e);
   }

@@ -11,7 +11,7 @@ final class AgreedEntries {
   private long lastIndex;
 
   /** An entry. */
-  record Entry(EntryId id, LogPiece piece) {}
+  record Entry(EntryId id, LogChunk piece) {}
 
   /** Goes on after entries that nobody has any more. */
   synchronized void beginAfter(EntryId last) {
@@ -35,7 +35,7 @@ final class AgreedEntries {
   }
 
   /** Adds a piece under the newest leadership, whoever decided it. */
-  synchronized EntryId add(LogPiece piece) {
+  synchronized EntryId add(LogChunk piece) {
     EntryId id = new EntryId(epoch, ++lastIndex);
     entries.add(new Entry(id, piece));
     return id;

@@ -145,7 +145,7 @@ final class Member implements AutoCloseable {
     }
   }
 
-  private final class MemoryAgreement implements Agreement {
+  private final class MemoryAgreement implements LogConsensus {
     private final long epoch;
 
     MemoryAgreement(long epoch) {
@@ -153,7 +153,7 @@ final class Member implements AutoCloseable {
     }
 
     @Override
-    public CompletionStage<?> agree(LogPiece piece) {
+    public CompletionStage<?> agree(LogChunk piece) {
       Fault fault = Optional.ofNullable(faults.poll()).orElse(Fault.NONE);
       if (fault == Fault.REFUSED || !entries.isNewest(epoch)) {
         return CompletableFuture.failedStage(new Refused("not queued"));

@@ -110,9 +110,9 @@ class ReplicaStoreTest {
       Work.write(group.storage(), Work.put("a", "1"));
       group.member(0).run(() -> group.member(0).store().checkpoint());
       Work.write(group.storage(), Work.put("b", "2"));
-      LogPiece log = group.member(0).store().read(0, 1 << 20);
+      LogChunk log = group.member(0).store().read(0, 1 << 20);
       assertThat(log.steps()).hasSize(2);
-      ByteBuffer frames = ((LogPiece.Frames) log.steps().getLast()).bytes();
+      ByteBuffer frames = ((LogChunk.Frames) log.steps().getLast()).bytes();
       int frameBytes = frames.remaining() / 2;
       for (int frame = 0; frame < 2; frame++) {
         assertThat(frames.getLong(frame * frameBytes + STORE_ID_FIELD)).isEqualTo(log.storeId());
@@ -126,9 +126,9 @@ class ReplicaStoreTest {
     try (Group group = new Group(directory, 1);
         ReplicaStore other = ReplicaStore.open(settings("other"), StorageContext.system())) {
       Work.write(group.storage(), Work.put("a", "1"));
-      LogPiece first = piece(group, 0, 7);
+      LogChunk first = piece(group, 0, 7);
       Work.write(group.storage(), Work.put("b", "2"));
-      LogPiece second = piece(group, first.to(), 7);
+      LogChunk second = piece(group, first.to(), 7);
 
       assertThat(other.apply(new EntryId(7, 1), second)).as("a gap").isFalse();
       assertThat(other.apply(new EntryId(8, 2), first)).as("another epoch").isFalse();
@@ -147,10 +147,10 @@ class ReplicaStoreTest {
   void whatWasSkippedOnceIsSkippedAgain() {
     try (Group group = new Group(directory, 1)) {
       Work.write(group.storage(), Work.put("a", "1"));
-      LogPiece first = piece(group, 0, 1);
+      LogChunk first = piece(group, 0, 1);
       Work.write(group.storage(), Work.put("b", "2"));
-      LogPiece late = piece(group, first.to(), 1);
-      LogPiece second = piece(group, first.to(), 2);
+      LogChunk late = piece(group, first.to(), 1);
+      LogChunk second = piece(group, first.to(), 2);
       StorageSettings settings = settings("other");
       try (ReplicaStore store = ReplicaStore.open(settings, StorageContext.system())) {
         applyAll(store, late, first, second);
@@ -167,7 +167,7 @@ class ReplicaStoreTest {
   void aLatePieceOfAnEarlierLeaderDisturbsNobody() {
     try (Group group = new Group(directory, 2)) {
       Work.write(group.storage(), Work.put("a", "1"));
-      LogPiece late = piece(group, 0, 1);
+      LogChunk late = piece(group, 0, 1);
       group.elect(1);
       CompletableFuture<Void> answers = new Work(11).attempt(group.storage(), 50);
       group.entries().add(late);
@@ -177,7 +177,7 @@ class ReplicaStoreTest {
     }
   }
 
-  private static void applyAll(ReplicaStore store, LogPiece late, LogPiece first, LogPiece second) {
+  private static void applyAll(ReplicaStore store, LogChunk late, LogChunk first, LogChunk second) {
     assertThat(store.apply(new EntryId(1, 1), late)).isFalse();
     assertThat(store.apply(new EntryId(1, 2), first)).isTrue();
     assertThat(store.apply(new EntryId(2, 3), second)).isTrue();
@@ -191,7 +191,7 @@ class ReplicaStoreTest {
       Work.write(stranger.storage(), Work.put("a", "1"));
       Work.write(stranger.storage(), Work.put("b", "2"));
       ReplicaStore store = group.member(0).store();
-      LogPiece piece = piece(stranger, store.end(), 9);
+      LogChunk piece = piece(stranger, store.end(), 9);
       assertThatThrownBy(() -> store.apply(new EntryId(9, 100), piece))
           .isInstanceOf(StorageException.Corrupt.class)
           .hasMessageContaining("no frame of this store");
@@ -330,9 +330,9 @@ class ReplicaStoreTest {
   }
 
   /** What lies between two positions of a member's log, as if it had been decided in an epoch. */
-  private static LogPiece piece(Group group, long from, long epoch) {
-    LogPiece read = group.member(0).store().read(from, 1 << 20);
-    return new LogPiece(read.storeId(), epoch, read.from(), read.to(), read.steps());
+  private static LogChunk piece(Group group, long from, long epoch) {
+    LogChunk read = group.member(0).store().read(from, 1 << 20);
+    return new LogChunk(read.storeId(), epoch, read.from(), read.to(), read.steps());
   }
 
   private StorageSettings settings(String name) {

@@ -3,7 +3,7 @@ package io.escrowmq.storage.commitlog.views;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.escrowmq.rocksdb.files.Decision;
+import io.escrowmq.rocksdb.files.HoldDecision;
 import io.escrowmq.rocksdb.files.RowKeys;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.StorageException;
@@ -57,13 +57,13 @@ class DamagedViewsTest {
   @Test
   void aLastRowThatCannotBeReadIsAnError() throws Exception {
     byte[] last = RowKeys.decidedAt(Long.MAX_VALUE, new HoldId(-1, -1));
-    try (Views views = Views.open(directory, at -> 0)) {
+    try (LogViews logViews = LogViews.open(directory, at -> 0)) {
       for (int i = 0; i < 10_000; i++) {
-        Decision decision = new Decision(true, 1, 5, i);
-        views.stage(new Effect.Remembered(new HoldId(1, i), decision, Optional.empty()));
+        HoldDecision holdDecision = new HoldDecision(true, 1, 5, i);
+        logViews.stage(new ViewEffect.Remembered(new HoldId(1, i), holdDecision, Optional.empty()));
       }
-      views.publish();
-      views.checkpoint(new Views.Checkpoint(1, 1, 1), true);
+      logViews.publish();
+      logViews.checkpoint(new LogViews.Checkpoint(1, 1, 1), true);
     }
     damageLastBlock(ViewFamily.DECIDED_AT);
     try (ViewStore store = ViewStore.open(directory)) {

@@ -60,7 +60,7 @@ class HoldPageTest {
             RowKeys.after(RowKeys.ofKind(HoldKind.TRANSACTION, after)),
             END,
             limit);
-    young.forEach(page::young);
+    young.forEach(page::buffered);
     for (HoldEntry hold : stored.tailMap(after, false).values()) {
       if (page.isFull()) {
         break;

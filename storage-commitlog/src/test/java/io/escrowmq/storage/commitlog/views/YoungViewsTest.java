@@ -2,7 +2,7 @@ package io.escrowmq.storage.commitlog.views;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.rocksdb.files.Decision;
+import io.escrowmq.rocksdb.files.HoldDecision;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.DecidedHold;
 import io.escrowmq.spi.storage.HoldEntry;
@@ -44,9 +44,9 @@ class YoungViewsTest {
 
   @TempDir Path directory;
 
-  private Views views;
+  private LogViews logViews;
   private final List<Key> keys = new ArrayList<>();
-  private final TreeMap<HoldId, Decision> decisions =
+  private final TreeMap<HoldId, HoldDecision> holdDecisions =
       new TreeMap<>(
           Comparator.comparing(HoldId::high, Long::compareUnsigned)
               .thenComparing(HoldId::low, Long::compareUnsigned));
@@ -56,12 +56,12 @@ class YoungViewsTest {
 
   @BeforeEach
   void open() {
-    views = Views.open(directory, at -> 0);
+    logViews = LogViews.open(directory, at -> 0);
   }
 
   @AfterEach
   void close() {
-    views.close();
+    logViews.close();
   }
 
   @ParameterizedTest
@@ -71,7 +71,7 @@ class YoungViewsTest {
     for (int step = 0; step < 25; step++) {
       switch (random.nextInt(8)) {
         case 0 -> checkpoint();
-        case 1, 2 -> views.isReadyForCheckpoint();
+        case 1, 2 -> logViews.isReadyForCheckpoint();
         case 3 -> add(random, MANY);
         default -> add(random, random.nextInt(50));
       }
@@ -95,7 +95,7 @@ class YoungViewsTest {
             int count = known.get();
             if (count > 0) {
               HoldId id = id(choice.nextInt(count));
-              assertThat(views.holds().decision(id)).as("%s of %d", id, count).isPresent();
+              assertThat(logViews.holdsView().decision(id)).as("%s of %d", id, count).isPresent();
               lookUps++;
             }
           }
@@ -105,12 +105,13 @@ class YoungViewsTest {
       for (int i = 0; i < MANY / 100; i++) {
         int first = known.get();
         for (int k = 0; k < 100; k++) {
-          views.stage(new Effect.Remembered(id(first + k), decision(random), Optional.empty()));
+          logViews.stage(
+              new ViewEffect.Remembered(id(first + k), decision(random), Optional.empty()));
         }
-        views.publish();
+        logViews.publish();
         known.set(first + 100);
       }
-      Awaitility.await().atMost(Duration.ofMinutes(1)).until(views::isReadyForCheckpoint);
+      Awaitility.await().atMost(Duration.ofMinutes(1)).until(logViews::isReadyForCheckpoint);
       checkpoint();
     }
     known.set(-1);
@@ -120,41 +121,41 @@ class YoungViewsTest {
   @Test
   void onlyACheckpointSurvives() {
     add(new Random(1), MANY);
-    Awaitility.await().atMost(Duration.ofMinutes(1)).until(views::isReadyForCheckpoint);
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(logViews::isReadyForCheckpoint);
     checkpoint();
-    int kept = decisions.size();
+    int kept = holdDecisions.size();
     assertThat(decided(Optional.empty(), MANY * 2)).hasSize(kept);
     add(new Random(2), MANY);
-    Awaitility.await().atMost(Duration.ofMinutes(1)).until(views::isReadyForCheckpoint);
-    assertThat(decided(Optional.empty(), MANY * 2)).hasSize(decisions.size());
-    views.close();
-    views = Views.open(directory, at -> 0);
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(logViews::isReadyForCheckpoint);
+    assertThat(decided(Optional.empty(), MANY * 2)).hasSize(holdDecisions.size());
+    logViews.close();
+    logViews = LogViews.open(directory, at -> 0);
     assertThat(decided(Optional.empty(), MANY * 2)).hasSize(kept);
   }
 
   @Test
   void memoryIsBounded() {
-    YoungRows rows = YoungRows.plain(1, 1 << 13);
+    RowBuffer rows = RowBuffer.plain(1, 1 << 13);
     for (int i = 0; !rows.isFull(); i++) {
-      assertThat(rows.isCrowded()).isEqualTo(i > 1 << 12);
+      assertThat(rows.isHalfFull()).isEqualTo(i > 1 << 12);
       rows.add(i, i);
     }
     assertThat(rows.size()).isEqualTo(1 << 13);
     int[] seen = {0};
     rows.forEach(row -> ++seen[0] > 0);
     assertThat(seen[0]).as("not shown yet").isZero();
-    rows.show();
+    rows.publish();
     rows.forEach(row -> rows.get(row, 0) == seen[0]++);
     assertThat(seen[0]).isEqualTo(1 << 13);
   }
 
   private void add(Random random, int count) {
-    QueueState queue = views.queues().findOrCreate(QUEUE, 1);
+    QueueState queue = logViews.queuesView().findOrCreate(QUEUE, 1);
     for (int i = 0; i < count; i++) {
       Key key = new Key(random.nextInt(HASHES) * 7919L, time(random), position++);
       keys.add(key);
-      views.stage(
-          new Effect.Visible(
+      logViews.stage(
+          new ViewEffect.Visible(
               queue,
               queue.takeOffset(),
               key.position(),
@@ -162,32 +163,32 @@ class YoungViewsTest {
               key.timeMs(),
               IndexKeys.wrap(new long[] {key.hash()})));
       HoldId id = new HoldId(random.nextLong(), random.nextInt(10));
-      Decision decision = decision(random);
-      decisions.put(id, decision);
-      views.stage(new Effect.Remembered(id, decision, Optional.empty()));
+      HoldDecision holdDecision = decision(random);
+      holdDecisions.put(id, holdDecision);
+      logViews.stage(new ViewEffect.Remembered(id, holdDecision, Optional.empty()));
     }
-    views.publish();
+    logViews.publish();
   }
 
   /** An expired decision goes when its id is held again, wherever it is by then. */
   private void forgetSome(Random random) {
-    List<HoldId> ids = List.copyOf(decisions.keySet());
+    List<HoldId> ids = List.copyOf(holdDecisions.keySet());
     for (int i = 0; i < Math.min(3, ids.size()); i++) {
       HoldId id = ids.get(random.nextInt(ids.size()));
-      Decision old = decisions.remove(id);
+      HoldDecision old = holdDecisions.remove(id);
       if (old == null) {
         continue;
       }
       HoldEntry entry = new HoldEntry(id, QUEUE, HoldKind.TRANSACTION, 1, 1, Bytes.EMPTY);
       HoldRow row = new HoldRow(entry, new BodyRef(1, 0, 1), IndexKeys.NONE);
-      views.stage(new Effect.Held(id, row, Optional.of(old)));
-      views.publish();
-      assertThat(views.holds().decision(id).filter(found -> !found.equals(old))).isEmpty();
+      logViews.stage(new ViewEffect.Held(id, row, Optional.of(old)));
+      logViews.publish();
+      assertThat(logViews.holdsView().decision(id).filter(found -> !found.equals(old))).isEmpty();
       if (random.nextBoolean()) {
-        Decision again = decision(random);
-        decisions.put(id, again);
-        views.stage(new Effect.Discarded(id, row, again));
-        views.publish();
+        HoldDecision again = decision(random);
+        holdDecisions.put(id, again);
+        logViews.stage(new ViewEffect.Discarded(id, row, again));
+        logViews.publish();
       }
     }
   }
@@ -207,42 +208,44 @@ class YoungViewsTest {
     int before = -1;
     while (found.size() != before) {
       before = found.size();
-      Optional<KeyIndex.Place> after =
+      Optional<KeyIndex.SearchPosition> after =
           expected.stream()
               .filter(key -> !found.isEmpty() && key.position() == found.getLast())
-              .map(key -> new KeyIndex.Place(key.timeMs(), key.position()))
+              .map(key -> new KeyIndex.SearchPosition(key.timeMs(), key.position()))
               .findFirst();
       int end = before + limit;
-      views.keys().find(hash, fromMs, toMs, after, at -> found.add(at) && found.size() < end);
+      logViews.keys().find(hash, fromMs, toMs, after, at -> found.add(at) && found.size() < end);
     }
     assertThat(found).isEqualTo(expected.stream().map(Key::position).toList());
   }
 
   private void compareDecisions(Random random) {
-    decisions.entrySet().stream()
-        .skip(decisions.isEmpty() ? 0 : random.nextInt(decisions.size()))
+    holdDecisions.entrySet().stream()
+        .skip(holdDecisions.isEmpty() ? 0 : random.nextInt(holdDecisions.size()))
         .limit(20)
-        .forEach(
-            entry -> assertThat(views.holds().decision(entry.getKey())).contains(entry.getValue()));
-    List<HoldId> ids = List.copyOf(decisions.keySet());
+        .forEach(entry ->
+            assertThat(logViews.holdsView().decision(entry.getKey())).contains(entry.getValue()));
+    List<HoldId> ids = List.copyOf(holdDecisions.keySet());
     Optional<HoldId> after =
         ids.isEmpty() || random.nextBoolean()
             ? Optional.empty()
             : Optional.of(ids.get(random.nextInt(ids.size())));
     int limit = 1 + random.nextInt(500);
-    Map<HoldId, Decision> rest =
-        after.<Map<HoldId, Decision>>map(id -> decisions.tailMap(id, false)).orElse(decisions);
+    Map<HoldId, HoldDecision> rest =
+        after
+            .<Map<HoldId, HoldDecision>>map(id -> holdDecisions.tailMap(id, false))
+            .orElse(holdDecisions);
     assertThat(decided(after, limit))
         .extracting(DecidedHold::id)
         .isEqualTo(rest.keySet().stream().limit(limit).toList());
   }
 
   private List<DecidedHold> decided(Optional<HoldId> after, int limit) {
-    return views.holds().decided(after, limit);
+    return logViews.holdsView().decided(after, limit);
   }
 
   private void checkpoint() {
-    views.checkpoint(new Views.Checkpoint(1, position, START_MS), true);
+    logViews.checkpoint(new LogViews.Checkpoint(1, position, START_MS), true);
   }
 
   private static HoldId id(int number) {
@@ -253,9 +256,9 @@ class YoungViewsTest {
     return START_MS + random.nextInt(10_000);
   }
 
-  private static Decision decision(Random random) {
+  private static HoldDecision decision(Random random) {
     boolean released = random.nextBoolean();
-    return new Decision(
+    return new HoldDecision(
         released, released ? random.nextInt(9) : -1, released ? 5 : -1, time(random));
   }
 }

@@ -10,26 +10,26 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Remembers the buckets in which queue offsets were found, so that a read from a later offset queries one table instead of all. Positions increase with a queue's offsets, so no later message is in an older bucket. The cache is cleared when it exceeds its limit. Thread-safe.
+ * Remembers the buckets in which queue offsets were found, so that a read from a later offset
+ * queries one table instead of all. Positions increase with a queue's offsets, so no later message
+ * is in an older bucket. The cache is cleared when it exceeds its limit. Thread-safe.
  */
 public final class BucketFinder {
 
-  private static final int MOST_ENTRIES = 20_000;
+  private static final int MAX_ENTRIES = 20_000;
 
-  private final Buckets buckets;
+  private final BucketRegistry bucketRegistry;
   private final Map<QueueId, ConcurrentNavigableMap<Long, Integer>> found =
       new ConcurrentHashMap<>();
   private final AtomicInteger entries = new AtomicInteger();
 
-  public BucketFinder(Buckets buckets) {
-    this.buckets = buckets;
+  public BucketFinder(BucketRegistry bucketRegistry) {
+    this.bucketRegistry = bucketRegistry;
   }
 
-  /**
-   * Returns the bucket that contains the offset, or the last known bucket before it.
-   */
-  public Optional<Bucket> of(QueueId queue, long offset) {
-    List<Bucket> all = buckets.all();
+  /** Returns the bucket that contains the offset, or the last known bucket before it. */
+  public Optional<JdbcBucket> of(QueueId queue, long offset) {
+    List<JdbcBucket> all = bucketRegistry.all();
     if (all.size() == 1) {
       return Optional.of(all.getFirst());
     }
@@ -37,18 +37,16 @@ public final class BucketFinder {
     Map.Entry<Long, Integer> entry = known == null ? null : known.floorEntry(offset);
     return entry == null
         ? Optional.empty()
-        : all.stream().filter(bucket -> bucket.no() == entry.getValue()).findFirst();
+        : all.stream().filter(jdbcBucket -> jdbcBucket.no() == entry.getValue()).findFirst();
   }
 
-  /**
-   * Records that an offset was found at a position.
-   */
+  /** Records that an offset was found at a position. */
   public void found(QueueId queue, long offset, long position) {
-    Optional<Bucket> bucket = buckets.of(position);
-    if (bucket.isEmpty()) {
+    Optional<JdbcBucket> jdbcBucket = bucketRegistry.of(position);
+    if (jdbcBucket.isEmpty()) {
       return;
     }
-    int no = bucket.get().no();
+    int no = jdbcBucket.get().no();
     ConcurrentNavigableMap<Long, Integer> known =
         found.computeIfAbsent(queue, ignored -> new ConcurrentSkipListMap<>());
     Map.Entry<Long, Integer> entry = known.floorEntry(offset);
@@ -62,7 +60,7 @@ public final class BucketFinder {
       entries.decrementAndGet();
     }
     known.put(offset, no);
-    if (entries.incrementAndGet() > MOST_ENTRIES) {
+    if (entries.incrementAndGet() > MAX_ENTRIES) {
       entries.set(0);
       found.clear();
     }

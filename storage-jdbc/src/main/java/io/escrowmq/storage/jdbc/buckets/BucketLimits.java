@@ -3,41 +3,38 @@ package io.escrowmq.storage.jdbc.buckets;
 import io.escrowmq.spi.storage.RetentionPolicy;
 
 /**
- * Determines the size of buckets: small enough that retention does not keep much more than it should, and large enough that there are at most a few dozen buckets.
+ * Determines the size of buckets: small enough that retention does not keep much more than it
+ * should, and large enough that there are at most a few dozen buckets.
+ *
  * @param bucketBytes the configured size of a bucket's messages
  * @param policy the retention policy
  */
 public record BucketLimits(long bucketBytes, RetentionPolicy policy) {
 
-  private static final long LEAST_BYTES = 1 << 20;
+  private static final long MIN_BUCKET_BYTES = 1 << 20;
   private static final int PARTS = 8;
-  private static final int MOST_FULL_BUCKETS = 24;
+  private static final int MAX_FULL_BUCKETS = 24;
 
-  /**
-   * Returns the target size of a bucket, in message bytes, for a store of the given size.
-   */
+  /** Returns the target size of a bucket, in message bytes, for a store of the given size. */
   public long bytes(long visibleBytes) {
-    long wanted = Math.max(bucketBytes, visibleBytes / MOST_FULL_BUCKETS);
-    return Math.min(wanted, Math.max(LEAST_BYTES, policy.maxBytes() / PARTS));
+    long target = Math.max(bucketBytes, visibleBytes / MAX_FULL_BUCKETS);
+    return Math.min(target, Math.max(MIN_BUCKET_BYTES, policy.maxBytes() / PARTS));
   }
 
-  /**
-   * Returns the maximum time between the oldest and the newest message of a bucket.
-   */
+  /** Returns the maximum time between the oldest and the newest message of a bucket. */
   public long spanMs() {
     return policy.maxAge().toMillis() / PARTS;
   }
 
   /**
-   * Returns the age at which messages are deleted individually, although their bucket could be dropped later.
+   * Returns the age at which messages are deleted individually, although their bucket could be
+   * dropped later.
    */
   public long overdueMs() {
     return policy.maxAge().toMillis() + spanMs();
   }
 
-  /**
-   * Returns the store size at which messages are deleted individually.
-   */
+  /** Returns the store size at which messages are deleted individually. */
   public long overdueBytes() {
     return policy.maxBytes() >= Long.MAX_VALUE / 2
         ? Long.MAX_VALUE

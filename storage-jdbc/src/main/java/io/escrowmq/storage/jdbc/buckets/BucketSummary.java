@@ -1,6 +1,6 @@
 package io.escrowmq.storage.jdbc.buckets;
 
-import io.escrowmq.storage.jdbc.database.Readers;
+import io.escrowmq.storage.jdbc.database.ReaderPool;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -8,6 +8,7 @@ import java.util.Map;
 
 /**
  * A summary of a sealed bucket.
+ *
  * @param deletions the buckets' deletion counter at the time of counting
  * @param messages the number of messages
  * @param bytes the total size of the messages
@@ -15,7 +16,7 @@ import java.util.Map;
  * @param next for each queue id, the offset after the queue's last message in this bucket
  */
 public record BucketSummary(
-    Bucket bucket,
+    JdbcBucket jdbcBucket,
     long deletions,
     long messages,
     long bytes,
@@ -24,31 +25,29 @@ public record BucketSummary(
 
   private static final long PAGE = 100_000;
 
-  /**
-   * Counts one page at a time, so that no statement runs for long.
-   */
-  public static BucketSummary read(Readers readers, Bucket bucket, long deletions) {
+  /** Counts one page at a time, so that no statement runs for long. */
+  public static BucketSummary read(ReaderPool readerPool, JdbcBucket jdbcBucket, long deletions) {
     Sums sums = new Sums();
     long[] ends =
-        readers.read(handle ->
+        readerPool.read(handle ->
             handle
                 .select(
                     "select coalesce(min(position), 0), coalesce(max(position), -1) from %s"
-                        .formatted(bucket.messages()))
+                        .formatted(jdbcBucket.messages()))
                 .map((row, _) -> new long[] {row.getLong(1), row.getLong(2)})
                 .one());
     String select =
         ("select queue_id, max(queue_offset) + 1, count(*), sum(size_bytes), max(store_ms)"
                 + " from %s where position between ? and ? group by queue_id")
-            .formatted(bucket.messages());
+            .formatted(jdbcBucket.messages());
     for (long from = ends[0]; from <= ends[1]; from += PAGE) {
       long first = from;
       long last = Math.min(from + PAGE - 1, ends[1]);
-      readers.read(handle ->
+      readerPool.read(handle ->
           handle.select(select, first, last).reduceResultSet(sums, (sum, row, _) -> sum.add(row)));
     }
     return new BucketSummary(
-        bucket, deletions, sums.messages, sums.bytes, sums.newestMs, Map.copyOf(sums.next));
+        jdbcBucket, deletions, sums.messages, sums.bytes, sums.newestMs, Map.copyOf(sums.next));
   }
 
   private static final class Sums {

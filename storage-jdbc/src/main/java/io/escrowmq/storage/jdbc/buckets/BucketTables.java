@@ -5,66 +5,66 @@ import java.util.Locale;
 import org.jdbi.v3.core.Handle;
 
 /**
- * The statements that create and drop buckets. Buckets are partitions in PostgreSQL, where DDL is transactional. The table {@code mq_bucket} lists the existing buckets.
+ * The statements that create and drop buckets. Buckets are partitions in PostgreSQL, where DDL is
+ * transactional. The table {@code mq_bucket} lists the existing buckets.
  */
 public record BucketTables(Handle handle) {
 
   /**
-   * The maximum time in milliseconds for which a session that is idle in a transaction can block the writer.
+   * The maximum time in milliseconds for which a session that is idle in a transaction can block
+   * the writer.
    */
   private static final int LOCK_TIMEOUT_MS = 200;
 
   private static final String READ =
       "select bucket_no, first_position, end_position from mq_bucket order by bucket_no";
 
-  /**
-   * Only the owner of a table may attach partitions.
-   */
+  /** Only the owner of a table may attach partitions. */
   private static final String MAY_CHANGE =
       "select bool_and(pg_has_role(relowner, 'usage')) and has_schema_privilege(current_schema(),"
           + " 'create') from pg_class where oid in ('mq_message'::regclass,"
           + " 'mq_message_key'::regclass)";
 
-  public List<Bucket> read() {
+  public List<JdbcBucket> read() {
     return handle
         .select(READ)
         .map((row, _) ->
-            new Bucket(
+            new JdbcBucket(
                 row.getInt("bucket_no"),
                 row.getLong("first_position"),
                 row.getLong("end_position")))
         .list();
   }
 
-  /**
-   * Whether this role may create and drop buckets.
-   */
+  /** Whether this role may create and drop buckets. */
   public boolean mayChange() {
     return handle.select(MAY_CHANGE).mapTo(boolean.class).one();
   }
 
-  /**
-   * Returns the size of a bucket's messages on disk, in bytes.
-   */
-  public long bytes(Bucket bucket) {
+  /** Returns the size of a bucket's messages on disk, in bytes. */
+  public long bytes(JdbcBucket jdbcBucket) {
     return handle
-        .select("select pg_table_size(?::regclass)", bucket.messages())
+        .select("select pg_table_size(?::regclass)", jdbcBucket.messages())
         .mapTo(long.class)
         .one();
   }
 
   /**
-   * Creates a bucket in the open transaction. Does not wait for readers, because each table is created first and then attached.
+   * Creates a bucket in the open transaction. Does not wait for readers, because each table is
+   * created first and then attached.
    */
-  public void create(Bucket bucket) {
-    hurry();
-    create("mq_message", bucket.messages(), bucket);
-    create("mq_message_key", bucket.keys(), bucket);
+  public void create(JdbcBucket jdbcBucket) {
+    setLockTimeout();
+    create("mq_message", jdbcBucket.messages(), jdbcBucket);
+    create("mq_message_key", jdbcBucket.keys(), jdbcBucket);
     handle.execute(
-        "insert into mq_bucket values (?, ?, ?)", bucket.no(), bucket.first(), bucket.end());
+        "insert into mq_bucket values (?, ?, ?)",
+        jdbcBucket.no(),
+        jdbcBucket.first(),
+        jdbcBucket.end());
   }
 
-  private void create(String table, String part, Bucket bucket) {
+  private void create(String table, String part, JdbcBucket jdbcBucket) {
     handle.execute("create table %s (like %s including all)".formatted(part, table));
     handle.execute(
         String.format(
@@ -72,22 +72,20 @@ public record BucketTables(Handle handle) {
             "alter table %s attach partition %s for values from (%d) to (%d)",
             table,
             part,
-            bucket.first(),
-            bucket.end()));
+            jdbcBucket.first(),
+            jdbcBucket.end()));
   }
 
-  /**
-   * Drops a bucket in the open transaction. Waits briefly for sessions that read messages.
-   */
-  public void drop(Bucket bucket) {
-    hurry();
+  /** Drops a bucket in the open transaction. Waits briefly for sessions that read messages. */
+  public void drop(JdbcBucket jdbcBucket) {
+    setLockTimeout();
     // Locks the tables in the same order as lookups by key do.
     handle.execute("lock table only mq_message_key, only mq_message in access exclusive mode");
-    handle.execute("drop table %s, %s".formatted(bucket.keys(), bucket.messages()));
-    handle.execute("delete from mq_bucket where bucket_no = ?", bucket.no());
+    handle.execute("drop table %s, %s".formatted(jdbcBucket.keys(), jdbcBucket.messages()));
+    handle.execute("delete from mq_bucket where bucket_no = ?", jdbcBucket.no());
   }
 
-  private void hurry() {
+  private void setLockTimeout() {
     handle.execute("set local lock_timeout = " + LOCK_TIMEOUT_MS);
   }
 }

@@ -9,20 +9,19 @@ import org.jdbi.v3.core.Handle;
 
 /**
  * The durability of the database's commits, according to its settings when the writer connected.
+ *
  * @param written the failures that a commit without a disk sync survives
  * @param durable the failures that a commit with a disk sync survives
  * @param warning a setting that the operator should change
  */
 public record CommitDurability(Set<Mishap> written, Set<Mishap> durable, Optional<String> warning) {
 
-  /**
-   * Queries the database. The connection must not be in a transaction.
-   */
-  public static CommitDurability of(Dialect dialect, Handle handle) throws SQLException {
+  /** Queries the database. The connection must not be in a transaction. */
+  public static CommitDurability of(SqlDialect sqlDialect, Handle handle) throws SQLException {
     return new CommitDurability(
-        dialect.survives(handle, false),
-        dialect.survives(handle, true),
-        dialect.durabilityWarning(handle));
+        sqlDialect.survives(handle, false),
+        sqlDialect.survives(handle, true),
+        sqlDialect.durabilityWarning(handle));
   }
 
   public Set<Mishap> survives(Durability durability) {

@@ -1,7 +1,7 @@
 package io.escrowmq.storage.jdbc.database;
 
 import io.escrowmq.spi.storage.Mishap;
-import io.escrowmq.storage.jdbc.rows.Bulk;
+import io.escrowmq.storage.jdbc.rows.BulkStatement;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -12,9 +12,10 @@ import org.jdbi.v3.core.statement.PreparedBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * H2 2.x, for development. An H2 commit only reaches memory, so a checkpoint after each group writes it to the file ({@code written}) or also syncs the file ({@code durable}).
+ * H2 2.x, for development. An H2 commit only reaches memory, so a checkpoint after each group
+ * writes it to the file ({@code written}) or also syncs the file ({@code durable}).
  */
-record H2Dialect() implements Dialect {
+record H2Dialect() implements SqlDialect {
 
   @Override
   public String vendor() {
@@ -22,8 +23,8 @@ record H2Dialect() implements Dialect {
   }
 
   @Override
-  public int execute(Handle handle, Bulk bulk, List<@Nullable Object[]> rows) {
-    PreparedBatch batch = handle.prepareBatch(bulk.byRow());
+  public int execute(Handle handle, BulkStatement bulkStatement, List<@Nullable Object[]> rows) {
+    PreparedBatch batch = handle.prepareBatch(bulkStatement.byRow());
     rows.forEach(batch::add);
     return IntStream.of(batch.execute()).sum();
   }
@@ -34,15 +35,13 @@ record H2Dialect() implements Dialect {
   }
 
   @Override
-  public void harden(Handle handle, boolean durable) {
+  public void ensureDurability(Handle handle, boolean durable) {
     handle.execute(durable ? "checkpoint sync" : "checkpoint");
   }
 
-  /**
-   * Uses snapshot isolation, because H2's repeatable read shows newly inserted rows.
-   */
+  /** Uses snapshot isolation, because H2's repeatable read shows newly inserted rows. */
   @Override
-  public void freeze(Handle handle) {
+  public void beginSnapshot(Handle handle) {
     handle.begin();
     handle.execute("set session characteristics as transaction isolation level snapshot");
   }

@@ -4,10 +4,8 @@ import java.util.Locale;
 import java.util.Properties;
 import org.jdbi.v3.core.Handle;
 
-/**
- * H2, embedded in this process.
- */
-record H2Driver() implements Driver {
+/** H2, embedded in this process. */
+record H2Driver() implements DatabaseDriver {
 
   @Override
   public Properties properties(JdbcOptions options, String role) {
@@ -27,7 +25,7 @@ record H2Driver() implements Driver {
   }
 
   @Override
-  public Dialect dialect(Handle handle, JdbcOptions options) {
+  public SqlDialect dialect(Handle handle, JdbcOptions options) {
     return new H2Dialect();
   }
 }

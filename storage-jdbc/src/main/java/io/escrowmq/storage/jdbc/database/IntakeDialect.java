@@ -8,9 +8,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jdbi.v3.core.Handle;
 
-/**
- * The differences between databases with respect to intake tables. Stateless.
- */
+/** The differences between databases with respect to intake tables. Stateless. */
 public sealed interface IntakeDialect {
 
   /**
@@ -18,36 +16,36 @@ public sealed interface IntakeDialect {
    */
   boolean inStore();
 
-  /**
-   * Whether applications can notify a sleeping server.
-   */
-  boolean calls();
+  /** Whether applications can notify a sleeping server. */
+  boolean supportsNotifications();
 
   /**
-   * Returns the open transactions that may have inserted into a table, under names that are never reused. Empty if the database does not provide this information.
+   * Returns the open transactions that may have inserted into a table, under names that are never
+   * reused. Empty if the database does not provide this information.
    */
   default Optional<Set<String>> writers(Handle handle, String table) {
     return Optional.empty();
   }
 
   /**
-   * Returns an SQL expression for the reason why a row is too long to be a message, which yields an empty string for a valid row. It covers only columns that the tables themselves do not limit.
+   * Returns an SQL expression for the reason why a row is too long to be a message, which yields an
+   * empty string for a valid row. It covers only columns that the tables themselves do not limit.
    */
   String defect();
 
-  /**
-   * Returns the SQL condition that a row belongs to a part.
-   */
+  /** Returns the SQL condition that a row belongs to a part. */
   String inPart(IntakeScope scope);
 
   /**
    * Returns the privileges that the session lacks, if any.
+   *
    * @param table maps a suffix to the name of a table
    */
-  Optional<String> missingRights(Handle handle, UnaryOperator<String> table);
+  Optional<String> missingPrivileges(Handle handle, UnaryOperator<String> table);
 
   /**
    * Returns recommendations for the administrator of a working intake, one per entry.
+   *
    * @param table maps the suffix after {@code escrow_intake} to the name of a table or function
    */
   default List<String> advice(Handle handle, UnaryOperator<String> table) {
@@ -57,30 +55,28 @@ public sealed interface IntakeDialect {
   /** PostgreSQL 14 and later. */
   record Postgres() implements IntakeDialect {
 
-    private record Right(String suffix, String privilege) {}
+    private record TablePrivilege(String suffix, String privilege) {}
 
-    private static final List<Right> RIGHTS =
+    private static final List<TablePrivilege> PRIVILEGES =
         List.of(
-            new Right("", "select"),
-            new Right("", "update"),
-            new Right("", "delete"),
-            new Right("_rejected", "select"),
-            new Right("_rejected", "insert"),
-            new Right("_state", "update"),
-            new Right("_mover", "select"),
-            new Right("_mover", "insert"),
-            new Right("_mover", "update"));
+            new TablePrivilege("", "select"),
+            new TablePrivilege("", "update"),
+            new TablePrivilege("", "delete"),
+            new TablePrivilege("_rejected", "select"),
+            new TablePrivilege("_rejected", "insert"),
+            new TablePrivilege("_state", "update"),
+            new TablePrivilege("_mover", "select"),
+            new TablePrivilege("_mover", "insert"),
+            new TablePrivilege("_mover", "update"));
 
-    /**
-     * The columns that an application fills in. The database fills in the others.
-     */
+    /** The columns that an application fills in. The database fills in the others. */
     private static final String MESSAGE_COLUMNS =
         "topic, body, message_keys, tags, properties, ordering_key, deliver_at_ms";
 
     /**
      * Finds roles that may insert into the other columns, except the owner and this server's role.
      */
-    private static final String WIDE_RIGHTS =
+    private static final String EXCESS_PRIVILEGES =
         "select distinct case grantee when 0 then 'public' else grantee::regrole::text end from"
             + " (select c.relowner, (aclexplode(c.relacl)).* from pg_class c where c.oid ="
             + " cast(? as text)::regclass union all select c.relowner, (aclexplode(a.attacl)).* from"
@@ -89,13 +85,12 @@ public sealed interface IntakeDialect {
             + " where privilege_type = 'INSERT' and grantee <> relowner and grantee <>"
             + " (select oid from pg_roles where rolname = current_user) order by 1";
 
-    /**
-     * The name prefix of a transaction that has no session.
-     */
+    /** The name prefix of a transaction that has no session. */
     private static final String UNKNOWN = "-1/";
 
     /**
-     * Finds the holders of the lock that an insert takes before its row gets an id, and keeps until its transaction ends.
+     * Finds the holders of the lock that an insert takes before its row gets an id, and keeps until
+     * its transaction ends.
      */
     private static final String WRITERS =
         "select distinct virtualtransaction from pg_locks where locktype = 'relation' and mode ="
@@ -104,14 +99,10 @@ public sealed interface IntakeDialect {
             + " pg_sequence where seqcache > 1 and seqrelid = pg_get_serial_sequence(?,"
             + " 'id')::regclass";
 
-    /**
-     * Checks for an index that only earlier versions used, and that slows down each insert.
-     */
+    /** Checks for an index that only earlier versions used, and that slows down each insert. */
     private static final String OLD_INDEX = "select to_regclass(cast(? as text)) is not null";
 
-    /**
-     * Checks whether the functions exist and are older than those of this version's script.
-     */
+    /** Checks whether the functions exist and are older than those of this version's script. */
     private static final String OLD_FUNCTIONS =
         "select coalesce(obj_description(oid, 'pg_proc'), '') <> 'EscrowMQ intake, functions 2' from"
             + " pg_proc where oid = to_regprocedure(?)";
@@ -122,12 +113,14 @@ public sealed interface IntakeDialect {
     }
 
     @Override
-    public boolean calls() {
+    public boolean supportsNotifications() {
       return true;
     }
 
     /**
-     * A prepared (XA) transaction keeps its name, except on old servers and after a restart, when it can no longer be identified. The lock also proves nothing if sessions cache ids in advance. In both cases the result is empty.
+     * A prepared (XA) transaction keeps its name, except on old servers and after a restart, when
+     * it can no longer be identified. The lock also proves nothing if sessions cache ids in
+     * advance. In both cases the result is empty.
      */
     @Override
     public Optional<Set<String>> writers(Handle handle, String table) {
@@ -156,15 +149,15 @@ public sealed interface IntakeDialect {
     }
 
     @Override
-    public Optional<String> missingRights(Handle handle, UnaryOperator<String> table) {
+    public Optional<String> missingPrivileges(Handle handle, UnaryOperator<String> table) {
       List<String> missing = new ArrayList<>();
-      for (Right right : RIGHTS) {
-        String name = table.apply(right.suffix);
+      for (TablePrivilege tablePrivilege : PRIVILEGES) {
+        String name = table.apply(tablePrivilege.suffix);
         if (!handle
-            .select("select has_table_privilege(?, ?)", name, right.privilege)
+            .select("select has_table_privilege(?, ?)", name, tablePrivilege.privilege)
             .mapTo(boolean.class)
             .one()) {
-          missing.add("no " + right.privilege + " on " + name);
+          missing.add("no " + tablePrivilege.privilege + " on " + name);
         }
       }
       return missing.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", missing));
@@ -174,7 +167,8 @@ public sealed interface IntakeDialect {
     public List<String> advice(Handle handle, UnaryOperator<String> table) {
       String intake = table.apply("");
       List<String> advice = new ArrayList<>();
-      for (String role : handle.select(WIDE_RIGHTS, intake, intake).mapTo(String.class).list()) {
+      for (String role :
+          handle.select(EXCESS_PRIVILEGES, intake, intake).mapTo(String.class).list()) {
         advice.add(
             "The role %1$s may choose the ids of its rows, and stop the messages of other applications with them. Let an administrator run: revoke insert on %2$s from %1$s; grant insert (%3$s) on %2$s to %1$s;"
                 .formatted(role, intake, MESSAGE_COLUMNS));
@@ -189,16 +183,15 @@ public sealed interface IntakeDialect {
       String index = table.apply("_by_tx");
       if (handle.select(OLD_INDEX, index).mapTo(boolean.class).one()) {
         advice.add(
-            ("The index %1$s is no longer needed, and it makes each insert slower. Let an" + " administrator run: drop index %1$s;")
+            ("The index %1$s is no longer needed, and it makes each insert slower. Let an"
+                    + " administrator run: drop index %1$s;")
                 .formatted(index));
       }
       return advice;
     }
   }
 
-  /**
-   * Databases from which messages are only relayed, by a single server that polls for them.
-   */
+  /** Databases from which messages are only relayed, by a single server that polls for them. */
   record Plain() implements IntakeDialect {
 
     @Override
@@ -207,7 +200,7 @@ public sealed interface IntakeDialect {
     }
 
     @Override
-    public boolean calls() {
+    public boolean supportsNotifications() {
       return false;
     }
 
@@ -222,7 +215,7 @@ public sealed interface IntakeDialect {
     }
 
     @Override
-    public Optional<String> missingRights(Handle handle, UnaryOperator<String> table) {
+    public Optional<String> missingPrivileges(Handle handle, UnaryOperator<String> table) {
       return Optional.empty();
     }
   }

@@ -10,10 +10,13 @@ import java.util.Properties;
 
 /**
  * The settings of the engine. Settings that have an option are described there.
+ *
  * @param plain whether the plain dialect was requested, regardless of the database
- * @param groupRows the maximum number of mutations that share one commit, unless a single batch has more
+ * @param groupRows the maximum number of mutations that share one commit, unless a single batch has
+ *     more
  * @param ownTimeoutMs how long to wait for another server to release the store
- * @param inDoubtTimeoutMs how long to try to determine the outcome of a commit whose connection was lost
+ * @param inDoubtTimeoutMs how long to try to determine the outcome of a commit whose connection was
+ *     lost
  */
 public record JdbcOptions(
     JdbcUrl url,
@@ -91,9 +94,7 @@ public record JdbcOptions(
           60_000,
           "Time between two runs of the retention, milliseconds; 0 for none.");
 
-  /**
-   * The options that operators can set, in the order of the reference page.
-   */
+  /** The options that operators can set, in the order of the reference page. */
   public static final List<StorageOption> ALL =
       List.of(
           URL,
@@ -111,22 +112,17 @@ public record JdbcOptions(
 
   private static final JdbcUrl NO_URL = new JdbcUrl("", Map.of());
 
-  /**
-   * Determines how the tables are created and upgraded.
-   */
+  /** Determines how the tables are created and upgraded. */
   public enum SchemaPolicy {
-    /**
-     * The server creates and upgrades the tables when it starts.
-     */
+    /** The server creates and upgrades the tables when it starts. */
     MIGRATE,
-    /**
-     * The database's administrator runs the scripts, and the server only validates the tables.
-     */
+    /** The database's administrator runs the scripts, and the server only validates the tables. */
     VALIDATE
   }
 
   /**
    * Parses the options of a store.
+   *
    * @throws IllegalArgumentException if a key is unknown, a value is invalid, or the URL is missing
    */
   public static JdbcOptions of(Map<String, String> options) {
@@ -134,7 +130,8 @@ public record JdbcOptions(
   }
 
   /**
-   * Parses the options of one of several stores in a process, which gets its share of the tail cache.
+   * Parses the options of one of several stores in a process, which gets its share of the tail
+   * cache.
    */
   public static JdbcOptions of(Map<String, String> options, int stores) {
     OptionReader reader = new OptionReader("jdbc", options);
@@ -179,7 +176,8 @@ public record JdbcOptions(
   }
 
   /**
-   * Returns the user and password under the property names that all drivers use; none if no user is configured, as when the URL has the credentials.
+   * Returns the user and password under the property names that all drivers use; none if no user is
+   * configured, as when the URL has the credentials.
    */
   Properties credentials() {
     Properties properties = new Properties();
@@ -190,9 +188,7 @@ public record JdbcOptions(
     return properties;
   }
 
-  /**
-   * Omits the password.
-   */
+  /** Omits the password. */
   @Override
   public String toString() {
     return "the options of " + url;
@@ -203,7 +199,9 @@ public record JdbcOptions(
     boolean plain = text.equals(PlainDialect.VENDOR);
     if (!plain && !text.equals("auto")) {
       reader.refuse(DIALECT.key(), "must be auto or " + PlainDialect.VENDOR + ", got " + text);
-    } else if (plain && !url.equals(NO_URL) && !(Driver.of(url) instanceof PostgresDriver)) {
+    } else if (plain
+        && !url.equals(NO_URL)
+        && !(DatabaseDriver.of(url) instanceof PostgresDriver)) {
       reader.refuse(DIALECT.key(), "is " + text + ", which needs a URL with jdbc:postgresql:");
     }
     return plain;

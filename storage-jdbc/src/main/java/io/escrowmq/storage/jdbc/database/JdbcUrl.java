@@ -12,7 +12,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A JDBC URL, split from its parameters. Drivers repeat the URL in messages and logs, so they get a URL without parameters, and the parameters, which may include a password, separately. A URL with a password in any other place is rejected without quoting any part of it.
+ * A JDBC URL, split from its parameters. Drivers repeat the URL in messages and logs, so they get a
+ * URL without parameters, and the parameters, which may include a password, separately. A URL with
+ * a password in any other place is rejected without quoting any part of it.
+ *
  * @param text the URL without the parts that may be secret; safe to show
  * @param parameters the remaining parameters, as the driver would parse them
  */
@@ -22,9 +25,7 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
   private static final String HOST = "(?:\\[[0-9A-Fa-f:.%]+]|[^/@:?,;=()\\s]*)(?::\\d+)?";
   private static final String DATABASE = "[^/@;=]*";
 
-  /**
-   * The driver's own grammar, in which a URL without hosts is the name of a local database.
-   */
+  /** The driver's own grammar, in which a URL without hosts is the name of a local database. */
   private static final Pattern POSTGRESQL =
       Pattern.compile(
           "jdbc:postgresql:(?://%s(?:,%s)*/%s|///?|%s)"
@@ -38,21 +39,15 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
 
   private static final Pattern MYSQL = Pattern.compile("^jdbc:mysql:");
 
-  /**
-   * Matches the hosts of a remote H2, or a file, whose name may contain any character.
-   */
+  /** Matches the hosts of a remote H2, or a file, whose name may contain any character. */
   private static final Pattern H2 =
       Pattern.compile("jdbc:h2:(?:(?:tcp|ssl)://[^@]*|(?!tcp:|ssl:).*)");
 
-  /**
-   * Matches a password in a place where the driver does not expect one.
-   */
+  /** Matches a password in a place where the driver does not expect one. */
   private static final Pattern MISPLACED =
       Pattern.compile("(?:pass|pwd|secret)[a-z_]*=", Pattern.CASE_INSENSITIVE);
 
-  /**
-   * The parameters that PostgreSQL's driver reads only from the URL.
-   */
+  /** The parameters that PostgreSQL's driver reads only from the URL. */
   private static final List<String> POSTGRESQL_PLACES =
       List.of("service", "host", "port", "dbname");
 
@@ -62,7 +57,10 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
 
   /**
    * Parses a URL.
-   * @throws IllegalArgumentException if no supported driver accepts the URL, or if it may have a password in a place that would be shown; the message contains no part of the URL except its vendor
+   *
+   * @throws IllegalArgumentException if no supported driver accepts the URL, or if it may have a
+   *     password in a place that would be shown; the message contains no part of the URL except its
+   *     vendor
    */
   public static JdbcUrl of(String url) {
     String known = MYSQL.matcher(url.strip()).replaceFirst("jdbc:mariadb:");
@@ -90,10 +88,10 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
     String place =
         checked(
             halves[0], POSTGRESQL, "jdbc:postgresql://host:5432/database?name=value&name=value");
-    Map<String, String> apart = parameters(halves, true);
+    Map<String, String> separate = parameters(halves, true);
     StringBuilder text = new StringBuilder(place);
     for (String name : POSTGRESQL_PLACES) {
-      String value = apart.remove(name);
+      String value = separate.remove(name);
       if (value != null) {
         text.append(text.indexOf("?") < 0 ? '?' : '&')
             .append(name)
@@ -101,7 +99,7 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
             .append(URLEncoder.encode(value, StandardCharsets.UTF_8));
       }
     }
-    return new JdbcUrl(text.toString(), apart);
+    return new JdbcUrl(text.toString(), separate);
   }
 
   private static Map<String, String> parameters(String[] halves, boolean encoded) {
@@ -131,33 +129,33 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
   }
 
   /**
-   * H2's settings stay in the URL, because H2 reports invalid settings only there. The password and everything after it are removed, because that may be the rest of a password that contains a semicolon.
+   * H2's settings stay in the URL, because H2 reports invalid settings only there. The password and
+   * everything after it are removed, because that may be the rest of a password that contains a
+   * semicolon.
    */
   private static JdbcUrl ofH2(String url) {
     List<String> settings = settings(url);
     String form = "jdbc:h2:file:./folder/name;NAME=value;NAME=value";
     StringBuilder text = new StringBuilder(checked(settings.getFirst(), H2, form));
-    Map<String, String> apart = new LinkedHashMap<>();
+    Map<String, String> separate = new LinkedHashMap<>();
     for (String setting : settings.subList(1, settings.size())) {
       int equals = setting.indexOf('=');
       if (equals <= 0 && !setting.isEmpty()) {
         throw refused(form + ", with \\; for a ; in a value");
       }
       if (equals > 0
-          && (!apart.isEmpty() || setting.toLowerCase(Locale.ROOT).startsWith("password="))) {
-        apart.put(
+          && (!separate.isEmpty() || setting.toLowerCase(Locale.ROOT).startsWith("password="))) {
+        separate.put(
             setting.substring(0, equals).toLowerCase(Locale.ROOT),
             setting.substring(equals + 1).replaceAll("\\\\(.)", "$1"));
       } else if (equals > 0) {
         text.append(';').append(setting);
       }
     }
-    return new JdbcUrl(text.toString(), apart);
+    return new JdbcUrl(text.toString(), separate);
   }
 
-  /**
-   * Splits the URL at unescaped semicolons, without unescaping the parts.
-   */
+  /** Splits the URL at unescaped semicolons, without unescaping the parts. */
   private static List<String> settings(String url) {
     List<String> parts = new ArrayList<>();
     int begin = 0;
@@ -189,9 +187,7 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
             + " have a password)");
   }
 
-  /**
-   * Returns the part that is safe to show.
-   */
+  /** Returns the part that is safe to show. */
   @Override
   public String toString() {
     return text;

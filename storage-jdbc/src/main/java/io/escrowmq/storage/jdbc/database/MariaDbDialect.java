@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.spi.storage.StorageException;
-import io.escrowmq.storage.jdbc.rows.Bulk;
+import io.escrowmq.storage.jdbc.rows.BulkStatement;
 import io.escrowmq.storage.jdbc.rows.ColumnType;
-import io.escrowmq.storage.jdbc.rows.Packets;
+import io.escrowmq.storage.jdbc.rows.PacketSplitter;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
@@ -26,43 +26,48 @@ import org.jdbi.v3.core.statement.SqlStatement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * MariaDB 10.6 and later with InnoDB, standalone or as a node of a Galera cluster. Rows are sent with the driver's bulk command (one prepared statement, with the parameters of all rows in one packet), which took half the time of multi-row inserts in our measurements. Statements that the bulk command does not support are sent with literals.
+ * MariaDB 10.6 and later with InnoDB, standalone or as a node of a Galera cluster. Rows are sent
+ * with the driver's bulk command (one prepared statement, with the parameters of all rows in one
+ * packet), which took half the time of multi-row inserts in our measurements. Statements that the
+ * bulk command does not support are sent with literals.
  */
-public final class MariaDbDialect implements Dialect {
+public final class MariaDbDialect implements SqlDialect {
 
   /**
-   * A Galera node applies the commits of other nodes with a delay, so each transaction waits until the node has applied all acknowledged commits (1 for reads, 2 for updates and deletes, 4 for inserts).
+   * A Galera node applies the commits of other nodes with a delay, so each transaction waits until
+   * the node has applied all acknowledged commits (1 for reads, 2 for updates and deletes, 4 for
+   * inserts).
    */
-  private static final String IN_STEP = "set wsrep_sync_wait = 7, wsrep_dirty_reads = off";
+  private static final String SYNC_WAIT = "set wsrep_sync_wait = 7, wsrep_dirty_reads = off";
 
   /**
-   * Every literal is written by {@link #literal}. A table row's key determines which row is replaced.
+   * Every literal is written by {@link #literal}. A table row's key determines which row is
+   * replaced.
    */
   private static final String PUT_ROW =
       "replace into mq_row (table_name, row_key, row_value, version) values (?, ?, ?, ?)";
 
   private static final String EACH_HOLD = "straight_join mq_hold h on h.hold_id = a3";
 
-  /**
-   * The values of {@code innodb_doublewrite} with which a partly written page is not repaired.
-   */
+  /** The values of {@code innodb_doublewrite} with which a partly written page is not repaired. */
   private static final Set<String> TORN_PAGES = Set.of("OFF", "0", "DETECT_ONLY");
 
-  private static final int LEAST_PACKET_BYTES = 8 << 20;
-  private static final int LEAST_VERSION = 1006;
+  private static final int MIN_PACKET_BYTES = 8 << 20;
+  private static final int MIN_VERSION = 1006;
   private static final int PACKET_SLACK_BYTES = 4096;
-  private static final int MOST_PARAMETERS = 256;
+  private static final int MAX_PARAMETERS = 256;
   private static final int ROWS_OF_LITERALS = 1000;
 
   /**
-   * The maximum packet size. Until the server has been queried, this is the smallest value that any server accepts.
+   * The maximum packet size. Until the server has been queried, this is the smallest value that any
+   * server accepts.
    */
   private volatile int packetBytes = 1024;
 
-  private final Product product;
+  private final DatabaseProduct databaseProduct;
 
-  MariaDbDialect(Product product) {
-    this.product = product;
+  MariaDbDialect(DatabaseProduct databaseProduct) {
+    this.databaseProduct = databaseProduct;
   }
 
   @Override
@@ -72,7 +77,7 @@ public final class MariaDbDialect implements Dialect {
 
   @Override
   public Object id(UUID id) {
-    return Ids.bytes(id);
+    return HoldIdCodec.bytes(id);
   }
 
   /**
@@ -81,7 +86,7 @@ public final class MariaDbDialect implements Dialect {
   @Override
   public String isOneOf(String column, Object[] values) {
     StringJoiner list = new StringJoiner(",", column + " in (", ")");
-    if (values.length <= MOST_PARAMETERS) {
+    if (values.length <= MAX_PARAMETERS) {
       for (int i = 0; i < parameters(values); i++) {
         list.add("?");
       }
@@ -97,7 +102,7 @@ public final class MariaDbDialect implements Dialect {
   public <S extends SqlStatement<S>> S bindOneOf(
       S statement, int position, String column, ColumnType type, Object[] values) {
     statement.define("oneOf", isOneOf(column, values));
-    if (values.length > MOST_PARAMETERS) {
+    if (values.length > MAX_PARAMETERS) {
       return statement.setSqlParser(new VerbatimSqlParser(position));
     }
     for (int i = 0; i < parameters(values); i++) {
@@ -107,9 +112,7 @@ public final class MariaDbDialect implements Dialect {
     return statement;
   }
 
-  /**
-   * Returns the next power of two. The last value is repeated up to that length.
-   */
+  /** Returns the next power of two. The last value is repeated up to that length. */
   private static int parameters(Object[] values) {
     return values.length <= 1 ? values.length : Integer.highestOneBit(values.length - 1) * 2;
   }
@@ -119,18 +122,19 @@ public final class MariaDbDialect implements Dialect {
    * microseconds of processor time per appended message, with 2,048 appends in flight.
    */
   @Override
-  public int execute(Handle handle, Bulk bulk, List<@Nullable Object[]> rows) throws SQLException {
-    if (bulk.equals(Bulk.RELEASE)) {
-      return executeLiterals(handle, bulk, rows);
+  public int execute(Handle handle, BulkStatement bulkStatement, List<@Nullable Object[]> rows)
+      throws SQLException {
+    if (bulkStatement.equals(BulkStatement.RELEASE)) {
+      return executeLiterals(handle, bulkStatement, rows);
     }
-    String sql = bulk.equals(Bulk.PUT_ROW) ? PUT_ROW : bulk.byRow();
+    String sql = bulkStatement.equals(BulkStatement.PUT_ROW) ? PUT_ROW : bulkStatement.byRow();
     int changed = 0;
     try (PreparedStatement statement = handle.getConnection().prepareStatement(sql)) {
-      for (List<@Nullable Object[]> packet : Packets.of(rows, packetBytes / 2)) {
+      for (List<@Nullable Object[]> packet : PacketSplitter.of(rows, packetBytes / 2)) {
         // Only a row that is alone in its packet can be too large.
-        requireRoom(Packets.bytes(packet.getFirst()));
+        requireFitsInPacket(PacketSplitter.bytes(packet.getFirst()));
         for (@Nullable Object[] row : packet) {
-          set(statement, bulk.types(), row);
+          set(statement, bulkStatement.types(), row);
           statement.addBatch();
         }
         changed += send(statement);
@@ -139,7 +143,7 @@ public final class MariaDbDialect implements Dialect {
     return changed;
   }
 
-  private void requireRoom(int rowBytes) throws SQLDataException {
+  private void requireFitsInPacket(int rowBytes) throws SQLDataException {
     if (rowBytes > packetBytes - PACKET_SLACK_BYTES) {
       throw new SQLDataException(
           ("a row of %s bytes is more than the database takes in a packet; set"
@@ -150,26 +154,30 @@ public final class MariaDbDialect implements Dialect {
   }
 
   @Override
-  public void requireFit(Handle handle) throws SQLException {
+  public void requireSupported(Handle handle) throws SQLException {
     String remedy = "Choose a database that docs/operating/databases.md lists.";
-    if (product.kind() == Product.Kind.TIDB || product.kind() == Product.Kind.OCEANBASE) {
+    if (databaseProduct.kind() == DatabaseProduct.Kind.TIDB
+        || databaseProduct.kind() == DatabaseProduct.Kind.OCEANBASE) {
       throw StorageException.fatal(
           ("the database is %s, for which there is no dialect: it speaks MySQL's protocol, but not"
                   + " the SQL of MariaDB that this engine uses. Nothing was written")
-              .formatted(product.description()),
+              .formatted(databaseProduct.description()),
           remedy + " Of distributed ones it has MariaDB with Galera, YugabyteDB and CockroachDB.");
     }
     DatabaseMetaData server = handle.getConnection().getMetaData();
     int version = server.getDatabaseMajorVersion() * 100 + server.getDatabaseMinorVersion();
-    if (!server.getDatabaseProductName().equals("MariaDB") || version < LEAST_VERSION) {
+    if (!server.getDatabaseProductName().equals("MariaDB") || version < MIN_VERSION) {
       throw StorageException.fatal(
-          "the database is " + product.description() + "; this dialect needs MariaDB 10.6 or later",
+          "the database is "
+              + databaseProduct.description()
+              + "; this dialect needs MariaDB 10.6 or later",
           remedy);
     }
   }
 
   /**
-   * Rejects a Galera node that has left its cluster or was started without it, because its data is stale.
+   * Rejects a Galera node that has left its cluster or was started without it, because its data is
+   * stale.
    */
   @Override
   public void prepare(Handle handle) throws SQLException {
@@ -183,13 +191,13 @@ public final class MariaDbDialect implements Dialect {
             .findFirst()
             .filter("ON"::equals)
             .isPresent();
-    if (!ready || !Product.isGaleraNode(handle)) {
+    if (!ready || !DatabaseProduct.isGaleraNode(handle)) {
       throw new SQLNonTransientConnectionException(
           "the node is not part of a Galera cluster that has a majority (see wsrep_ready and"
               + " wsrep_cluster_status)",
           "08004");
     }
-    handle.execute(IN_STEP);
+    handle.execute(SYNC_WAIT);
   }
 
   @Override
@@ -206,7 +214,8 @@ public final class MariaDbDialect implements Dialect {
   }
 
   /**
-   * There are no locks on Galera, where {@code get_lock} is either rejected or holds on one node only.
+   * There are no locks on Galera, where {@code get_lock} is either rejected or holds on one node
+   * only.
    */
   @Override
   public Optional<SessionLocks> locks() {
@@ -214,39 +223,37 @@ public final class MariaDbDialect implements Dialect {
   }
 
   /**
-   * A Galera node that loses its cluster may report a deadlock for a commit that other nodes have applied.
+   * A Galera node that loses its cluster may report a deadlock for a commit that other nodes have
+   * applied.
    */
   @Override
-  public boolean isUndone(SQLException failedCommit) {
+  public boolean isRolledBack(SQLException failedCommit) {
     return !isGalera();
   }
 
-  /**
-   * Uses UTC, because the clock of the session's time zone may be set back.
-   */
+  /** Uses UTC, because the clock of the session's time zone may be set back. */
   @Override
   public Optional<String> clockMs() {
     return Optional.of("(timestampdiff(microsecond, '1970-01-01', utc_timestamp(3)) div 1000)");
   }
 
   private boolean isGalera() {
-    return product.kind() == Product.Kind.GALERA;
+    return databaseProduct.kind() == DatabaseProduct.Kind.GALERA;
   }
 
   /**
-   * The database loses commits that it has not flushed, and there is no guarantee that replicas have them.
+   * The database loses commits that it has not flushed, and there is no guarantee that replicas
+   * have them.
    */
   @Override
   public Set<Mishap> survives(Handle writer, boolean durable) {
-    return lossy(writer).isEmpty()
+    return lossReason(writer).isEmpty()
         ? Set.of(Mishap.SERVER_KILL, Mishap.POWER_CUT)
         : Set.of(Mishap.SERVER_KILL);
   }
 
-  /**
-   * Returns the reason why a power failure can lose commits, if there is one.
-   */
-  private static Optional<String> lossy(Handle handle) {
+  /** Returns the reason why a power failure can lose commits, if there is one. */
+  private static Optional<String> lossReason(Handle handle) {
     long flush = number(handle, "innodb_flush_log_at_trx_commit");
     if (flush != 1 && flush != 3) {
       return Optional.of(
@@ -260,23 +267,24 @@ public final class MariaDbDialect implements Dialect {
           "the database writes a binary log with sync_binlog other than 1: a power cut can lose"
               + " what it committed (set global sync_binlog = 1)");
     }
-    String twice = text(handle, "innodb_doublewrite");
-    if (tearsPages(twice)) {
+    String doubleWrite = text(handle, "innodb_doublewrite");
+    if (tearsPages(doubleWrite)) {
       return Optional.of(
           "the database runs with innodb_doublewrite = "
-              + twice
-              + ": a power cut can tear a page that it cannot repair (set innodb_doublewrite" + " = on in its configuration)");
+              + doubleWrite
+              + ": a power cut can tear a page that it cannot repair (set innodb_doublewrite"
+              + " = on in its configuration)");
     }
     return Optional.empty();
   }
 
   @Override
   public Optional<String> durabilityWarning(Handle handle) {
-    Optional<String> lossy = lossy(handle);
+    Optional<String> lossy = lossReason(handle);
     if (lossy.isPresent()) {
       return lossy;
     }
-    if (packetBytes < LEAST_PACKET_BYTES) {
+    if (packetBytes < MIN_PACKET_BYTES) {
       return Optional.of(
           "the database runs with max_allowed_packet = "
               + packetBytes
@@ -288,16 +296,19 @@ public final class MariaDbDialect implements Dialect {
   /**
    * Executes statements that join their rows with a table, which the bulk command does not support.
    */
-  private static int executeLiterals(Handle handle, Bulk bulk, List<@Nullable Object[]> rows)
+  private static int executeLiterals(
+      Handle handle, BulkStatement bulkStatement, List<@Nullable Object[]> rows)
       throws SQLException {
     int changed = 0;
     try (Statement statement = handle.getConnection().createStatement()) {
       for (int from = 0; from < rows.size(); from += ROWS_OF_LITERALS) {
         int to = Math.min(from + ROWS_OF_LITERALS, rows.size());
-        String table = literals(bulk.types(), rows.subList(from, to));
+        String table = literals(bulkStatement.types(), rows.subList(from, to));
         // Forces the few given rows to come first in the join, regardless of the optimizer's
         // estimate.
-        String sql = String.format(bulk.fromArrays().replace(Bulk.EACH_HOLD, EACH_HOLD), table);
+        String sql =
+            String.format(
+                bulkStatement.fromArrays().replace(BulkStatement.EACH_HOLD, EACH_HOLD), table);
         changed += statement.executeUpdate(sql);
       }
     }
@@ -305,7 +316,8 @@ public final class MariaDbDialect implements Dialect {
   }
 
   /**
-   * Returns the rows as a table with the columns a0, a1, ... An empty first part defines their names and types.
+   * Returns the rows as a table with the columns a0, a1, ... An empty first part defines their
+   * names and types.
    */
   private static String literals(List<ColumnType> types, List<@Nullable Object[]> rows) {
     StringJoiner names =
@@ -329,13 +341,14 @@ public final class MariaDbDialect implements Dialect {
       case Integer number -> number.toString();
       case Long number -> number.toString();
       case byte[] bytes -> "x'" + HexFormat.of().formatHex(bytes) + "'";
-      case UUID id -> "x'" + HexFormat.of().formatHex(Ids.bytes(id)) + "'";
+      case UUID id -> "x'" + HexFormat.of().formatHex(HoldIdCodec.bytes(id)) + "'";
       case null, default -> throw new IllegalStateException("no literal for " + value);
     };
   }
 
   /**
-   * Executes the batch, and returns the number of changed rows, whether the driver reports it per row or in total.
+   * Executes the batch, and returns the number of changed rows, whether the driver reports it per
+   * row or in total.
    */
   private static int send(PreparedStatement statement) throws SQLException {
     int changed = 0;
@@ -358,7 +371,8 @@ public final class MariaDbDialect implements Dialect {
   }
 
   /**
-   * Sets null values with their type too, because the bulk command ends where a column's type changes.
+   * Sets null values with their type too, because the bulk command ends where a column's type
+   * changes.
    */
   private static void set(
       PreparedStatement statement, List<ColumnType> types, @Nullable Object[] row)
@@ -374,15 +388,13 @@ public final class MariaDbDialect implements Dialect {
     switch (type) {
       case TEXT -> statement.setString(index, (String) value);
       case BYTES -> statement.setBytes(index, (byte[]) value);
-      case UUID -> statement.setBytes(index, Ids.bytes((UUID) requireNonNull(value)));
+      case UUID -> statement.setBytes(index, HoldIdCodec.bytes((UUID) requireNonNull(value)));
       case INT -> statement.setInt(index, (Integer) requireNonNull(value));
       case LONG -> statement.setLong(index, (Long) requireNonNull(value));
     }
   }
 
-  /**
-   * Whether a page that was partly written during a power failure stays unrepaired.
-   */
+  /** Whether a page that was partly written during a power failure stays unrepaired. */
   public static boolean tearsPages(String doubleWrite) {
     return TORN_PAGES.contains(doubleWrite.toUpperCase(Locale.ROOT));
   }

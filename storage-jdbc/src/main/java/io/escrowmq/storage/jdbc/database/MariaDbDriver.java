@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * MariaDB, standalone or with Galera. A schema of other products corresponds to a database here.
  */
-record MariaDbDriver() implements Driver {
+record MariaDbDriver() implements DatabaseDriver {
 
   private static final String SQL_MODE =
       "sql_mode='STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION,ERROR_FOR_DIVISION_BY_ZERO'";
@@ -37,7 +37,8 @@ record MariaDbDriver() implements Driver {
   }
 
   /**
-   * Returns one URL per host. The driver would accept any host that responds, and one of several hosts may be a replica with stale data.
+   * Returns one URL per host. The driver would accept any host that responds, and one of several
+   * hosts may be a replica with stale data.
    */
   @Override
   public List<String> hosts(JdbcUrl all) {
@@ -54,7 +55,7 @@ record MariaDbDriver() implements Driver {
   }
 
   @Override
-  public boolean takesWrites(Handle handle) {
+  public boolean acceptsWrites(Handle handle) {
     return handle.select(READ_ONLY).map((row, _) -> row.getString(2)).list().stream()
         .allMatch(List.of("OFF", "0")::contains);
   }
@@ -75,7 +76,7 @@ record MariaDbDriver() implements Driver {
   }
 
   @Override
-  public Dialect dialect(Handle handle, JdbcOptions options) throws SQLException {
-    return new MariaDbDialect(Product.of(handle));
+  public SqlDialect dialect(Handle handle, JdbcOptions options) throws SQLException {
+    return new MariaDbDialect(DatabaseProduct.of(handle));
   }
 }

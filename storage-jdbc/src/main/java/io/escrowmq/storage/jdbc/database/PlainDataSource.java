@@ -9,18 +9,17 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides new connections to libraries that open their own. The database shows the role of each connection.
+ * Provides new connections to libraries that open their own. The database shows the role of each
+ * connection.
  */
-record PlainDataSource(Connections connections, String role) implements DataSource {
+record PlainDataSource(ConnectionFactory connectionFactory, String role) implements DataSource {
 
-  /**
-   * Longer than the connection timeout of any dialect.
-   */
+  /** Longer than the connection timeout of any dialect. */
   private static final int LOGIN_SECONDS = 10;
 
   @Override
   public Connection getConnection() throws SQLException {
-    return connections.open(role).getConnection();
+    return connectionFactory.open(role).getConnection();
   }
 
   @Override
@@ -43,9 +42,7 @@ record PlainDataSource(Connections connections, String role) implements DataSour
     // The timeout is part of the connection's properties.
   }
 
-  /**
-   * Returns how long a closing pool waits for a connection that is being opened, in seconds.
-   */
+  /** Returns how long a closing pool waits for a connection that is being opened, in seconds. */
   @Override
   public int getLoginTimeout() {
     return LOGIN_SECONDS;

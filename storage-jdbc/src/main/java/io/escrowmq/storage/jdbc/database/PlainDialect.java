@@ -2,8 +2,8 @@ package io.escrowmq.storage.jdbc.database;
 
 import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.storage.jdbc.rows.ArrayRows;
-import io.escrowmq.storage.jdbc.rows.Bulk;
-import io.escrowmq.storage.jdbc.rows.Packets;
+import io.escrowmq.storage.jdbc.rows.BulkStatement;
+import io.escrowmq.storage.jdbc.rows.PacketSplitter;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The SQL that PostgreSQL shares with YugabyteDB and CockroachDB: no partitions, {@code copy},
  * {@code ctid}, lateral joins, planner settings, locks of tables or sessions, and no events.
  */
-record PlainDialect(Product.Kind product) implements Dialect {
+record PlainDialect(DatabaseProduct.Kind product) implements SqlDialect {
 
   static final String VENDOR = "postgresql-plain";
 
@@ -29,17 +29,19 @@ record PlainDialect(Product.Kind product) implements Dialect {
    */
   private static final int PACKET_BYTES = 4 << 20;
 
-  private static final Map<Bulk, String> OWN_SQL =
+  private static final Map<BulkStatement, String> OWN_SQL =
       Map.of(
-          Bulk.RELEASE,
-          Bulk.RELEASE.fromArrays().replace(Bulk.EACH_HOLD, "join mq_hold h on h.hold_id = a3"),
-          Bulk.RESCHEDULE,
+          BulkStatement.RELEASE,
+          BulkStatement.RELEASE
+              .fromArrays()
+              .replace(BulkStatement.EACH_HOLD, "join mq_hold h on h.hold_id = a3"),
+          BulkStatement.RESCHEDULE,
           "update mq_hold set kind = a0, wake_at_ms = a1, attributes = a2 from %s where hold_id = a3",
-          Bulk.DELETE_HOLD,
+          BulkStatement.DELETE_HOLD,
           "delete from mq_hold where hold_id in (select a0 from %s)",
-          Bulk.DELETE_DECISION,
+          BulkStatement.DELETE_DECISION,
           "delete from mq_decision where hold_id in (select a0 from %s)",
-          Bulk.DELETE_ROW,
+          BulkStatement.DELETE_ROW,
           "delete from mq_row where (table_name, row_key) in (select a0, a1 from %s)");
 
   @Override
@@ -48,16 +50,16 @@ record PlainDialect(Product.Kind product) implements Dialect {
   }
 
   @Override
-  public Optional<String> narrow(Handle handle) {
-    return POSTGRES.narrow(handle);
+  public Optional<String> encodingLimitation(Handle handle) {
+    return POSTGRES.encodingLimitation(handle);
   }
 
   @Override
-  public int execute(Handle handle, Bulk bulk, List<@Nullable Object[]> rows) {
-    String sql = OWN_SQL.getOrDefault(bulk, bulk.fromArrays());
+  public int execute(Handle handle, BulkStatement bulkStatement, List<@Nullable Object[]> rows) {
+    String sql = OWN_SQL.getOrDefault(bulkStatement, bulkStatement.fromArrays());
     int changed = 0;
-    for (List<@Nullable Object[]> packet : Packets.of(rows, PACKET_BYTES)) {
-      changed += ArrayRows.execute(handle, sql, bulk.types(), packet);
+    for (List<@Nullable Object[]> packet : PacketSplitter.of(rows, PACKET_BYTES)) {
+      changed += ArrayRows.execute(handle, sql, bulkStatement.types(), packet);
     }
     return changed;
   }
@@ -67,20 +69,21 @@ record PlainDialect(Product.Kind product) implements Dialect {
    */
   @Override
   public int readerIsolation() {
-    return product == Product.Kind.YUGABYTEDB
+    return product == DatabaseProduct.Kind.YUGABYTEDB
         ? Connection.TRANSACTION_READ_COMMITTED
         : Connection.TRANSACTION_SERIALIZABLE;
   }
 
   /**
-   * Uses serializable isolation, because only the database's ordering keeps a former owner from writing.
+   * Uses serializable isolation, because only the database's ordering keeps a former owner from
+   * writing.
    */
   @Override
   public void prepareWriter(Handle handle) throws SQLException {
     handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
-    PostgresDialect.limitWaits(handle);
-    if (product == Product.Kind.POSTGRESQL) {
-      PostgresDialect.awaitTheDisk(handle);
+    PostgresDialect.setTimeouts(handle);
+    if (product == DatabaseProduct.Kind.POSTGRESQL) {
+      PostgresDialect.enableSynchronousCommit(handle);
     }
   }
 
@@ -89,11 +92,9 @@ record PlainDialect(Product.Kind product) implements Dialect {
     return Optional.empty();
   }
 
-  /**
-   * After a timeout, a commit may still be in flight between the nodes.
-   */
+  /** After a timeout, a commit may still be in flight between the nodes. */
   @Override
-  public boolean isUndone(SQLException failedCommit) {
+  public boolean isRolledBack(SQLException failedCommit) {
     return SqlFailure.isSerializationFailure(failedCommit);
   }
 
@@ -103,16 +104,18 @@ record PlainDialect(Product.Kind product) implements Dialect {
   }
 
   /**
-   * An ordinary transaction that reads while others write can be forced to restart, but a backup cannot take back the data that it has already written. Each product has a kind of transaction that never restarts.
+   * An ordinary transaction that reads while others write can be forced to restart, but a backup
+   * cannot take back the data that it has already written. Each product has a kind of transaction
+   * that never restarts.
    */
   @Override
-  public void freeze(Handle handle) throws SQLException {
+  public void beginSnapshot(Handle handle) throws SQLException {
     String kind = "isolation level serializable, read only, deferrable";
-    if (product == Product.Kind.COCKROACHDB) {
+    if (product == DatabaseProduct.Kind.COCKROACHDB) {
       // Reading the newest group moves the timestamp past all acknowledged commits.
       String now = "select cluster_logical_timestamp(), max(group_no) from mq_group";
       BigDecimal moment =
-          SerializationFailures.repeated(() -> handle.select(now).mapTo(BigDecimal.class).one());
+          SerializationFailures.withRetries(() -> handle.select(now).mapTo(BigDecimal.class).one());
       kind = "as of system time " + moment.toPlainString();
     }
     handle.begin();
@@ -120,21 +123,22 @@ record PlainDialect(Product.Kind product) implements Dialect {
   }
 
   /**
-   * CockroachDB syncs the logs of its replicas before it responds. YugabyteDB does so only with the flag {@code durable_wal_write}. Neither tells a session how many replicas there are.
+   * CockroachDB syncs the logs of its replicas before it responds. YugabyteDB does so only with the
+   * flag {@code durable_wal_write}. Neither tells a session how many replicas there are.
    */
   @Override
   public Set<Mishap> survives(Handle writer, boolean durable) {
-    if (product == Product.Kind.POSTGRESQL) {
+    if (product == DatabaseProduct.Kind.POSTGRESQL) {
       return POSTGRES.survives(writer, true);
     }
-    return product == Product.Kind.COCKROACHDB
+    return product == DatabaseProduct.Kind.COCKROACHDB
         ? Set.of(Mishap.SERVER_KILL, Mishap.POWER_CUT)
         : Set.of(Mishap.SERVER_KILL);
   }
 
   @Override
   public Optional<String> durabilityWarning(Handle handle) {
-    return product == Product.Kind.POSTGRESQL
+    return product == DatabaseProduct.Kind.POSTGRESQL
         ? POSTGRES.durabilityWarning(handle)
         : Optional.empty();
   }

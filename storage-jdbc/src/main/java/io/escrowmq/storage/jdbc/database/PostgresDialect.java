@@ -2,7 +2,7 @@ package io.escrowmq.storage.jdbc.database;
 
 import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.storage.jdbc.rows.ArrayRows;
-import io.escrowmq.storage.jdbc.rows.Bulk;
+import io.escrowmq.storage.jdbc.rows.BulkStatement;
 import io.escrowmq.storage.jdbc.rows.CopyRows;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -14,22 +14,21 @@ import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PostgreSQL 14 and later. A few rows are sent as arrays, one parameter per column. Many rows are sent with {@code copy}, which takes one more round trip but half the time per row.
+ * PostgreSQL 14 and later. A few rows are sent as arrays, one parameter per column. Many rows are
+ * sent with {@code copy}, which takes one more round trip but half the time per row.
  */
-record PostgresDialect() implements Dialect {
+record PostgresDialect() implements SqlDialect {
 
-  private static final int LEAST_COPIED_ROWS = 32;
+  private static final int MIN_COPY_ROWS = 32;
 
   @Override
   public String vendor() {
     return "postgresql";
   }
 
-  /**
-   * With SQL_ASCII, the database stores the given bytes without interpreting them.
-   */
+  /** With SQL_ASCII, the database stores the given bytes without interpreting them. */
   @Override
-  public Optional<String> narrow(Handle handle) {
+  public Optional<String> encodingLimitation(Handle handle) {
     String encoding = show(handle, "server_encoding");
     return Set.of("UTF8", "SQL_ASCII").contains(encoding)
         ? Optional.empty()
@@ -37,17 +36,20 @@ record PostgresDialect() implements Dialect {
   }
 
   @Override
-  public int execute(Handle handle, Bulk bulk, List<@Nullable Object[]> rows) throws SQLException {
-    if (bulk.target().isPresent() && rows.size() >= LEAST_COPIED_ROWS) {
-      String sql = "copy " + bulk.target().get() + " from stdin (format binary)";
+  public int execute(Handle handle, BulkStatement bulkStatement, List<@Nullable Object[]> rows)
+      throws SQLException {
+    if (bulkStatement.target().isPresent() && rows.size() >= MIN_COPY_ROWS) {
+      String sql = "copy " + bulkStatement.target().get() + " from stdin (format binary)";
       // COPY is an API of the driver, for which Jdbi has no statement type.
       return CopyRows.execute(handle.getConnection(), sql, rows);
     }
-    return ArrayRows.execute(handle, bulk.fromArrays(), bulk.types(), rows);
+    return ArrayRows.execute(handle, bulkStatement.fromArrays(), bulkStatement.types(), rows);
   }
 
   /**
-   * Forces index access, for which every query here is designed. The planner would choose otherwise for a table with few live rows, such as the table of holds, and for a new partition: it would join by scanning the whole table, including all dead rows that an old snapshot retains.
+   * Forces index access, for which every query here is designed. The planner would choose otherwise
+   * for a table with few live rows, such as the table of holds, and for a new partition: it would
+   * join by scanning the whole table, including all dead rows that an old snapshot retains.
    */
   @Override
   public void prepare(Handle handle) {
@@ -58,26 +60,25 @@ record PostgresDialect() implements Dialect {
   @Override
   public void prepareWriter(Handle handle) throws SQLException {
     handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-    awaitTheDisk(handle);
-    limitWaits(handle);
+    enableSynchronousCommit(handle);
+    setTimeouts(handle);
     handle.execute("set tcp_keepalives_idle = 5");
     handle.execute("set tcp_keepalives_interval = 2");
     handle.execute("set tcp_keepalives_count = 3");
   }
 
   /**
-   * Makes commits synchronous, so that a durable write is durable even if the database's default is not.
+   * Makes commits synchronous, so that a durable write is durable even if the database's default is
+   * not.
    */
-  static void awaitTheDisk(Handle handle) {
+  static void enableSynchronousCommit(Handle handle) {
     if (show(handle, "synchronous_commit").equals("off")) {
       handle.execute("set synchronous_commit = on");
     }
   }
 
-  /**
-   * A server that was stopped in the middle of a write must not block others forever.
-   */
-  static void limitWaits(Handle handle) {
+  /** A server that was stopped in the middle of a write must not block others forever. */
+  static void setTimeouts(Handle handle) {
     handle.execute("set idle_in_transaction_session_timeout = 15000");
     handle.execute("set lock_timeout = 10000");
   }
@@ -103,21 +104,24 @@ record PostgresDialect() implements Dialect {
   }
 
   @Override
-  public void relax(Handle handle) {
+  public void relaxDurability(Handle handle) {
     handle.execute("set local synchronous_commit = off");
   }
 
   /**
-   * The first query fixes the rows that the transaction sees, but not the set of tables: retention could drop partitions that were not read yet. The partitions are therefore locked first, in a mode that blocks only that.
+   * The first query fixes the rows that the transaction sees, but not the set of tables: retention
+   * could drop partitions that were not read yet. The partitions are therefore locked first, in a
+   * mode that blocks only that.
    */
   @Override
-  public void freeze(Handle handle) throws SQLException {
-    Dialect.super.freeze(handle);
+  public void beginSnapshot(Handle handle) throws SQLException {
+    SqlDialect.super.beginSnapshot(handle);
     handle.execute("lock table mq_message in access share mode");
   }
 
   /**
-   * A relaxed commit is only in the database's memory. A commit waits for replicas if the database has synchronous standbys and the session does not request less.
+   * A relaxed commit is only in the database's memory. A commit waits for replicas if the database
+   * has synchronous standbys and the session does not request less.
    */
   @Override
   public Set<Mishap> survives(Handle writer, boolean durable) {

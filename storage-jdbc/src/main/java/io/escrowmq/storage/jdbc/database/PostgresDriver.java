@@ -6,10 +6,8 @@ import java.util.Map;
 import java.util.Properties;
 import org.jdbi.v3.core.Handle;
 
-/**
- * PostgreSQL, and the distributed databases that use its protocol.
- */
-record PostgresDriver() implements Driver {
+/** PostgreSQL, and the distributed databases that use its protocol. */
+record PostgresDriver() implements DatabaseDriver {
 
   private static final String TABLES =
       "select to_regclass('mq_group') is not null, to_regclass('mq_bucket') is not null";
@@ -27,21 +25,20 @@ record PostgresDriver() implements Driver {
     return properties;
   }
 
-  /**
-   * Connects only to the primary, because a standby would return stale data.
-   */
+  /** Connects only to the primary, because a standby would return stale data. */
   @Override
   public Map<String, String> fixedProperties() {
     return Map.of("targetServerType", "primary");
   }
 
   /**
-   * On PostgreSQL itself, existing tables determine the dialect. The two dialects exclude other servers by different means, so all servers of a store must use the same one.
+   * On PostgreSQL itself, existing tables determine the dialect. The two dialects exclude other
+   * servers by different means, so all servers of a store must use the same one.
    */
   @Override
-  public Dialect dialect(Handle handle, JdbcOptions options) throws SQLException {
-    Product.Kind kind = Product.of(handle).kind();
-    if (kind != Product.Kind.POSTGRESQL) {
+  public SqlDialect dialect(Handle handle, JdbcOptions options) throws SQLException {
+    DatabaseProduct.Kind kind = DatabaseProduct.of(handle).kind();
+    if (kind != DatabaseProduct.Kind.POSTGRESQL) {
       return new PlainDialect(kind);
     }
     Tables tables =

@@ -6,36 +6,36 @@ import java.util.concurrent.locks.LockSupport;
 import org.jdbi.v3.core.JdbiException;
 
 /**
- * Retries work after serialization failures. A distributed database rolls a transaction back whenever it cannot order it among others, at any statement or at the commit. This is normal, and the work is simply repeated.
+ * Retries work after serialization failures. A distributed database rolls a transaction back
+ * whenever it cannot order it among others, at any statement or at the commit. This is normal, and
+ * the work is simply repeated.
  */
 public final class SerializationFailures {
 
   /**
-   * With the pauses, this allows more than a second of consecutive failures. The limit is high because each statement of a batch can fail: if one in ten does, a batch of twenty succeeds only one time in eight.
+   * With the pauses, this allows more than a second of consecutive failures. The limit is high
+   * because each statement of a batch can fail: if one in ten does, a batch of twenty succeeds only
+   * one time in eight.
    */
-  private static final int MOST_ATTEMPTS = 400;
+  private static final int MAX_ATTEMPTS = 400;
 
-  private static final long LONGEST_PAUSE_MS = 3;
+  private static final long MAX_PAUSE_MS = 3;
 
   private SerializationFailures() {}
 
-  /**
-   * Work that has no effect if it fails.
-   */
+  /** Work that has no effect if it fails. */
   @FunctionalInterface
   public interface Work<T> {
     T run() throws SQLException;
   }
 
-  /**
-   * Runs the work, and retries it after each serialization failure.
-   */
-  public static <T> T repeated(Work<T> work) throws SQLException {
+  /** Runs the work, and retries it after each serialization failure. */
+  public static <T> T withRetries(Work<T> work) throws SQLException {
     for (int attempt = 1; ; attempt++) {
       try {
         return work.run();
       } catch (SQLException | JdbiException e) {
-        if (!again(e, attempt)) {
+        if (!pauseIfRetriable(e, attempt)) {
           throw SqlFailure.unwrap(e);
         }
       }
@@ -44,13 +44,14 @@ public final class SerializationFailures {
 
   /**
    * Whether a failure should be retried. Pauses briefly before returning true.
+   *
    * @param attempt the number of the failed attempt, from 1
    */
-  public static boolean again(Exception failure, int attempt) {
-    if (!SqlFailure.isSerializationFailure(failure) || attempt >= MOST_ATTEMPTS) {
+  public static boolean pauseIfRetriable(Exception failure, int attempt) {
+    if (!SqlFailure.isSerializationFailure(failure) || attempt >= MAX_ATTEMPTS) {
       return false;
     }
-    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Math.min(attempt - 1L, LONGEST_PAUSE_MS)));
+    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Math.min(attempt - 1L, MAX_PAUSE_MS)));
     return true;
   }
 }

@@ -4,42 +4,39 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.JdbiException;
 
 /**
- * Locks on a connection's schema. They last as long as the session, and exclude all clients that can write to that schema. Stateless.
+ * Locks on a connection's schema. They last as long as the session, and exclude all clients that
+ * can write to that schema. Stateless.
  */
 public sealed interface SessionLocks {
 
-  /**
-   * Locks the store for this connection. Returns false if another connection holds the lock.
-   */
-  boolean own(Handle handle);
+  /** Locks the store for this connection. Returns false if another connection holds the lock. */
+  boolean tryLockStore(Handle handle);
 
   /**
-   * Terminates the connection of another server that holds the store, which releases its locks and rolls back its unfinished work. Only for the holder of the store's lease.
+   * Terminates the connection of another server that holds the store, which releases its locks and
+   * rolls back its unfinished work. Only for the holder of the store's lease.
    */
   void evict(Handle handle);
 
   /**
-   * Takes the lock for creating the objects that servers share. Returns false if another connection holds it.
+   * Takes the lock for creating the objects that servers share. Returns false if another connection
+   * holds it.
    */
-  boolean takeTurn(Handle handle);
+  boolean tryLockSetup(Handle handle);
 
   /** Advisory locks. */
   record Postgres() implements SessionLocks {
 
-    /**
-     * The first half of the key of the store owner's lock; spells "EMQ1".
-     */
+    /** The first half of the key of the store owner's lock; spells "EMQ1". */
     private static final int STORE = 0x454D5131;
 
-    /**
-     * The first half of the key of the lock for preparing the database; spells "EMQ2".
-     */
-    private static final int TURN = 0x454D5132;
+    /** The first half of the key of the lock for preparing the database; spells "EMQ2". */
+    private static final int SETUP = 0x454D5132;
 
     private static final String TRY = "select pg_try_advisory_lock(?, hashtext(current_schema()))";
 
     @Override
-    public boolean own(Handle handle) {
+    public boolean tryLockStore(Handle handle) {
       return handle.select(TRY, STORE).mapTo(boolean.class).one();
     }
 
@@ -55,29 +52,25 @@ public sealed interface SessionLocks {
     }
 
     @Override
-    public boolean takeTurn(Handle handle) {
-      return handle.select(TRY, TURN).mapTo(boolean.class).one();
+    public boolean tryLockSetup(Handle handle) {
+      return handle.select(TRY, SETUP).mapTo(boolean.class).one();
     }
   }
 
-  /**
-   * Named locks, which are local to one machine and therefore unsuitable for Galera.
-   */
+  /** Named locks, which are local to one machine and therefore unsuitable for Galera. */
   record MariaDb() implements SessionLocks {
 
     /** {@code sha1} keeps the name below the 64 characters that a lock's name may have. */
     private static final String NAME = "concat(?, sha1(coalesce(database(), '')))";
 
-    /**
-     * Waits for a second, because a killed session keeps its locks longer than its connection.
-     */
+    /** Waits for a second, because a killed session keeps its locks longer than its connection. */
     private static final String TRY = "select get_lock(" + NAME + ", 1)";
 
     private static final String STORE = "escrowmq-";
     private static final int NO_SUCH_SESSION = 1094;
 
     @Override
-    public boolean own(Handle handle) {
+    public boolean tryLockStore(Handle handle) {
       return handle.select(TRY, STORE).mapTo(boolean.class).one();
     }
 
@@ -98,18 +91,16 @@ public sealed interface SessionLocks {
     }
 
     @Override
-    public boolean takeTurn(Handle handle) {
+    public boolean tryLockSetup(Handle handle) {
       return handle.select(TRY, "escrowmq-turn-").mapTo(boolean.class).one();
     }
   }
 
-  /**
-   * The lock file of an embedded database already excludes all other servers.
-   */
+  /** The lock file of an embedded database already excludes all other servers. */
   record Embedded() implements SessionLocks {
 
     @Override
-    public boolean own(Handle handle) {
+    public boolean tryLockStore(Handle handle) {
       return true;
     }
 
@@ -119,7 +110,7 @@ public sealed interface SessionLocks {
     }
 
     @Override
-    public boolean takeTurn(Handle handle) {
+    public boolean tryLockSetup(Handle handle) {
       return true;
     }
   }

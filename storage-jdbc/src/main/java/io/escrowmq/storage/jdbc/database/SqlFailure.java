@@ -13,29 +13,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Classifies a database error by its meaning for the failed operation.
- */
+/** Classifies a database error by its meaning for the failed operation. */
 public enum SqlFailure {
-  /**
-   * The transaction was rolled back in favor of another one, and can be retried.
-   */
+  /** The transaction was rolled back in favor of another one, and can be retried. */
   RETRY,
-  /**
-   * The connection or the database is unavailable.
-   */
+  /** The connection or the database is unavailable. */
   LOST,
-  /**
-   * The database is out of space.
-   */
+  /** The database is out of space. */
   FULL,
   /**
-   * The database currently cannot do this for any data: it lacks memory, or the role lacks a privilege.
+   * The database currently cannot do this for any data: it lacks memory, or the role lacks a
+   * privilege.
    */
   UNABLE,
-  /**
-   * The database rejects this data.
-   */
+  /** The database rejects this data. */
   REFUSED;
 
   private static final Logger LOG = LoggerFactory.getLogger(SqlFailure.class);
@@ -49,21 +40,21 @@ public enum SqlFailure {
   private static final Set<String> FULL_STATES = Set.of("53100");
 
   /**
-   * Too many connections, shutdown, idle timeout, transaction timeout; read-only (a standby or a former primary); H2's errors for a closed database; and CockroachDB's error when it does not know whether a statement was executed.
+   * Too many connections, shutdown, idle timeout, transaction timeout; read-only (a standby or a
+   * former primary); H2's errors for a closed database; and CockroachDB's error when it does not
+   * know whether a statement was executed.
    */
   private static final Set<String> LOST_STATES =
       Set.of(
           "53300", "57P01", "57P02", "57P03", "57P04", "57P05", "25006", "25P03", "25P04", "90067",
           "90098", "90121", "40003");
 
-  /**
-   * PostgreSQL's error classes for insufficient resources, system errors and internal errors.
-   */
+  /** PostgreSQL's error classes for insufficient resources, system errors and internal errors. */
   private static final Set<String> UNABLE_CLASSES = Set.of("53", "58", "XX");
 
   private static final Set<String> MISSING_TABLE_STATES =
       Set.of("42P01", "42S02", "42S03", "42S04");
-  private static final Set<String> MISSING_RIGHT_STATES = Set.of("42501", "90096");
+  private static final Set<String> MISSING_PRIVILEGE_STATES = Set.of("42501", "90096");
 
   // MariaDB reports HY000 for many important errors, so its error codes are used. PostgreSQL's
   // driver has no error codes, and those of H2 have five digits.
@@ -74,15 +65,15 @@ public enum SqlFailure {
   private static final Set<Integer> FULL_CODES = Set.of(3, 1021, 1026, 1114);
 
   /**
-   * Out of memory or connections; unknown statement (the connection was replaced in transit); read-only (a standby or a former primary; the whole server, or InnoDB); statement killed or timed out (including a commit, whose outcome must then be determined); connection killed.
+   * Out of memory or connections; unknown statement (the connection was replaced in transit);
+   * read-only (a standby or a former primary; the whole server, or InnoDB); statement killed or
+   * timed out (including a commit, whose outcome must then be determined); connection killed.
    */
   private static final Set<Integer> LOST_CODES =
       Set.of(1037, 1041, 1203, 1243, 1290, 1317, 1836, 1874, 1927, 1969);
 
-  /**
-   * Missing privilege on the database, a table, a column or an operation.
-   */
-  private static final Set<Integer> MISSING_RIGHT_CODES = Set.of(1044, 1142, 1143, 1227);
+  /** Missing privilege on the database, a table, a column or an operation. */
+  private static final Set<Integer> MISSING_PRIVILEGE_CODES = Set.of(1044, 1142, 1143, 1227);
 
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
@@ -100,9 +91,7 @@ public enum SqlFailure {
         : new SQLException(failure.getMessage(), failure);
   }
 
-  /**
-   * Classifies a failure by its SQLSTATE or that of a chained exception.
-   */
+  /** Classifies a failure by its SQLSTATE or that of a chained exception. */
   public static SqlFailure of(Exception failure) {
     for (Throwable cause : unwrap(failure)) {
       if (cause instanceof SQLException one) {
@@ -115,9 +104,7 @@ public enum SqlFailure {
     return REFUSED;
   }
 
-  /**
-   * Whether the transaction was rolled back because of another one, without a long wait.
-   */
+  /** Whether the transaction was rolled back because of another one, without a long wait. */
   static boolean isSerializationFailure(Exception failure) {
     if (of(failure) != RETRY) {
       return false;
@@ -131,33 +118,28 @@ public enum SqlFailure {
   }
 
   /**
-   * Whether the database reports that it is starting or recovering, and will therefore become available.
+   * Whether the database reports that it is starting or recovering, and will therefore become
+   * available.
    */
   static boolean isStarting(SQLException failure) {
     return "57P03".equals(failure.getSQLState());
   }
 
-  /**
-   * Whether a row with the same key already exists.
-   */
+  /** Whether a row with the same key already exists. */
   public static boolean isDuplicate(Exception failure) {
     String state = unwrap(failure).getSQLState();
     return state != null && state.startsWith("23");
   }
 
-  /**
-   * Whether a table does not exist.
-   */
+  /** Whether a table does not exist. */
   public static boolean isMissingTable(@Nullable Throwable failure) {
-    return failure instanceof SQLException complaint
-        && MISSING_TABLE_STATES.contains(state(complaint));
+    return failure instanceof SQLException sqlFailure
+        && MISSING_TABLE_STATES.contains(state(sqlFailure));
   }
 
-  /**
-   * Whether the server's role lacks a privilege.
-   */
-  static boolean isMissingRight(SQLException failure) {
-    return isOneOf(failure, MISSING_RIGHT_STATES, MISSING_RIGHT_CODES);
+  /** Whether the server's role lacks a privilege. */
+  static boolean isMissingPrivilege(SQLException failure) {
+    return isOneOf(failure, MISSING_PRIVILEGE_STATES, MISSING_PRIVILEGE_CODES);
   }
 
   private static SqlFailure ofOne(SQLException failure) {
@@ -172,7 +154,7 @@ public enum SqlFailure {
     }
     String state = state(failure);
     boolean unable = state.length() == 5 && UNABLE_CLASSES.contains(state.substring(0, 2));
-    return unable || isMissingRight(failure) ? UNABLE : REFUSED;
+    return unable || isMissingPrivilege(failure) ? UNABLE : REFUSED;
   }
 
   private static boolean isOneOf(SQLException failure, Set<String> states, Set<Integer> codes) {
@@ -195,40 +177,36 @@ public enum SqlFailure {
     return failure.getSQLState() == null ? "" : failure.getSQLState();
   }
 
-  /**
-   * Returns the exception for a write that certainly did not happen.
-   */
-  public static StorageException.Overloaded notWritten(String why) {
+  /** Returns the exception for a write that certainly did not happen. */
+  public static StorageException.Overloaded notWritten(String reason) {
     return withoutStack(
-        new StorageException.Overloaded("nothing was written: " + why, RETRY_AFTER));
+        new StorageException.Overloaded("nothing was written: " + reason, RETRY_AFTER));
   }
 
-  /**
-   * Returns the exception for a write that was sent to the database and got no response.
-   */
+  /** Returns the exception for a write that was sent to the database and got no response. */
   public static StorageException.Unavailable unanswered(Duration waited) {
     return withoutStack(
         StorageException.retriable(
             "the database did not answer within "
                 + waited.toMillis()
                 + " ms: whether this was written is not known",
-            "Check what the database is busy with (pg_stat_activity, its disk); the engine" + " recovers automatically."));
+            "Check what the database is busy with (pg_stat_activity, its disk); the engine"
+                + " recovers automatically."));
   }
 
   /**
-   * Removes the stack trace. An unavailable database is not a defect in the code, so one log line is enough.
+   * Removes the stack trace. An unavailable database is not a defect in the code, so one log line
+   * is enough.
    */
   private static <T extends StorageException> T withoutStack(T outage) {
     outage.setStackTrace(new StackTraceElement[0]);
     return outage;
   }
 
-  /**
-   * Returns the exception for a failed read, or for a write whose outcome is unknown.
-   */
-  public static StorageException.Unavailable unavailable(String what, Throwable thrown) {
+  /** Returns the exception for a failed read, or for a write whose outcome is unknown. */
+  public static StorageException.Unavailable unavailable(String description, Throwable thrown) {
     Throwable cause = withoutJdbi(thrown);
-    String message = what + ": " + firstLine(cause);
+    String message = description + ": " + firstLine(cause);
     String remedy =
         "Check that the database is up and reachable with the configured URL; the engine reconnects"
             + " by itself.";
@@ -239,9 +217,7 @@ public enum SqlFailure {
     return StorageException.retriable(message, remedy, cause);
   }
 
-  /**
-   * Returns the first line of a failure's message, without the details.
-   */
+  /** Returns the first line of a failure's message, without the details. */
   public static String firstLine(Throwable thrown) {
     Throwable failure = withoutJdbi(thrown);
     String message = String.valueOf(failure.getMessage());

@@ -7,8 +7,8 @@ import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.MovedRows;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.storage.jdbc.database.Dialect;
-import io.escrowmq.storage.jdbc.database.Readers;
+import io.escrowmq.storage.jdbc.database.ReaderPool;
+import io.escrowmq.storage.jdbc.database.SqlDialect;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.rows.ColumnType;
 import io.escrowmq.storage.jdbc.rows.JsonProperties;
@@ -23,9 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Reads and removes the rows of an intake table, on pooled connections.
- */
+/** Reads and removes the rows of an intake table, on pooled connections. */
 public final class IntakeRows {
 
   private static final Logger LOG = LoggerFactory.getLogger(IntakeRows.class);
@@ -38,7 +36,8 @@ public final class IntakeRows {
           + " enqueued_at_ms";
 
   /**
-   * The columns that are read. For an invalid row, values that might not fit into memory are omitted.
+   * The columns that are read. For an invalid row, values that might not fit into memory are
+   * omitted.
    */
   private static final String READABLE =
       "id, left(topic, 128) as topic, case when defect = '' then body end as body,"
@@ -48,59 +47,57 @@ public final class IntakeRows {
           + " case when defect = '' then ordering_key end as ordering_key,"
           + " deliver_at_ms, enqueued_at_ms, defect";
 
-  private final Readers readers;
+  private final ReaderPool readerPool;
   private final IntakeScope scope;
   private final String owner;
   private final TimeSource time;
-  private final IntakeFloor floor;
+  private final IntakeLowWatermark floor;
   private volatile @Nullable String prefix;
   private volatile List<String> advice = List.of();
 
   /**
    * Creates the reader of a table.
-   * @param owner the name of the store that moves the rows, for operators and other stores; empty for the store in the connections' schema
+   *
+   * @param owner the name of the store that moves the rows, for operators and other stores; empty
+   *     for the store in the connections' schema
    */
-  public IntakeRows(Readers readers, IntakeScope scope, String owner, TimeSource time) {
-    this.readers = readers;
+  public IntakeRows(ReaderPool readerPool, IntakeScope scope, String owner, TimeSource time) {
+    this.readerPool = readerPool;
     this.scope = scope;
     this.owner = owner;
     this.time = time;
-    this.floor = new IntakeFloor(time.nanos());
+    this.floor = new IntakeLowWatermark(time.nanos());
   }
 
   public IntakeScope scope() {
     return scope;
   }
 
-  public Readers readers() {
-    return readers;
+  public ReaderPool readerPool() {
+    return readerPool;
   }
 
-  private Dialect dialect() {
-    return readers.connections().dialect();
+  private SqlDialect sqlDialect() {
+    return readerPool.connectionFactory().sqlDialect();
   }
 
-  /**
-   * Returns the qualified name of one of the tables, for statements.
-   */
+  /** Returns the qualified name of one of the tables, for statements. */
   public String table(String suffix) {
     String known = prefix;
     if (known == null) {
-      known = readers.read(this::findPrefix);
+      known = readerPool.read(this::findPrefix);
       prefix = known;
     }
     return known + "escrow_intake" + suffix;
   }
 
-  /**
-   * Checks that the tables are usable, and claims them for this store.
-   */
+  /** Checks that the tables are usable, and claims them for this store. */
   public long check() {
     // Another database server may have replaced the previous one.
-    floor.forget();
+    floor.reset();
     try {
       State found =
-          readers
+          readerPool
               .read(handle ->
                   handle
                       .select("select version, source, store from " + table("_state"))
@@ -113,8 +110,8 @@ public final class IntakeRows {
             "Start a server that knows them, or drop them while they are empty and make them anew: "
                 + ddl());
       }
-      readers
-          .read(handle -> dialect().intake().missingRights(handle, this::table))
+      readerPool
+          .read(handle -> sqlDialect().intake().missingPrivileges(handle, this::table))
           .ifPresent(missing -> {
             throw StorageException.fatal(
                 "the server's role may not use the intake: " + missing,
@@ -128,11 +125,10 @@ public final class IntakeRows {
     }
   }
 
-  /**
-   * Logs the recommendations for the administrator, once.
-   */
+  /** Logs the recommendations for the administrator, once. */
   private void advise() {
-    List<String> found = readers.read(handle -> dialect().intake().advice(handle, this::table));
+    List<String> found =
+        readerPool.read(handle -> sqlDialect().intake().advice(handle, this::table));
     if (!found.equals(advice)) {
       advice = found;
       found.forEach(sentence -> LOG.warn("{}: {}", table(""), sentence));
@@ -141,9 +137,7 @@ public final class IntakeRows {
 
   private record State(int version, long source, String store) {}
 
-  /**
-   * Returns the name under which a store in this schema claims an intake.
-   */
+  /** Returns the name under which a store in this schema claims an intake. */
   public static String ownerIn(@Nullable String schema) {
     return "the store in schema " + schema + " of this database";
   }
@@ -151,7 +145,7 @@ public final class IntakeRows {
   private void claim(String store) {
     String self =
         owner.isEmpty()
-            ? readers.read(handle -> ownerIn(handle.getConnection().getSchema()))
+            ? readerPool.read(handle -> ownerIn(handle.getConnection().getSchema()))
             : owner;
     if (store.equals(self)) {
       return;
@@ -167,46 +161,46 @@ public final class IntakeRows {
   }
 
   public List<IntakeRow> read(int maxRows, long maxBytes) {
-    if (floor.asksForWriters(time.nanos())) {
-      readers
-          .read(handle -> dialect().intake().writers(handle, table("")))
-          .ifPresent(floor::writing);
+    if (floor.beginPoll(time.nanos())) {
+      readerPool
+          .read(handle -> sqlDialect().intake().writers(handle, table("")))
+          .ifPresent(floor::onWriters);
     }
     String page =
         "select "
             + READABLE
             + " from (select *, sum(octet_length(body)) over (order by id) as bytes from (select *, "
-            + dialect().intake().defect()
+            + sqlDialect().intake().defect()
             + " as defect from "
             + table("")
             + where()
             + " order by id limit ?) sized) counted where bytes - octet_length(body) < ? order by id";
     List<IntakeRow> found =
-        readers.read(handle ->
+        readerPool.read(handle ->
             handle
                 .select(page, floor.number(), maxRows, maxBytes)
                 .map((row, _) -> row(row))
                 .list());
-    floor.looked(found);
+    floor.endPoll(found);
     return found;
   }
 
   /**
-   * Returns the condition for the rows that can belong to this part. Its parameter is the watermark.
+   * Returns the condition for the rows that can belong to this part. Its parameter is the
+   * watermark.
    */
   private String where() {
-    return " where id > ?" + (scope.parts() == 1 ? "" : " and " + dialect().intake().inPart(scope));
+    return " where id > ?"
+        + (scope.parts() == 1 ? "" : " and " + sqlDialect().intake().inPart(scope));
   }
 
-  /**
-   * Deletes rows in a separate transaction.
-   */
+  /** Deletes rows in a separate transaction. */
   public void remove(MovedRows moved) {
     Long[] ids = moved.ids().toArray(Long[]::new);
     String delete = "delete from " + table("") + " where enqueued_at_ms <= ? and <oneOf>";
     int _ =
-        readers.read(handle ->
-            dialect()
+        readerPool.read(handle ->
+            sqlDialect()
                 .bindOneOf(
                     handle.createUpdate(delete).bind(0, moved.newestMs()),
                     1,
@@ -216,9 +210,7 @@ public final class IntakeRows {
                 .execute());
   }
 
-  /**
-   * Moves a row to the table of rejected rows.
-   */
+  /** Moves a row to the table of rejected rows. */
   public void reject(IntakeRow row, String reason) {
     String copy =
         "insert into "
@@ -231,7 +223,7 @@ public final class IntakeRows {
             + table("")
             + " where id = ? and enqueued_at_ms = ?";
     Boolean _ =
-        readers.read(pooled ->
+        readerPool.read(pooled ->
             pooled.inTransaction(handle -> {
               boolean both =
                   handle.execute(copy, time.nowMs(), reason, row.id(), row.enqueuedAtMs()) == 1
@@ -245,7 +237,7 @@ public final class IntakeRows {
   }
 
   public IntakeFigures figures() {
-    int most = IntakeFigures.MOST_COUNTED;
+    int maxCounted = IntakeFigures.MAX_COUNTED;
     String part = where();
     String figures =
         "select (select count(*) from (select 1 as one from "
@@ -257,10 +249,10 @@ public final class IntakeRows {
             + table("")
             + part
             + " order by id limit 1) o)";
-    return readers
+    return readerPool
         .read(handle ->
             handle
-                .select(figures, floor.number(), most, most, floor.number())
+                .select(figures, floor.number(), maxCounted, maxCounted, floor.number())
                 .map((row, _) -> {
                   long oldest = row.getLong(3);
                   long ageMs = row.wasNull() ? 0 : Math.max(0, time.nowMs() - oldest);
@@ -270,17 +262,17 @@ public final class IntakeRows {
         .orElse(IntakeFigures.NONE);
   }
 
-  /**
-   * Executes an update in a separate transaction, and returns the number of changed rows.
-   */
+  /** Executes an update in a separate transaction, and returns the number of changed rows. */
   int update(String change, Object... values) {
-    return readers.read(handle -> handle.execute(change, values));
+    return readerPool.read(handle -> handle.execute(change, values));
   }
 
   private String findPrefix(Handle handle) throws SQLException {
     String schema =
-        scope.schema().isEmpty() ? readers.connections().schema(handle) : scope.schema();
-    return schema == null || schema.isEmpty() ? "" : readers.connections().quoted(schema) + ".";
+        scope.schema().isEmpty() ? readerPool.connectionFactory().schema(handle) : scope.schema();
+    return schema == null || schema.isEmpty()
+        ? ""
+        : readerPool.connectionFactory().quoted(schema) + ".";
   }
 
   private static IntakeRow row(ResultSet row) throws SQLException {
@@ -316,7 +308,8 @@ public final class IntakeRows {
   }
 
   /**
-   * Explains failures that an administrator must fix, where the database responds but rejects the login, lacks a privilege or lacks the tables.
+   * Explains failures that an administrator must fix, where the database responds but rejects the
+   * login, lacks a privilege or lacks the tables.
    */
   private StorageException explained(StorageException.Unavailable failure) {
     if (failure.getCause() instanceof SQLException sql && sql.getSQLState() != null) {
@@ -342,6 +335,6 @@ public final class IntakeRows {
 
   private String ddl() {
     String schema = scope.schema().isEmpty() ? "..." : scope.schema();
-    return "./mq intake ddl --vendor " + dialect().vendor() + " --schema " + schema;
+    return "./mq intake ddl --vendor " + sqlDialect().vendor() + " --schema " + schema;
   }
 }

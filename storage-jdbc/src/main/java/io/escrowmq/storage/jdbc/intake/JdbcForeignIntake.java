@@ -2,18 +2,16 @@ package io.escrowmq.storage.jdbc.intake;
 
 import io.escrowmq.spi.storage.ForeignIntake;
 import io.escrowmq.spi.storage.MovedRows;
-import io.escrowmq.storage.jdbc.database.Readers;
+import io.escrowmq.storage.jdbc.database.ReaderPool;
 
-/**
- * An intake table in a database that is unrelated to the store.
- */
+/** An intake table in a database that is unrelated to the store. */
 final class JdbcForeignIntake extends JdbcIntakeTable implements ForeignIntake {
 
-  private final Readers readers;
+  private final ReaderPool readerPool;
 
-  JdbcForeignIntake(Readers readers, IntakeRows rows, IntakeBell bell) {
+  JdbcForeignIntake(ReaderPool readerPool, IntakeRows rows, IntakeNotifier bell) {
     super(rows, bell);
-    this.readers = readers;
+    this.readerPool = readerPool;
   }
 
   @Override
@@ -24,6 +22,6 @@ final class JdbcForeignIntake extends JdbcIntakeTable implements ForeignIntake {
   @Override
   public void close() {
     super.close();
-    readers.close();
+    readerPool.close();
   }
 }

@@ -4,34 +4,31 @@ import io.escrowmq.spi.storage.ForeignIntake;
 import io.escrowmq.spi.storage.IntakeProvider;
 import io.escrowmq.spi.storage.IntakeScope;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.storage.jdbc.database.Connections;
+import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
-import io.escrowmq.storage.jdbc.database.Readers;
+import io.escrowmq.storage.jdbc.database.ReaderPool;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/**
- * Provides intake tables in the databases that have a dialect.
- */
+/** Provides intake tables in the databases that have a dialect. */
 public final class JdbcIntakeProvider implements IntakeProvider {
 
   private static final String SCHEMA = "schema";
 
-  private static final Pattern MEANT =
+  private static final Pattern JDBC_LIKE_URL =
       Pattern.compile("\\s*(jdbc|postgres|postgresql|mariadb|mysql|h2):", Pattern.CASE_INSENSITIVE);
 
-  /**
-   * One connection for the mover and one for the metrics.
-   */
+  /** One connection for the mover and one for the metrics. */
   private static final String CONNECTIONS = "2";
 
   /**
-   * Also accepts malformed URLs that were meant for these databases, so that {@link #open} can report the problem.
+   * Also accepts malformed URLs that were meant for these databases, so that {@link #open} can
+   * report the problem.
    */
   @Override
   public boolean accepts(String url) {
-    return MEANT.matcher(url).lookingAt();
+    return JDBC_LIKE_URL.matcher(url).lookingAt();
   }
 
   @Override
@@ -39,10 +36,10 @@ public final class JdbcIntakeProvider implements IntakeProvider {
     Map<String, String> own = new HashMap<>(options);
     String schema = own.remove(SCHEMA);
     own.put("reader-connections", CONNECTIONS);
-    Connections connections = new Connections(JdbcOptions.of(own));
-    Readers readers = new Readers(connections);
+    ConnectionFactory connectionFactory = new ConnectionFactory(JdbcOptions.of(own));
+    ReaderPool readerPool = new ReaderPool(connectionFactory);
     IntakeScope scope = IntakeScope.all(schema == null ? "" : schema);
-    IntakeRows rows = new IntakeRows(readers, scope, store, time);
-    return new JdbcForeignIntake(readers, rows, new IntakeBell(rows, connections));
+    IntakeRows rows = new IntakeRows(readerPool, scope, store, time);
+    return new JdbcForeignIntake(readerPool, rows, new IntakeNotifier(rows, connectionFactory));
   }
 }

@@ -6,16 +6,14 @@ import io.escrowmq.spi.storage.IntakeTable;
 import java.time.Duration;
 import java.util.List;
 
-/**
- * An intake table in a database, regardless of where its messages are stored.
- */
+/** An intake table in a database, regardless of where its messages are stored. */
 abstract sealed class JdbcIntakeTable implements IntakeTable
     permits JdbcForeignIntake, JdbcStoreIntake {
 
   final IntakeRows rows;
-  private final IntakeBell bell;
+  private final IntakeNotifier bell;
 
-  JdbcIntakeTable(IntakeRows rows, IntakeBell bell) {
+  JdbcIntakeTable(IntakeRows rows, IntakeNotifier bell) {
     this.rows = rows;
     this.bell = bell;
   }

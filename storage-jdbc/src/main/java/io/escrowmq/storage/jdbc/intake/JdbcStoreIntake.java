@@ -13,7 +13,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 
 /**
- * An intake table in the store's own database. Its rows are deleted in the same commit that stores their messages.
+ * An intake table in the store's own database. Its rows are deleted in the same commit that stores
+ * their messages.
  */
 public final class JdbcStoreIntake extends JdbcIntakeTable implements StoreIntake {
 
@@ -21,12 +22,13 @@ public final class JdbcStoreIntake extends JdbcIntakeTable implements StoreIntak
 
   /**
    * Creates the table of an owner.
+   *
    * @param writer accepts a batch and the future that receives its receipt
    */
   public JdbcStoreIntake(
       BiConsumer<PreparedBatch, CompletableFuture<WriteReceipt>> writer,
       IntakeRows rows,
-      IntakeBell bell) {
+      IntakeNotifier bell) {
     super(rows, bell);
     this.writer = writer;
   }

@@ -19,7 +19,13 @@ import org.jdbi.v3.core.statement.SqlStatements;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines the outcome of a local transaction from the journal table of a business database. The table has a row {@code (key, 'C')} for each committed transaction, which the transaction writes as its last statement. The check inserts {@code (key, 'R')} unless a row exists, and then reads the row. The unique key makes the check wait for a transaction in flight, and makes a transaction that comes too late fail. The check needs only the privileges to insert into and read this table. Supports PostgreSQL, MariaDB and H2. Blocks for a few seconds at most, even if the database's host disappears. Thread-safe.
+ * Determines the outcome of a local transaction from the journal table of a business database. The
+ * table has a row {@code (key, 'C')} for each committed transaction, which the transaction writes
+ * as its last statement. The check inserts {@code (key, 'R')} unless a row exists, and then reads
+ * the row. The unique key makes the check wait for a transaction in flight, and makes a transaction
+ * that comes too late fail. The check needs only the privileges to insert into and read this table.
+ * Supports PostgreSQL, MariaDB and H2. Blocks for a few seconds at most, even if the database's
+ * host disappears. Thread-safe.
  */
 public final class JournalCheck implements AutoCloseable {
 
@@ -31,9 +37,7 @@ public final class JournalCheck implements AutoCloseable {
   private static final NetworkLimits NETWORK =
       new NetworkLimits(CONNECT_SECONDS, STATEMENT_SECONDS + 1);
 
-  /**
-   * The timeout for validating an idle connection.
-   */
+  /** The timeout for validating an idle connection. */
   private static final long VALIDATION_MS = 1_000;
 
   private static final String COMMITTED = "C";
@@ -44,20 +48,16 @@ public final class JournalCheck implements AutoCloseable {
   private final String insert;
   private final String select;
 
-  /**
-   * Whether the default collation treats keys as equal that differ in case or trailing spaces.
-   */
-  private final boolean folds;
+  /** Whether the default collation treats keys as equal that differ in case or trailing spaces. */
+  private final boolean lenientCollation;
 
-  /**
-   * Creates a check that connects on first use. Rejects the URL of an unsupported database.
-   */
-  public JournalCheck(Place place) {
-    JdbcUrl url = JdbcUrl.of(place.url());
+  /** Creates a check that connects on first use. Rejects the URL of an unsupported database. */
+  public JournalCheck(JournalLocation location) {
+    JdbcUrl url = JdbcUrl.of(location.url());
     HikariConfig config = new HikariConfig();
     config.setJdbcUrl(url.text());
-    config.setUsername(place.username());
-    config.setPassword(place.password());
+    config.setUsername(location.username());
+    config.setPassword(location.password());
     config.setMaximumPoolSize(CONNECTIONS);
     config.setMinimumIdle(0);
     config.setConnectionTimeout(TimeUnit.SECONDS.toMillis(CONNECT_SECONDS));
@@ -81,39 +81,47 @@ public final class JournalCheck implements AutoCloseable {
     // Without this clause, PostgreSQL would log an error for every committed transaction.
     String quietly =
         url.text().startsWith("jdbc:postgresql:")
-            ? " on conflict (" + place.keyColumn() + ") do nothing"
+            ? " on conflict (" + location.keyColumn() + ") do nothing"
             : "";
     this.insert =
         "insert into %s (%s, %s) values (?, '%s')%s"
-            .formatted(place.table(), place.keyColumn(), place.stateColumn(), ROLLED_BACK, quietly);
+            .formatted(
+                location.table(),
+                location.keyColumn(),
+                location.stateColumn(),
+                ROLLED_BACK,
+                quietly);
     this.select =
         "select %s, %s from %s where %s = ?"
-            .formatted(place.stateColumn(), place.keyColumn(), place.table(), place.keyColumn());
-    this.folds = url.text().startsWith("jdbc:mariadb:");
+            .formatted(
+                location.stateColumn(),
+                location.keyColumn(),
+                location.table(),
+                location.keyColumn());
+    this.lenientCollation = url.text().startsWith("jdbc:mariadb:");
   }
 
   /**
    * The location of the journal.
+   *
    * @param table the table's name, optionally with a schema; letters, digits and {@code _}
    * @param keyColumn the primary key column
    * @param stateColumn the column with {@code C} or {@code R}
    */
-  public record Place(
+  public record JournalLocation(
       String url,
       @Nullable String username,
       @Nullable String password,
       String table,
       String keyColumn,
       String stateColumn) {
-    /**
-     * Omits the password and the URL, which may also contain one.
-     */
+    /** Omits the password and the URL, which may also contain one. */
     @Override
     public String toString() {
       return "the journal " + table;
     }
 
-    public Place {
+    public JournalLocation {
       requireName("table", table);
       requireName("key column", keyColumn);
       requireName("state column", stateColumn);
@@ -126,9 +134,7 @@ public final class JournalCheck implements AutoCloseable {
     }
   }
 
-  /**
-   * The final outcome according to the journal.
-   */
+  /** The final outcome according to the journal. */
   public enum Verdict {
     COMMITTED,
     ROLLED_BACK
@@ -136,7 +142,9 @@ public final class JournalCheck implements AutoCloseable {
 
   /**
    * Determines the final outcome for the key.
-   * @return empty if the outcome cannot be determined now, because a local transaction has locked the row or the row was deleted
+   *
+   * @return empty if the outcome cannot be determined now, because a local transaction has locked
+   *     the row or the row was deleted
    * @throws SQLException if the database does not respond or rejects the statements
    */
   public Optional<Verdict> settle(String key) throws SQLException {
@@ -156,9 +164,7 @@ public final class JournalCheck implements AutoCloseable {
     database.close();
   }
 
-  /**
-   * Inserts the tombstone, and returns true if this call created it.
-   */
+  /** Inserts the tombstone, and returns true if this call created it. */
   private boolean tombstone(Handle handle, String key) {
     try {
       return handle.execute(insert, key) == 1;
@@ -177,7 +183,7 @@ public final class JournalCheck implements AutoCloseable {
   }
 
   private Verdict verdict(ResultSet row, String key) throws SQLException {
-    if (folds && !key.equals(row.getString(2))) {
+    if (lenientCollation && !key.equals(row.getString(2))) {
       throw new SQLException(
           ("the journal takes the key %s for that of another transaction, %s: its key column"
                   + " needs the collation utf8mb4_nopad_bin")

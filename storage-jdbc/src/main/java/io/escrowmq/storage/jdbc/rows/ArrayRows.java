@@ -7,16 +7,15 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.statement.Update;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Sends rows as arrays, one parameter per column, in PostgreSQL's protocol.
- */
+/** Sends rows as arrays, one parameter per column, in PostgreSQL's protocol. */
 public final class ArrayRows {
 
   private ArrayRows() {}
 
   /**
    * Executes a statement, and returns the number of changed rows.
-   * @param sql a statement in the form of {@link Bulk#fromArrays}
+   *
+   * @param sql a statement in the form of {@link BulkStatement#fromArrays}
    */
   public static int execute(
       Handle handle, String sql, List<ColumnType> types, List<@Nullable Object[]> rows) {

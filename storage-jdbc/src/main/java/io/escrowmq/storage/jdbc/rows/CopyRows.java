@@ -12,16 +12,16 @@ import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyIn;
 
 /**
- * Sends rows in the binary format of PostgreSQL's {@code COPY ... FROM STDIN} (see its documentation, "File Formats, Binary Format"). This costs the database about half as much as arrays, and needs one buffer instead of an array per column.
+ * Sends rows in the binary format of PostgreSQL's {@code COPY ... FROM STDIN} (see its
+ * documentation, "File Formats, Binary Format"). This costs the database about half as much as
+ * arrays, and needs one buffer instead of an array per column.
  */
 public final class CopyRows {
 
   private static final byte[] SIGNATURE = {'P', 'G', 'C', 'O', 'P', 'Y', '\n', -1, '\r', '\n', 0};
   private static final int ROW_BYTES = 512;
 
-  /**
-   * The size of the largest fixed-size value, including its length field.
-   */
+  /** The size of the largest fixed-size value, including its length field. */
   private static final int FIXED_BYTES = Integer.BYTES + 2 * Long.BYTES;
 
   private static final int NULL = -1;
@@ -34,16 +34,17 @@ public final class CopyRows {
   }
 
   /**
-   * Sends the rows with a binary {@code copy} from standard input, and returns the number of rows that arrived.
+   * Sends the rows with a binary {@code copy} from standard input, and returns the number of rows
+   * that arrived.
    */
   public static int execute(Connection connection, String sql, List<@Nullable Object[]> rows)
       throws SQLException {
     CopyRows copy = new CopyRows(rows.size());
-    copy.room(SIGNATURE.length).put(SIGNATURE);
+    copy.ensureCapacity(SIGNATURE.length).put(SIGNATURE);
     // No flags and no header extension.
-    copy.room(FIXED_BYTES).putInt(0).putInt(0);
+    copy.ensureCapacity(FIXED_BYTES).putInt(0).putInt(0);
     rows.forEach(copy::addRow);
-    copy.room(FIXED_BYTES).putShort(END);
+    copy.ensureCapacity(FIXED_BYTES).putShort(END);
     CopyIn in = connection.unwrap(PGConnection.class).getCopyAPI().copyIn(sql);
     try {
       in.writeToCopy(copy.bytes.array(), 0, copy.bytes.position());
@@ -56,15 +57,16 @@ public final class CopyRows {
   }
 
   private void addRow(@Nullable Object[] values) {
-    room(FIXED_BYTES).putShort((short) values.length);
+    ensureCapacity(FIXED_BYTES).putShort((short) values.length);
     for (Object value : values) {
-      ByteBuffer room = room(FIXED_BYTES);
+      ByteBuffer buffer = ensureCapacity(FIXED_BYTES);
       switch (value) {
-        case null -> room.putInt(NULL);
-        case Integer number -> room.putInt(Integer.BYTES).putInt(number);
-        case Long number -> room.putInt(Long.BYTES).putLong(number);
+        case null -> buffer.putInt(NULL);
+        case Integer number -> buffer.putInt(Integer.BYTES).putInt(number);
+        case Long number -> buffer.putInt(Long.BYTES).putLong(number);
         case UUID id ->
-            room.putInt(2 * Long.BYTES)
+            buffer
+                .putInt(2 * Long.BYTES)
                 .putLong(id.getMostSignificantBits())
                 .putLong(id.getLeastSignificantBits());
         case String text -> addSized(text.getBytes(UTF_8));
@@ -75,13 +77,11 @@ public final class CopyRows {
   }
 
   private void addSized(byte[] value) {
-    room(Integer.BYTES + value.length).putInt(value.length).put(value);
+    ensureCapacity(Integer.BYTES + value.length).putInt(value.length).put(value);
   }
 
-  /**
-   * Returns the buffer, grown if necessary to fit the given number of bytes.
-   */
-  private ByteBuffer room(int more) {
+  /** Returns the buffer, grown if necessary to fit the given number of bytes. */
+  private ByteBuffer ensureCapacity(int more) {
     if (bytes.remaining() < more) {
       int size = Math.max(2 * bytes.capacity(), bytes.position() + more);
       bytes = ByteBuffer.allocate(size).put(bytes.flip());

@@ -9,9 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A message as columns, without the values that the engine assigns. Owns its bytes. Immutable.
- */
+/** A message as columns, without the values that the engine assigns. Owns its bytes. Immutable. */
 public final class MessageRow {
 
   /** The columns in the order of {@link #toColumns()}. */
@@ -20,21 +18,22 @@ public final class MessageRow {
           + " reconsume_times int4, prepared_offset int8, unique_key text, message_keys text,"
           + " tags text, properties text, body_crc int4, body bytea, exact bytea";
 
-  public static final List<String> COLUMNS = Columns.of(DEFINITION).names();
+  public static final List<String> COLUMNS = ColumnList.of(DEFINITION).names();
 
   private final Fields fields;
   private final Message record;
-  private final Found found;
+  private final SearchFields searchFields;
 
   /**
-   * Whether the message can be rebuilt byte for byte from the columns alone. It cannot if its properties text is unusual or its checksum was computed by the sender in another way.
+   * Whether the message can be rebuilt byte for byte from the columns alone. It cannot if its
+   * properties text is unusual or its checksum was computed by the sender in another way.
    */
   private final boolean plain;
 
-  private MessageRow(Fields fields, Message record, Found found, boolean plain) {
+  private MessageRow(Fields fields, Message record, SearchFields searchFields, boolean plain) {
     this.fields = fields;
     this.record = record;
-    this.found = found;
+    this.searchFields = searchFields;
     this.plain = plain;
   }
 
@@ -50,15 +49,11 @@ public final class MessageRow {
       String properties,
       int bodyCrc) {}
 
-  /**
-   * The values by which a message is found, for operators and for the index.
-   */
-  private record Found(
+  /** The values by which a message is found, for operators and for the index. */
+  private record SearchFields(
       @Nullable String uniqueKey, @Nullable String keys, @Nullable String tags, Set<Long> hashes) {}
 
-  /**
-   * Copies a message into columns.
-   */
+  /** Copies a message into columns. */
   public static MessageRow of(Message message) {
     Message record = message.stamped(0, 0, 0);
     Map<String, String> properties = MessageProperties.parse(record.propertiesText());
@@ -74,19 +69,17 @@ public final class MessageRow {
             record.preparedTransactionOffset(),
             PropertiesJson.write(properties),
             Message.crcOf(record.body()));
-    boolean plain = new Records().isRebuilt(record, fields);
-    Found found =
-        new Found(
+    boolean plain = new RecordAssembler().isRebuilt(record, fields);
+    SearchFields searchFields =
+        new SearchFields(
             readable(properties.get(MessageProperties.UNIQUE_KEY)),
             readable(properties.get(MessageProperties.KEYS)),
             readable(properties.get(MessageProperties.TAGS)),
             IndexHash.all(record.topic(), properties));
-    return new MessageRow(fields, record, found, plain);
+    return new MessageRow(fields, record, searchFields, plain);
   }
 
-  /**
-   * Returns the values of {@link #COLUMNS}.
-   */
+  /** Returns the values of {@link #COLUMNS}. */
   @Nullable
   public Object[] toColumns() {
     byte[] body = new byte[record.bodyLength()];
@@ -100,13 +93,13 @@ public final class MessageRow {
       fields.systemFlag,
       fields.reconsumeTimes,
       fields.preparedOffset,
-      found.uniqueKey,
-      found.keys,
-      found.tags,
+      searchFields.uniqueKey,
+      searchFields.keys,
+      searchFields.tags,
       fields.properties,
       fields.bodyCrc,
       body,
-      plain ? null : around()
+      plain ? null : bytesAroundBody()
     };
   }
 
@@ -114,11 +107,9 @@ public final class MessageRow {
     return fields;
   }
 
-  /**
-   * Returns the index hashes of the message's keys and unique id.
-   */
+  /** Returns the index hashes of the message's keys and unique id. */
   public Set<Long> hashes() {
-    return found.hashes;
+    return searchFields.hashes;
   }
 
   boolean isPlain() {
@@ -129,12 +120,10 @@ public final class MessageRow {
     return record;
   }
 
-  /**
-   * Returns the bytes of the record before and after the body.
-   */
-  private byte[] around() {
+  /** Returns the bytes of the record before and after the body. */
+  private byte[] bytesAroundBody() {
     ByteBuffer bytes = record.bytes();
-    int head = Records.bodyAt(fields.systemFlag);
+    int head = RecordAssembler.bodyAt(fields.systemFlag);
     int tail = head + record.bodyLength();
     byte[] result = new byte[bytes.limit() - record.bodyLength()];
     bytes.get(0, result, 0, head);
@@ -147,7 +136,8 @@ public final class MessageRow {
   }
 
   /**
-   * Sanitizes the columns that exist only for human readers, because databases do not accept every control character.
+   * Sanitizes the columns that exist only for human readers, because databases do not accept every
+   * control character.
    */
   private static @Nullable String readable(@Nullable String text) {
     return text == null ? null : text.replace('\0', ' ');

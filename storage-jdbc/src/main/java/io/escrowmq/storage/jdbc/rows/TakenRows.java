@@ -6,14 +6,18 @@ import org.jdbi.v3.core.Handle;
 
 /**
  * Rows of an intake table that are deleted in the same transaction that stores their messages.
+ *
  * @param table the qualified name of the table
- * @param rows committed rows. The writer retries a batch on a new connection, which may lead to a replica that assigned the same ids to other rows
+ * @param rows committed rows. The writer retries a batch on a new connection, which may lead to a
+ *     replica that assigned the same ids to other rows
  */
 public record TakenRows(String table, MovedRows rows) {
 
   /**
    * Deletes the rows.
-   * @throws SQLException classified as {@code SqlFailure.REFUSED} if a row is missing or locked; the writer never waits for a lock
+   *
+   * @throws SQLException classified as {@code SqlFailure.REFUSED} if a row is missing or locked;
+   *     the writer never waits for a lock
    */
   public void take(Handle handle) throws SQLException {
     String sql =
@@ -21,10 +25,10 @@ public record TakenRows(String table, MovedRows rows) {
                 + " skip locked) delete from %1$s as taken using free where taken.id = free.id")
             .formatted(table);
     int taken = handle.execute(sql, ColumnType.LONG.array(rows.ids().toArray()), rows.newestMs());
-    int wanted = rows.ids().size();
-    if (taken != wanted) {
+    int expected = rows.ids().size();
+    if (taken != expected) {
       throw new SQLException(
-          wanted - taken + " of " + wanted + " rows of " + table + " are gone or locked");
+          expected - taken + " of " + expected + " rows of " + table + " are gone or locked");
     }
   }
 }

@@ -8,25 +8,31 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.JdbiException;
 
 /**
- * The table {@code mq_group}, which has one row for each committed group with the last assigned counters. The newest row is authoritative. A group's row is written in the group's transaction, and two writers cannot both write the row with the same number, so a writer that does not know the newest row cannot commit. <p>Rows are inserted and later deleted, but never updated: a row that every commit updates gets slower without bound while an old snapshot prevents the database from removing its old versions.
- * @param guarded whether each insert checks for later rows. This fences a former owner that kept its connection: after a long pause, the row with its next number has already been deleted again
+ * The table {@code mq_group}, which has one row for each committed group with the last assigned
+ * counters. The newest row is authoritative. A group's row is written in the group's transaction,
+ * and two writers cannot both write the row with the same number, so a writer that does not know
+ * the newest row cannot commit.
+ *
+ * <p>Rows are inserted and later deleted, but never updated: a row that every commit updates gets
+ * slower without bound while an old snapshot prevents the database from removing its old versions.
+ *
+ * @param guarded whether each insert checks for later rows. This fences a former owner that kept
+ *     its connection: after a long pause, the row with its next number has already been deleted
+ *     again
  */
 record GroupLog(Handle handle, boolean guarded) {
 
-  /**
-   * The epoch of the first row, and of the row with which an owner releases the store.
-   */
-  static final long NOBODY = 0;
+  /** The epoch of the first row, and of the row with which an owner releases the store. */
+  static final long NO_OWNER = 0;
+
+  /** The minimum number of rows that are kept. */
+  private static final int MIN_KEPT_ROWS = 1_000;
 
   /**
-   * The minimum number of rows that are kept.
+   * Older rows are deleted in steps of this size, because a large step would delay the group that
+   * performs it.
    */
-  private static final int KEPT = 1_000;
-
-  /**
-   * Older rows are deleted in steps of this size, because a large step would delay the group that performs it.
-   */
-  private static final int STEP = 32;
+  private static final int TRIM_STEP = 32;
 
   private static final String READ =
       "select group_no, epoch, last_position, last_version, last_queue_id, store_ms,"
@@ -44,23 +50,22 @@ record GroupLog(Handle handle, boolean guarded) {
           + COUNTERS
           + " from (select max(group_no) + 1 as next_no from mq_group) g where next_no = :groupNo";
 
-  /**
-   * Uses two bounds, so that previously deleted rows are not scanned again.
-   */
+  /** Uses two bounds, so that previously deleted rows are not scanned again. */
   private static final String TRIM = "delete from mq_group where group_no > ? and group_no <= ?";
 
   /** The newest row, and the epoch of the session that wrote it. */
-  record Newest(long epoch, Counters counters) {
+  record Newest(long epoch, StoreCounters storeCounters) {
 
     long number() {
-      return counters.lastGroup;
+      return storeCounters.lastGroup;
     }
 
     /**
-     * Returns an epoch that is higher than all previous ones. No epoch is higher than the number of its first group.
+     * Returns an epoch that is higher than all previous ones. No epoch is higher than the number of
+     * its first group.
      */
     long nextEpoch() {
-      return (epoch == NOBODY ? number() : epoch) + 1;
+      return (epoch == NO_OWNER ? number() : epoch) + 1;
     }
   }
 
@@ -73,44 +78,48 @@ record GroupLog(Handle handle, boolean guarded) {
   }
 
   private static Newest read(ResultSet row) throws SQLException {
-    Counters counters = new Counters();
-    counters.lastGroup = row.getLong("group_no");
-    counters.lastPosition = row.getLong("last_position");
-    counters.lastVersion = row.getLong("last_version");
-    counters.lastQueueId = row.getInt("last_queue_id");
-    counters.storeMs = row.getLong("store_ms");
-    counters.visibleMessages = row.getLong("visible_messages");
-    counters.visibleBytes = row.getLong("visible_bytes");
-    counters.holds = row.getLong("holds");
-    return new Newest(row.getLong("epoch"), counters);
+    StoreCounters storeCounters = new StoreCounters();
+    storeCounters.lastGroup = row.getLong("group_no");
+    storeCounters.lastPosition = row.getLong("last_position");
+    storeCounters.lastVersion = row.getLong("last_version");
+    storeCounters.lastQueueId = row.getInt("last_queue_id");
+    storeCounters.storeMs = row.getLong("store_ms");
+    storeCounters.visibleMessages = row.getLong("visible_messages");
+    storeCounters.visibleBytes = row.getLong("visible_bytes");
+    storeCounters.holds = row.getLong("holds");
+    return new Newest(row.getLong("epoch"), storeCounters);
   }
 
   /**
-   * Inserts the row of the last group. Throws {@link StoreTakenOver} if another session has already written it.
+   * Inserts the row of the last group. Throws {@link StoreTakenOver} if another session has already
+   * written it.
    */
-  void add(long epoch, Counters counters) throws SQLException {
-    if (!insert(epoch, counters)) {
-      throw new StoreTakenOver("group " + counters.lastGroup + " is not of epoch " + epoch);
+  void add(long epoch, StoreCounters storeCounters) throws SQLException {
+    if (!insert(epoch, storeCounters)) {
+      throw new StoreTakenOver("group " + storeCounters.lastGroup + " is not of epoch " + epoch);
     }
-    if (counters.lastGroup % STEP == 0) {
-      handle.execute(TRIM, counters.lastGroup - KEPT - STEP, counters.lastGroup - KEPT);
+    if (storeCounters.lastGroup % TRIM_STEP == 0) {
+      handle.execute(
+          TRIM,
+          storeCounters.lastGroup - MIN_KEPT_ROWS - TRIM_STEP,
+          storeCounters.lastGroup - MIN_KEPT_ROWS);
     }
   }
 
-  private boolean insert(long epoch, Counters counters) {
+  private boolean insert(long epoch, StoreCounters storeCounters) {
     try {
       int added =
           handle
               .createUpdate(guarded ? WRITE_IF_NEXT : WRITE)
-              .bind("groupNo", counters.lastGroup)
+              .bind("groupNo", storeCounters.lastGroup)
               .bind("epoch", epoch)
-              .bind("position", counters.lastPosition)
-              .bind("version", counters.lastVersion)
-              .bind("queueId", counters.lastQueueId)
-              .bind("storeMs", counters.storeMs)
-              .bind("messages", counters.visibleMessages)
-              .bind("bytes", counters.visibleBytes)
-              .bind("holds", counters.holds)
+              .bind("position", storeCounters.lastPosition)
+              .bind("version", storeCounters.lastVersion)
+              .bind("queueId", storeCounters.lastQueueId)
+              .bind("storeMs", storeCounters.storeMs)
+              .bind("messages", storeCounters.visibleMessages)
+              .bind("bytes", storeCounters.visibleBytes)
+              .bind("holds", storeCounters.holds)
               .execute();
       return added == 1;
     } catch (JdbiException e) {

@@ -12,23 +12,23 @@ import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.engine.Preconditions;
 import io.escrowmq.storage.jdbc.rows.MessageRow;
 import io.escrowmq.storage.jdbc.rows.PreparedBatch;
-import io.escrowmq.storage.jdbc.writing.Overlay.Head;
-import io.escrowmq.storage.jdbc.writing.Overlay.IdState;
-import io.escrowmq.storage.jdbc.writing.Overlay.RowKey;
-import io.escrowmq.storage.jdbc.writing.Overlay.RowState;
-import io.escrowmq.storage.jdbc.writing.Overlay.Visible;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.Head;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.IdState;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.RowKey;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.RowState;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.Visible;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Evaluates the batches of a group and applies them in memory, to the group's overlay.
- */
-record GroupWork(Overlay overlay, long clockMs, Decisions decisions)
+/** Evaluates the batches of a group and applies them in memory, to the group's overlay. */
+record GroupWork(GroupOverlay groupOverlay, long clockMs, StoredDecisions storedDecisions)
     implements Preconditions.Known {
   /**
-   * Checks all preconditions against the state before the batch, and then applies the changes in order.
+   * Checks all preconditions against the state before the batch, and then applies the changes in
+   * order.
+   *
    * @throws StorageException.Fenced if the batch belongs to a lease that has ended
    */
   WriteReceipt apply(PreparedBatch batch) {
@@ -37,24 +37,22 @@ record GroupWork(Overlay overlay, long clockMs, Decisions decisions)
     if (rejected.isPresent()) {
       return new WriteReceipt(false, nowMs(), rejected.get());
     }
-    overlay.counters.storeMs = nowMs();
+    groupOverlay.storeCounters.storeMs = nowMs();
     List<Outcome> outcomes = new ArrayList<>(mutations.size());
     for (int i = 0; i < mutations.size(); i++) {
       outcomes.add(change(batch, i));
     }
-    return new WriteReceipt(true, overlay.counters.storeMs, outcomes);
+    return new WriteReceipt(true, groupOverlay.storeCounters.storeMs, outcomes);
   }
 
-  /**
-   * Returns the store's time, which follows the clock but never goes backwards.
-   */
+  /** Returns the store's time, which follows the clock but never goes backwards. */
   private long nowMs() {
-    return Math.max(overlay.counters.storeMs, clockMs);
+    return Math.max(groupOverlay.storeCounters.storeMs, clockMs);
   }
 
   @Override
   public Optional<TableRow> row(String table, Bytes key) {
-    RowState row = overlay.row(new RowKey(table, key));
+    RowState row = groupOverlay.row(new RowKey(table, key));
     Bytes value = row.value == null ? Bytes.EMPTY : row.value;
     return row.version == Mutation.Require.ABSENT
         ? Optional.empty()
@@ -63,29 +61,30 @@ record GroupWork(Overlay overlay, long clockMs, Decisions decisions)
 
   @Override
   public HoldStatus status(HoldId id) {
-    IdState state = overlay.id(id);
-    return state.held == null ? decisions.remembered(state.decision) : HoldStatus.HELD;
+    IdState state = groupOverlay.id(id);
+    return state.held == null ? storedDecisions.remembered(state.decision) : HoldStatus.HELD;
   }
 
   private Outcome change(PreparedBatch batch, int index) {
     return switch (batch.mutations().get(index)) {
       case Mutation.Append append -> {
         MessageRow row = batch.row(index);
-        yield append(overlay.head(append.queue()), row, overlay.counters.storeMs);
+        yield append(groupOverlay.head(append.queue()), row, groupOverlay.storeCounters.storeMs);
       }
-      case Mutation.Hold hold -> hold(hold.entry(overlay.counters.storeMs), batch.row(index));
+      case Mutation.Hold hold ->
+          hold(hold.entry(groupOverlay.storeCounters.storeMs), batch.row(index));
       case Mutation.Release release -> release(release.id());
       case Mutation.Discard discard -> discard(discard.id());
       case Mutation.Reschedule reschedule -> reschedule(reschedule);
       case Mutation.Put put -> {
-        RowState row = overlay.row(new RowKey(put.table(), put.key()));
-        row.version = ++overlay.counters.lastVersion;
+        RowState row = groupOverlay.row(new RowKey(put.table(), put.key()));
+        row.version = ++groupOverlay.storeCounters.lastVersion;
         row.value = put.value();
         row.changed = true;
         yield Outcome.APPLIED;
       }
       case Mutation.Delete delete -> {
-        RowState row = overlay.row(new RowKey(delete.table(), delete.key()));
+        RowState row = groupOverlay.row(new RowKey(delete.table(), delete.key()));
         row.version = Mutation.Require.ABSENT;
         row.value = null;
         row.changed = true;
@@ -94,7 +93,10 @@ record GroupWork(Overlay overlay, long clockMs, Decisions decisions)
       case Mutation.Trim trim -> trim(trim);
       case Mutation.Restore.Begin begin -> begin(begin);
       case Mutation.Restore.Visible visible ->
-          append(overlay.head(visible.queue()), batch.row(index), visible.message().storeTimeMs());
+          append(
+              groupOverlay.head(visible.queue()),
+              batch.row(index),
+              visible.message().storeTimeMs());
       case Mutation.Restore.Held held -> hold(held.entry(), batch.row(index));
       case Mutation.Restore.Decided decided -> decided(decided);
       case Mutation.Require ignored -> Outcome.APPLIED;
@@ -104,12 +106,12 @@ record GroupWork(Overlay overlay, long clockMs, Decisions decisions)
   }
 
   private Outcome begin(Mutation.Restore.Begin begin) {
-    Head head = overlay.existingHead(begin.queue());
+    Head head = groupOverlay.existingHead(begin.queue());
     if (head != null && head.next > 0) {
       return Outcome.NOT_APPLIED;
     }
     if (begin.firstOffset() > 0) {
-      overlay.head(begin.queue()).begin(begin.firstOffset());
+      groupOverlay.head(begin.queue()).begin(begin.firstOffset());
     }
     return Outcome.APPLIED;
   }
@@ -127,10 +129,11 @@ record GroupWork(Overlay overlay, long clockMs, Decisions decisions)
       int sizeBytes,
       String properties) {
     long offset = head.next++;
-    long position = ++overlay.counters.lastPosition;
-    overlay.counters.visibleMessages++;
-    overlay.counters.visibleBytes += sizeBytes;
-    overlay.visible.add(new Visible(head, offset, position, storeMs, message, hold, properties));
+    long position = ++groupOverlay.storeCounters.lastPosition;
+    groupOverlay.storeCounters.visibleMessages++;
+    groupOverlay.storeCounters.visibleBytes += sizeBytes;
+    groupOverlay.visible.add(
+        new Visible(head, offset, position, storeMs, message, hold, properties));
     return Outcome.appended(offset, position);
   }
 
@@ -139,35 +142,35 @@ record GroupWork(Overlay overlay, long clockMs, Decisions decisions)
     if (known.result() != Outcome.Result.UNKNOWN) {
       return known;
     }
-    overlay.id(decided.id()).decision = decided.status();
+    groupOverlay.id(decided.id()).decision = decided.status();
     return Outcome.APPLIED;
   }
 
   private Outcome hold(HoldEntry entry, MessageRow row) {
-    IdState state = overlay.id(entry.id());
+    IdState state = groupOverlay.id(entry.id());
     Outcome known = stateOf(entry.id(), Outcome.of(Outcome.Result.ALREADY_HELD));
     if (known.result() != Outcome.Result.UNKNOWN) {
       return known;
     }
-    overlay.head(entry.queue());
+    groupOverlay.head(entry.queue());
     state.held = new HeldRow(entry, row.fields().sizeBytes(), row.fields().properties(), row);
     state.decision = HoldStatus.UNKNOWN;
-    overlay.counters.holds++;
+    groupOverlay.storeCounters.holds++;
     return Outcome.APPLIED;
   }
 
   private Outcome release(HoldId id) {
-    IdState state = overlay.id(id);
+    IdState state = groupOverlay.id(id);
     HeldRow held = state.held;
     if (held == null) {
       return stateOf(id, Outcome.NOT_APPLIED);
     }
     Outcome outcome =
         append(
-            overlay.head(held.entry().queue()),
+            groupOverlay.head(held.entry().queue()),
             held.message(),
             held.message() == null ? id : null,
-            overlay.counters.storeMs,
+            groupOverlay.storeCounters.storeMs,
             held.sizeBytes(),
             held.properties());
     decide(
@@ -176,27 +179,29 @@ record GroupWork(Overlay overlay, long clockMs, Decisions decisions)
             HoldStatus.State.RELEASED,
             outcome.queueOffset(),
             outcome.position(),
-            overlay.counters.storeMs));
+            groupOverlay.storeCounters.storeMs));
     return outcome;
   }
 
   private Outcome discard(HoldId id) {
-    IdState state = overlay.id(id);
+    IdState state = groupOverlay.id(id);
     if (state.held == null) {
       return stateOf(id, Outcome.NOT_APPLIED);
     }
-    decide(state, new HoldStatus(HoldStatus.State.DISCARDED, -1, -1, overlay.counters.storeMs));
+    decide(
+        state,
+        new HoldStatus(HoldStatus.State.DISCARDED, -1, -1, groupOverlay.storeCounters.storeMs));
     return Outcome.APPLIED;
   }
 
   private void decide(IdState state, HoldStatus decision) {
     state.held = null;
     state.decision = decision;
-    overlay.counters.holds--;
+    groupOverlay.storeCounters.holds--;
   }
 
   private Outcome reschedule(Mutation.Reschedule change) {
-    IdState state = overlay.id(change.id());
+    IdState state = groupOverlay.id(change.id());
     HeldRow held = state.held;
     if (held == null) {
       return stateOf(change.id(), Outcome.NOT_APPLIED);
@@ -208,7 +213,7 @@ record GroupWork(Overlay overlay, long clockMs, Decisions decisions)
   }
 
   private Outcome trim(Mutation.Trim trim) {
-    Head head = overlay.existingHead(trim.queue());
+    Head head = groupOverlay.existingHead(trim.queue());
     if (head != null) {
       head.min = Math.max(head.min, Math.min(trim.newMinOffset(), head.next));
     }

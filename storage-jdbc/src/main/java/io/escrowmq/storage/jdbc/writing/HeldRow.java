@@ -4,28 +4,29 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.storage.jdbc.database.Ids;
-import io.escrowmq.storage.jdbc.rows.Heads;
+import io.escrowmq.storage.jdbc.database.HoldIdCodec;
 import io.escrowmq.storage.jdbc.rows.MessageRow;
+import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hold as a group sees it, with its properties as JSON for the index. The message is null if it is already in the database.
+ * A hold as a group sees it, with its properties as JSON for the index. The message is null if it
+ * is already in the database.
  */
 public record HeldRow(
     HoldEntry entry, int sizeBytes, String properties, @Nullable MessageRow message) {
 
-  /**
-   * Reads a row of {@code mq_hold} without its message.
-   */
-  public static HoldEntry entry(ResultSet row, Heads heads) throws SQLException {
+  /** Reads a row of {@code mq_hold} without its message. */
+  public static HoldEntry entry(ResultSet row, QueueHeadCache queueHeadCache) throws SQLException {
     int id = row.getInt("queue_id");
     QueueId queue =
-        heads.name(id).orElseThrow(() -> new SQLException("a hold of unknown queue " + id));
+        queueHeadCache
+            .name(id)
+            .orElseThrow(() -> new SQLException("a hold of unknown queue " + id));
     return new HoldEntry(
-        Ids.read(row, "hold_id"),
+        HoldIdCodec.read(row, "hold_id"),
         queue,
         HoldKind.ofCode(row.getInt("kind")),
         row.getLong("held_at_ms"),

@@ -15,16 +15,14 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-/**
- * The queue of jobs for the writer, bounded by their memory. Thread-safe; adding never blocks.
- */
+/** The queue of jobs for the writer, bounded by their memory. Thread-safe; adding never blocks. */
 public final class JobQueue {
 
   private static final Duration RETRY_AFTER = Duration.ofMillis(20);
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition arrived = lock.newCondition();
-  private final Deque<Job> pending = new ArrayDeque<>();
+  private final Deque<WriterJob> pending = new ArrayDeque<>();
   private final JdbcOptions options;
   private long pendingBytes;
   private boolean closed;
@@ -35,21 +33,22 @@ public final class JobQueue {
 
   /**
    * Adds a job.
+   *
    * @throws StorageException.Overloaded if the queue is full
    * @throws StorageException.Closed if the store was closed
    */
-  public void add(Job job) {
+  public void add(WriterJob writerJob) {
     lock.lock();
     try {
       if (closed) {
         throw new StorageException.Closed();
       }
-      if (pendingBytes + job.bytes() > options.pendingBytes()) {
+      if (pendingBytes + writerJob.bytes() > options.pendingBytes()) {
         throw new StorageException.Overloaded(
             "the database does not keep up: " + pendingBytes + " bytes wait for it", RETRY_AFTER);
       }
-      pendingBytes += job.bytes();
-      pending.add(job);
+      pendingBytes += writerJob.bytes();
+      pending.add(writerJob);
       arrived.signal();
     } finally {
       lock.unlock();
@@ -57,11 +56,12 @@ public final class JobQueue {
   }
 
   /**
-   * Runs the work on the writer thread and waits for it, rethrowing any failure. Returns true if more work remains.
+   * Runs the work on the writer thread and waits for it, rethrowing any failure. Returns true if
+   * more work remains.
    */
-  public boolean run(Job.Work work) {
+  public boolean run(WriterJob.Work work) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    add(new Job.Chore(work, done));
+    add(new WriterJob.MaintenanceJob(work, done));
     try {
       return done.join();
     } catch (CompletionException e) {
@@ -70,10 +70,12 @@ public final class JobQueue {
   }
 
   /**
-   * Takes the next group: a single maintenance job, or as many batches as can share a commit. Waits for the first job.
+   * Takes the next group: a single maintenance job, or as many batches as can share a commit. Waits
+   * for the first job.
+   *
    * @return empty if no job arrived in time, or if the queue is closed and drained
    */
-  public List<Job> take(long waitMs) {
+  public List<WriterJob> take(long waitMs) {
     lock.lock();
     try {
       long leftNs = TimeUnit.MILLISECONDS.toNanos(waitMs);
@@ -90,14 +92,15 @@ public final class JobQueue {
   }
 
   /**
-   * Removes the batches that were accepted before the given time, so that the writer never sees them.
+   * Removes the batches that were accepted before the given time, so that the writer never sees
+   * them.
    */
-  public List<Job.Write> takeBack(long acceptedBeforeNs) {
+  public List<WriterJob.Write> removeAcceptedBefore(long acceptedBeforeNs) {
     lock.lock();
     try {
-      List<Job.Write> removed = new ArrayList<>();
-      for (Iterator<Job> all = pending.iterator(); all.hasNext(); ) {
-        if (all.next() instanceof Job.Write write) {
+      List<WriterJob.Write> removed = new ArrayList<>();
+      for (Iterator<WriterJob> all = pending.iterator(); all.hasNext(); ) {
+        if (all.next() instanceof WriterJob.Write write) {
           if (write.acceptedNs() - acceptedBeforeNs >= 0) {
             break;
           }
@@ -112,9 +115,7 @@ public final class JobQueue {
     }
   }
 
-  /**
-   * Stops accepting jobs. Returns true for the first caller only.
-   */
+  /** Stops accepting jobs. Returns true for the first caller only. */
   public boolean close() {
     return locked(() -> {
       boolean first = !closed;
@@ -128,16 +129,12 @@ public final class JobQueue {
     return locked(() -> closed);
   }
 
-  /**
-   * Whether the queue is closed and empty.
-   */
+  /** Whether the queue is closed and empty. */
   public boolean isDrained() {
     return locked(() -> closed && pending.isEmpty());
   }
 
-  /**
-   * Returns the total message, key and value bytes in the queue.
-   */
+  /** Returns the total message, key and value bytes in the queue. */
   public long pendingBytes() {
     return locked(() -> pendingBytes);
   }
@@ -151,16 +148,16 @@ public final class JobQueue {
     }
   }
 
-  private List<Job> group() {
-    List<Job> group = new ArrayList<>();
+  private List<WriterJob> group() {
+    List<WriterJob> group = new ArrayList<>();
     long bytes = 0;
     int rows = 0;
     while (!pending.isEmpty()) {
-      Job next = pending.getFirst();
+      WriterJob next = pending.getFirst();
       bytes += next.bytes();
-      rows += next instanceof Job.Write write ? write.batch().mutations().size() : 0;
+      rows += next instanceof WriterJob.Write write ? write.batch().mutations().size() : 0;
       boolean full = bytes > options.groupBytes() || rows > options.groupRows();
-      boolean alone = next instanceof Job.Chore;
+      boolean alone = next instanceof WriterJob.MaintenanceJob;
       if (!group.isEmpty() && (full || alone)) {
         break;
       }

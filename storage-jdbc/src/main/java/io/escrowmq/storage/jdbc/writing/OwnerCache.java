@@ -1,10 +1,12 @@
 package io.escrowmq.storage.jdbc.writing;
 
-import io.escrowmq.storage.jdbc.buckets.Buckets;
-import io.escrowmq.storage.jdbc.rows.Heads;
+import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
+import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
 
-/**
- * The state that the owner of a store knows without querying the database.
- */
+/** The state that the owner of a store knows without querying the database. */
 public record OwnerCache(
-    Heads heads, TailCache tail, DueFloors floors, Buckets buckets, Decisions decisions) {}
+    QueueHeadCache queueHeadCache,
+    TailCache tail,
+    DueTimeLowerBounds floors,
+    BucketRegistry bucketRegistry,
+    StoredDecisions storedDecisions) {}

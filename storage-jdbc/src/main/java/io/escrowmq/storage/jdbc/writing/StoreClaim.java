@@ -1,6 +1,6 @@
 package io.escrowmq.storage.jdbc.writing;
 
-import io.escrowmq.storage.jdbc.database.Connections;
+import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import io.escrowmq.storage.jdbc.database.SerializationFailures;
 import io.escrowmq.storage.jdbc.database.SessionLocks;
 import io.escrowmq.storage.jdbc.database.StoreTakenOver;
@@ -12,64 +12,69 @@ import java.util.concurrent.locks.LockSupport;
 import org.jdbi.v3.core.Handle;
 
 /**
- * Decides whether this server may own the store, across all sessions of its writer. Ownership comes from a lease or a database lock. If there is neither, the owner adds a row to the {@link GroupLog} every second and a final row when it leaves, and a store without new rows counts as having no owner. If that assumption is wrong, the log still lets only one of the two servers write. Not thread-safe.
+ * Decides whether this server may own the store, across all sessions of its writer. Ownership comes
+ * from a lease or a database lock. If there is neither, the owner adds a row to the {@link
+ * GroupLog} every second and a final row when it leaves, and a store without new rows counts as
+ * having no owner. If that assumption is wrong, the log still lets only one of the two servers
+ * write. Not thread-safe.
  */
 public final class StoreClaim {
 
-  private static final long LOOK_MS = 100;
+  private static final long POLL_INTERVAL_MS = 100;
 
-  /**
-   * Four seconds, in which an owner has missed three heartbeat rows.
-   */
-  private static final int SILENT_LOOKS = 40;
+  /** Four seconds, in which an owner has missed three heartbeat rows. */
+  private static final int MAX_SILENT_POLLS = 40;
 
-  private final Connections connections;
+  private final ConnectionFactory connectionFactory;
 
-  /**
-   * The newest group of an owner that stopped sending heartbeats.
-   */
+  /** The newest group of an owner that stopped sending heartbeats. */
   private long silentGroup = -1;
 
   /** The epoch of this server's last session. */
-  private long ownEpoch = GroupLog.NOBODY;
+  private long ownEpoch = GroupLog.NO_OWNER;
 
   /**
    * The epoch of a later session, whose commit may have succeeded although it reported a failure.
    */
-  private long triedEpoch = GroupLog.NOBODY;
+  private long triedEpoch = GroupLog.NO_OWNER;
 
-  public StoreClaim(Connections connections) {
-    this.connections = connections;
+  public StoreClaim(ConnectionFactory connectionFactory) {
+    this.connectionFactory = connectionFactory;
   }
 
-  public Connections connections() {
-    return connections;
+  public ConnectionFactory connectionFactory() {
+    return connectionFactory;
   }
 
   /**
-   * Takes the lock, or waits for the last owner's heartbeats to stop. Called before the first transaction of a connection.
+   * Takes the lock, or waits for the last owner's heartbeats to stop. Called before the first
+   * transaction of a connection.
+   *
    * @throws StoreTakenOver if another server owns the store
    */
   void begin(Handle handle, GroupLog groups) throws SQLException {
-    connections.requireLease(handle);
-    Optional<SessionLocks> locks = connections.dialect().locks();
+    connectionFactory.requireLease(handle);
+    Optional<SessionLocks> locks = connectionFactory.sqlDialect().locks();
     if (locks.isPresent()) {
       lock(handle, locks.get());
-    } else if (connections.shard().isEmpty() && ownEpoch == GroupLog.NOBODY) {
-      watch(groups);
+    } else if (connectionFactory.leasedShard().isEmpty() && ownEpoch == GroupLog.NO_OWNER) {
+      awaitOwnerSilence(groups);
     }
   }
 
   /**
-   * Checks, within the first transaction, that the session may continue after this row. Any later owner either sees the session's row or takes its number.
+   * Checks, within the first transaction, that the session may continue after this row. Any later
+   * owner either sees the session's row or takes its number.
+   *
    * @throws StoreTakenOver if the session may not continue
    */
   void follow(Handle handle, Newest newest) throws SQLException {
-    connections.requireLease(handle);
-    if (connections.shard().isPresent() || connections.dialect().locks().isPresent()) {
+    connectionFactory.requireLease(handle);
+    if (connectionFactory.leasedShard().isPresent()
+        || connectionFactory.sqlDialect().locks().isPresent()) {
       return;
     }
-    if (ownEpoch == GroupLog.NOBODY) {
+    if (ownEpoch == GroupLog.NO_OWNER) {
       if (!isFree(newest)) {
         throw new StoreTakenOver("the store has a new owner");
       }
@@ -80,41 +85,37 @@ public final class StoreClaim {
     }
   }
 
-  /**
-   * Records that a session is about to commit its first row.
-   */
-  void tries(long epoch) {
+  /** Records that a session is about to commit its first row. */
+  void beforeFirstCommit(long epoch) {
     triedEpoch = epoch;
   }
 
-  /**
-   * Records that the session has committed its first row.
-   */
-  void succeeded() {
+  /** Records that the session has committed its first row. */
+  void afterFirstCommit() {
     ownEpoch = triedEpoch;
   }
 
   private void lock(Handle handle, SessionLocks locks) throws SQLException {
-    if (locks.own(handle)) {
+    if (locks.tryLockStore(handle)) {
       return;
     }
     // With a lease, any session that still holds the lock has lost the shard: its server has
     // stopped, hangs or is partitioned.
-    if (connections.shard().isPresent()) {
+    if (connectionFactory.leasedShard().isPresent()) {
       locks.evict(handle);
-      if (locks.own(handle)) {
+      if (locks.tryLockStore(handle)) {
         return;
       }
     }
     throw new StoreTakenOver("the store is locked");
   }
 
-  private void watch(GroupLog groups) throws SQLException {
+  private void awaitOwnerSilence(GroupLog groups) throws SQLException {
     Newest first = groups.newest();
     Newest newest = first;
-    for (int look = 0; look < SILENT_LOOKS && !isFree(newest); look++) {
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MS));
-      newest = SerializationFailures.repeated(groups::newest);
+    for (int poll = 0; poll < MAX_SILENT_POLLS && !isFree(newest); poll++) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_INTERVAL_MS));
+      newest = SerializationFailures.withRetries(groups::newest);
       if (newest.number() != first.number() && !isFree(newest)) {
         throw new StoreTakenOver("the store's owner is writing");
       }
@@ -123,6 +124,6 @@ public final class StoreClaim {
   }
 
   private boolean isFree(Newest newest) {
-    return newest.epoch() == GroupLog.NOBODY || newest.number() == silentGroup;
+    return newest.epoch() == GroupLog.NO_OWNER || newest.number() == silentGroup;
   }
 }

@@ -9,23 +9,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The health of the store, as its writer last observed it. Thread-safe.
- */
+/** The health of the store, as its writer last observed it. Thread-safe. */
 public final class StoreCondition {
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreCondition.class);
 
   private volatile CommitDurability durability;
   private volatile StorageHealth health;
-  private volatile Counters counters;
+  private volatile StoreCounters storeCounters;
   private volatile @Nullable StorageHealth hanging;
   private volatile boolean closed;
 
-  public StoreCondition(CommitDurability durability, Counters counters) {
+  public StoreCondition(CommitDurability durability, StoreCounters storeCounters) {
     this.durability = durability;
     this.health = whenUp(durability);
-    this.counters = counters;
+    this.storeCounters = storeCounters;
   }
 
   private static StorageHealth whenUp(CommitDurability durability) {
@@ -39,9 +37,7 @@ public final class StoreCondition {
         .orElse(StorageHealth.UP);
   }
 
-  /**
-   * Returns the database's durability, as it was when the writer last connected.
-   */
+  /** Returns the database's durability, as it was when the writer last connected. */
   public CommitDurability durability() {
     return durability;
   }
@@ -55,63 +51,52 @@ public final class StoreCondition {
     return seen == null || known.state() == StorageHealth.State.DOWN ? known : seen;
   }
 
-  /**
-   * Returns the reason why the database cannot be used, for rejected callers.
-   */
+  /** Returns the reason why the database cannot be used, for rejected callers. */
   public String reason() {
     String reason = health().reason();
     return reason.isEmpty() ? "the database was briefly unavailable" : reason;
   }
 
-  /**
-   * Whether the database is down, so that queuing a write is pointless.
-   */
+  /** Whether the database is down, so that queuing a write is pointless. */
   public boolean isDown() {
     return health().state() == StorageHealth.State.DOWN;
   }
 
-  /**
-   * Records that the database has not responded for the given time.
-   */
-  public void hangs(Duration silence) {
-    boolean news = hanging == null;
+  /** Records that the database has not responded for the given time. */
+  public void onHang(Duration silence) {
+    boolean changed = hanging == null;
     hanging =
         new StorageHealth(
             StorageHealth.State.DOWN,
             "the database has not answered for " + silence.toMillis() + " ms",
-            "Check what it is busy with (pg_stat_activity, its disk) and the network to it;" + " the engine resumes automatically when it responds.");
-    if (news) {
+            "Check what it is busy with (pg_stat_activity, its disk) and the network to it;"
+                + " the engine resumes automatically when it responds.");
+    if (changed) {
       LOG.warn("{}; writes are refused until it does", health().reason());
     }
   }
 
-  /**
-   * Records that the database responded, or that its connection was abandoned.
-   */
-  public void answers() {
+  /** Records that the database responded, or that its connection was abandoned. */
+  public void onResponse() {
     if (hanging != null) {
       LOG.info("the database does not hang any more");
       hanging = null;
     }
   }
 
-  /**
-   * Returns the counters as of the last commit. The caller must not modify them.
-   */
-  public Counters counters() {
-    return counters;
+  /** Returns the counters as of the last commit. The caller must not modify them. */
+  public StoreCounters storeCounters() {
+    return storeCounters;
   }
 
-  public void written(Counters committed) {
-    counters = committed;
+  public void written(StoreCounters committed) {
+    storeCounters = committed;
     if (!health.writable()) {
       up(durability);
     }
   }
 
-  /**
-   * Records that the writer is connected to a database with the given durability.
-   */
+  /** Records that the writer is connected to a database with the given durability. */
   public void up(CommitDurability found) {
     if (!health.writable()) {
       LOG.info("the database is back; writing goes on");
@@ -139,9 +124,9 @@ public final class StoreCondition {
   }
 
   private void worsen(StorageHealth.State state, String reason, String remedy) {
-    boolean news = health.state() != state;
+    boolean changed = health.state() != state;
     health = new StorageHealth(state, reason, remedy);
-    if (news) {
+    if (changed) {
       LOG.warn("{}", reason);
     }
   }

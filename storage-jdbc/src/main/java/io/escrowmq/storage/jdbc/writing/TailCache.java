@@ -4,8 +4,8 @@ import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
-import io.escrowmq.storage.jdbc.writing.Overlay.IdState;
-import io.escrowmq.storage.jdbc.writing.Overlay.Visible;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.IdState;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.Visible;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,38 +21,39 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the newest committed messages in memory, so that consumers that keep up do not read from the database. It holds a gapless range of offsets for each queue, and also the newest held messages, whose bytes do not pass through the writer again when they become visible. Filled by the writer thread and read by any thread. <p>Records of all queues are stored consecutively in slabs, and the oldest slab is evicted as a whole. The cache therefore consists of a few large arrays that the garbage collector neither copies nor scans.
+ * Caches the newest committed messages in memory, so that consumers that keep up do not read from
+ * the database. It holds a gapless range of offsets for each queue, and also the newest held
+ * messages, whose bytes do not pass through the writer again when they become visible. Filled by
+ * the writer thread and read by any thread.
+ *
+ * <p>Records of all queues are stored consecutively in slabs, and the oldest slab is evicted as a
+ * whole. The cache therefore consists of a few large arrays that the garbage collector neither
+ * copies nor scans.
  */
 public final class TailCache {
 
-  /**
-   * Fills one region of the collector's heap, so that the slab is not moved.
-   */
-  private static final int MOST_SLAB_BYTES = (1 << 20) - 64;
+  /** Fills one region of the collector's heap, so that the slab is not moved. */
+  private static final int MAX_SLAB_BYTES = (1 << 20) - 64;
 
-  private static final int LEAST_SLAB_BYTES = 256;
+  private static final int MIN_SLAB_BYTES = 256;
   private static final int SLABS = 16;
 
-  private final long mostBytes;
+  private final long maxBytes;
   private final int slabBytes;
   private final Map<QueueId, Window> windows = new ConcurrentHashMap<>();
-  private final Map<HoldId, Place> held = new HashMap<>();
+  private final Map<HoldId, RecordLocation> held = new HashMap<>();
   private final Deque<Slab> slabs = new ArrayDeque<>();
   private final AtomicLong bytes = new AtomicLong();
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
 
-  /**
-   * Creates a cache of the given size in bytes; 0 disables it.
-   */
-  public TailCache(long mostBytes) {
-    this.mostBytes = mostBytes;
-    this.slabBytes = Math.clamp(mostBytes / SLABS, LEAST_SLAB_BYTES, MOST_SLAB_BYTES);
+  /** Creates a cache of the given size in bytes; 0 disables it. */
+  public TailCache(long maxBytes) {
+    this.maxBytes = maxBytes;
+    this.slabBytes = Math.clamp(maxBytes / SLABS, MIN_SLAB_BYTES, MAX_SLAB_BYTES);
   }
 
-  /**
-   * A block of memory for records, with the queues and holds that refer to it.
-   */
+  /** A block of memory for records, with the queues and holds that refer to it. */
   private static final class Slab {
     private final byte[] memory;
     private final Set<QueueId> queues = new HashSet<>();
@@ -64,10 +65,8 @@ public final class TailCache {
     }
   }
 
-  /**
-   * The location of a record.
-   */
-  private record Place(Slab slab, int at) {
+  /** The location of a record. */
+  private record RecordLocation(Slab slab, int at) {
     private Message message() {
       int size = ByteBuffer.wrap(slab.memory).getInt(at);
       return Message.wrap(ByteBuffer.wrap(slab.memory, at, size));
@@ -75,10 +74,11 @@ public final class TailCache {
   }
 
   /**
-   * Caches the messages of a committed group. Must be called before the group's heads are published.
+   * Caches the messages of a committed group. Must be called before the group's heads are
+   * published.
    */
-  public void keep(Overlay committed) {
-    if (mostBytes > 0) {
+  public void keep(GroupOverlay committed) {
+    if (maxBytes > 0) {
       committed.visible.forEach(this::keep);
       committed.ids.forEach(this::keep);
     }
@@ -89,19 +89,20 @@ public final class TailCache {
     if (message == null) {
       return;
     }
-    Place place = copy(message);
-    ByteBuffer record = ByteBuffer.wrap(place.slab.memory, place.at, message.size());
+    RecordLocation recordLocation = copy(message);
+    ByteBuffer record =
+        ByteBuffer.wrap(recordLocation.slab.memory, recordLocation.at, message.size());
     Message.stamp(record.slice(), visible.offset(), visible.position(), visible.storeMs());
     QueueId queue = visible.head().queue;
-    windows.computeIfAbsent(queue, ignored -> new Window()).add(visible.offset(), place);
-    place.slab.queues.add(queue);
+    windows.computeIfAbsent(queue, ignored -> new Window()).add(visible.offset(), recordLocation);
+    recordLocation.slab.queues.add(queue);
   }
 
   private @Nullable Message messageOf(Visible visible) {
     if (visible.message() != null) {
       return visible.message().record();
     }
-    Place wasHeld = visible.hold() == null ? null : held.get(visible.hold());
+    RecordLocation wasHeld = visible.hold() == null ? null : held.get(visible.hold());
     return wasHeld == null ? null : wasHeld.message();
   }
 
@@ -110,49 +111,47 @@ public final class TailCache {
     if (row == null) {
       held.remove(id);
     } else if (row.message() != null) {
-      Place place = copy(row.message().record());
-      place.slab.holds.add(id);
-      held.put(id, place);
+      RecordLocation recordLocation = copy(row.message().record());
+      recordLocation.slab.holds.add(id);
+      held.put(id, recordLocation);
     }
   }
 
   /** Copies a record to the end of the newest slab, or of a new one. */
-  private Place copy(Message message) {
+  private RecordLocation copy(Message message) {
     Slab slab = slabs.peekLast();
     int size = message.size();
     if (slab == null || slab.memory.length - slab.used < size) {
       slab = new Slab(Math.max(slabBytes, size));
       slabs.addLast(slab);
       bytes.addAndGet(slab.memory.length);
-      while (bytes.get() > mostBytes && slabs.size() > 1) {
-        forget(slabs.removeFirst());
+      while (bytes.get() > maxBytes && slabs.size() > 1) {
+        evict(slabs.removeFirst());
       }
     }
-    Place place = new Place(slab, slab.used);
+    RecordLocation recordLocation = new RecordLocation(slab, slab.used);
     message.bytes().get(slab.memory, slab.used, size);
     slab.used += size;
-    return place;
+    return recordLocation;
   }
 
-  private void forget(Slab slab) {
+  private void evict(Slab slab) {
     bytes.addAndGet(-slab.memory.length);
     for (QueueId queue : slab.queues) {
       Window window = windows.get(queue);
-      if (window != null && window.forget(slab)) {
+      if (window != null && window.evict(slab)) {
         windows.remove(queue);
       }
     }
     for (HoldId id : slab.holds) {
-      Place place = held.get(id);
-      if (place != null && place.slab == slab) {
+      RecordLocation recordLocation = held.get(id);
+      if (recordLocation != null && recordLocation.slab == slab) {
         held.remove(id);
       }
     }
   }
 
-  /**
-   * Clears the cache, because another server may have advanced the store.
-   */
+  /** Clears the cache, because another server may have advanced the store. */
   public void clear() {
     windows.clear();
     held.clear();
@@ -162,6 +161,7 @@ public final class TailCache {
 
   /**
    * Returns consecutive messages from an offset on.
+   *
    * @param before the first offset that is not readable yet
    * @return empty if the first message is not in memory
    */
@@ -172,30 +172,22 @@ public final class TailCache {
     return found;
   }
 
-  /**
-   * Returns the number of reads that were served from memory.
-   */
+  /** Returns the number of reads that were served from memory. */
   public long hits() {
     return hits.sum();
   }
 
-  /**
-   * Returns the number of reads that had to go to the database.
-   */
+  /** Returns the number of reads that had to go to the database. */
   public long misses() {
     return misses.sum();
   }
 
-  /**
-   * Returns the memory that is allocated for records.
-   */
+  /** Returns the memory that is allocated for records. */
   public long bytes() {
     return bytes.get();
   }
 
-  /**
-   * The locations of a queue's newest messages, in a ring buffer. Thread-safe.
-   */
+  /** The locations of a queue's newest messages, in a ring buffer. Thread-safe. */
   private static final class Window {
     private @Nullable Slab[] slabs = new Slab[4];
     private int[] places = new int[4];
@@ -203,10 +195,8 @@ public final class TailCache {
     private int size;
     private long first;
 
-    /**
-     * Adds a message. If there is a gap, the earlier messages are evicted.
-     */
-    private synchronized void add(long offset, Place place) {
+    /** Adds a message. If there is a gap, the earlier messages are evicted. */
+    private synchronized void add(long offset, RecordLocation recordLocation) {
       if (offset != first + size) {
         while (size > 0) {
           removeFirst();
@@ -216,15 +206,16 @@ public final class TailCache {
       if (size == places.length) {
         grow();
       }
-      slabs[index(size)] = place.slab;
-      places[index(size)] = place.at;
+      slabs[index(size)] = recordLocation.slab;
+      places[index(size)] = recordLocation.at;
       size++;
     }
 
     /**
-     * Evicts the messages in a slab, which are the window's first ones. Returns true if none remain.
+     * Evicts the messages in a slab, which are the window's first ones. Returns true if none
+     * remain.
      */
-    private synchronized boolean forget(Slab slab) {
+    private synchronized boolean evict(Slab slab) {
       while (size > 0 && slabs[head] == slab) {
         removeFirst();
       }
@@ -254,7 +245,7 @@ public final class TailCache {
       if (slab == null) {
         throw new IllegalStateException("no message at offset " + (first + number));
       }
-      return new Place(slab, places[index(number)]).message();
+      return new RecordLocation(slab, places[index(number)]).message();
     }
 
     private int index(int number) {

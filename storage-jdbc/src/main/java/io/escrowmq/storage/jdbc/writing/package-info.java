@@ -1,5 +1,6 @@
 /**
- * The single thread that modifies the store, from {@code JobQueue} to the commit, and the caches that it maintains for readers. Start at {@code Writer}.
+ * The single thread that modifies the store, from {@code JobQueue} to the commit, and the caches
+ * that it maintains for readers. Start at {@code GroupCommitWriter}.
  */
 @NullMarked
 package io.escrowmq.storage.jdbc.writing;

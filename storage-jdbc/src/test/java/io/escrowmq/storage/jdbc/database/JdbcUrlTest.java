@@ -63,7 +63,8 @@ class JdbcUrlTest {
               () -> new JdbcStorageProvider().open(settings, StorageContext.system()).close());
       Throwable another =
           catchThrowable(() ->
-              new JournalCheck(new JournalCheck.Place(url, null, null, "t", "k", "s")).close());
+              new JournalCheck(new JournalCheck.JournalLocation(url, null, null, "t", "k", "s"))
+                  .close());
 
       assertThat(refusal).isNotNull();
       assertThat(trace(refusal) + trace(another) + log.lines())

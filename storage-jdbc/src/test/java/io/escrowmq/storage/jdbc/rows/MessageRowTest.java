@@ -148,7 +148,7 @@ class MessageRowTest {
 
   /** Sends the columns through a database. */
   private Message readBack(@Nullable Object[] columns) throws SQLException {
-    List<String> names = List.of(Records.COLUMNS.split(", "));
+    List<String> names = List.of(RecordAssembler.COLUMNS.split(", "));
     String sql =
         names.stream()
             .map(name -> "cast(? as " + SQL_TYPES.get(typeOf(name)) + ")")
@@ -159,12 +159,12 @@ class MessageRowTest {
       }
       try (ResultSet row = statement.executeQuery()) {
         row.next();
-        return new Records().read(row, 1, QUEUE, Records.Stamp.NONE);
+        return new RecordAssembler().read(row, 1, QUEUE, RecordAssembler.Stamp.NONE);
       }
     }
   }
 
   private static ColumnType typeOf(String name) {
-    return Columns.of(MessageRow.DEFINITION).types().get(MessageRow.COLUMNS.indexOf(name));
+    return ColumnList.of(MessageRow.DEFINITION).types().get(MessageRow.COLUMNS.indexOf(name));
   }
 }

@@ -12,11 +12,11 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.spi.storage.testkit.Seeds;
-import io.escrowmq.storage.jdbc.rows.Heads;
 import io.escrowmq.storage.jdbc.rows.MessageRow;
-import io.escrowmq.storage.jdbc.writing.Overlay.Head;
-import io.escrowmq.storage.jdbc.writing.Overlay.IdState;
-import io.escrowmq.storage.jdbc.writing.Overlay.Visible;
+import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.Head;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.IdState;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.Visible;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +33,7 @@ class TailCacheTest {
   private static final HoldId HOLD = new HoldId(1, 2);
   private static final ReadLimits MANY = new ReadLimits(100, 1 << 20);
 
-  private final Heads heads = new Heads();
+  private final QueueHeadCache queueHeadCache = new QueueHeadCache();
   private long position;
 
   @Test
@@ -96,7 +96,7 @@ class TailCacheTest {
     TailCache cache = new TailCache(10_000);
     for (int i = 0; i < 10_000; i++) {
       cache.keep(held("half"));
-      cache.keep(decided(new Overlay(new Counters(), heads)));
+      cache.keep(decided(new GroupOverlay(new StoreCounters(), queueHeadCache)));
       assertThat(cache.bytes()).isBetween(0L, 10_000L);
     }
     cache.clear();
@@ -149,43 +149,43 @@ class TailCacheTest {
     assertThat(cache.misses()).isPositive();
   }
 
-  private Overlay appended(QueueId queue, String text) {
-    Overlay overlay = new Overlay(new Counters(), heads);
+  private GroupOverlay appended(QueueId queue, String text) {
+    GroupOverlay groupOverlay = new GroupOverlay(new StoreCounters(), queueHeadCache);
     MessageRow row = MessageRow.of(SampleMessages.message(queue, text));
-    show(overlay, queue, row, null);
-    return overlay;
+    show(groupOverlay, queue, row, null);
+    return groupOverlay;
   }
 
-  private Overlay held(String text) {
-    Overlay overlay = new Overlay(new Counters(), heads);
+  private GroupOverlay held(String text) {
+    GroupOverlay groupOverlay = new GroupOverlay(new StoreCounters(), queueHeadCache);
     IdState state = new IdState(null, HoldStatus.UNKNOWN);
     MessageRow row = MessageRow.of(SampleMessages.message(QUEUE, text));
     HoldEntry entry = new HoldEntry(HOLD, QUEUE, HoldKind.TRANSACTION, 1, 1, Bytes.EMPTY);
     state.held = new HeldRow(entry, 1, "{}", row);
-    overlay.ids.put(HOLD, state);
-    return overlay;
+    groupOverlay.ids.put(HOLD, state);
+    return groupOverlay;
   }
 
-  private Overlay released() {
-    Overlay overlay = new Overlay(new Counters(), heads);
-    show(overlay, QUEUE, null, HOLD);
-    return decided(overlay);
+  private GroupOverlay released() {
+    GroupOverlay groupOverlay = new GroupOverlay(new StoreCounters(), queueHeadCache);
+    show(groupOverlay, QUEUE, null, HOLD);
+    return decided(groupOverlay);
   }
 
-  private Overlay decided(Overlay overlay) {
-    overlay.ids.put(HOLD, new IdState(null, HoldStatus.UNKNOWN));
-    return overlay;
+  private GroupOverlay decided(GroupOverlay groupOverlay) {
+    groupOverlay.ids.put(HOLD, new IdState(null, HoldStatus.UNKNOWN));
+    return groupOverlay;
   }
 
   private void show(
-      Overlay overlay, QueueId queue, @Nullable MessageRow row, @Nullable HoldId hold) {
-    Head head = overlay.head(queue);
-    overlay.visible.add(new Visible(head, head.next++, ++position, 77, row, hold, "{}"));
-    heads.publish(Map.of(queue, head.after()));
+      GroupOverlay groupOverlay, QueueId queue, @Nullable MessageRow row, @Nullable HoldId hold) {
+    Head head = groupOverlay.head(queue);
+    groupOverlay.visible.add(new Visible(head, head.next++, ++position, 77, row, hold, "{}"));
+    queueHeadCache.publish(Map.of(queue, head.after()));
   }
 
   private List<String> texts(TailCache cache, QueueId queue, long from) {
-    return cache.read(queue, from, heads.bounds(queue).max(), MANY).stream()
+    return cache.read(queue, from, queueHeadCache.bounds(queue).max(), MANY).stream()
         .map(SampleMessages::textOf)
         .toList();
   }

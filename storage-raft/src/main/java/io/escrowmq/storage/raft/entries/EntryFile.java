@@ -10,13 +10,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * One file of the log, and the positions of its entries. Space is preallocated, so that a sync does not have to write a change of file size. The file grows in steps during its first use.
+ * One file of the log, and the positions of its entries. Space is preallocated, so that a sync does
+ * not have to write a change of file size. The file grows in steps during its first use.
  */
 final class EntryFile implements Closeable {
 
-  private static final int LEAST_STEP = 64 * 1024;
-  private static final int MOST_STEP = 4 * 1024 * 1024;
-  private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(LEAST_STEP);
+  private static final int MIN_GROWTH_BYTES = 64 * 1024;
+  private static final int MAX_GROWTH_BYTES = 4 * 1024 * 1024;
+  private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(MIN_GROWTH_BYTES);
 
   private final Path path;
   private final DiskFile file;
@@ -46,9 +47,7 @@ final class EntryFile implements Closeable {
     return file;
   }
 
-  /**
-   * Returns the position after the last record.
-   */
+  /** Returns the position after the last record. */
   long end() {
     return end;
   }
@@ -58,7 +57,8 @@ final class EntryFile implements Closeable {
   }
 
   /**
-   * Returns the index of the last entry, or the index before {@link FileHeader#first} if the file is empty.
+   * Returns the index of the last entry, or the index before {@link FileHeader#first} if the file
+   * is empty.
    */
   long last() {
     return header.first() + count - 1;
@@ -68,9 +68,7 @@ final class EntryFile implements Closeable {
     return marked;
   }
 
-  /**
-   * Reads an entry, which must be in this file.
-   */
+  /** Reads an entry, which must be in this file. */
   byte[] read(long index) throws IOException {
     int at = position(index);
     long after = index == last() ? end : position(index + 1);
@@ -90,16 +88,12 @@ final class EntryFile implements Closeable {
     return ByteBuffer.wrap(body);
   }
 
-  /**
-   * Returns the position of an entry, which must be in this file.
-   */
+  /** Returns the position of an entry, which must be in this file. */
   int position(long index) {
     return positions[(int) (index - header.first())];
   }
 
-  /**
-   * Discards the file's entries and gives it a new place in the log. Durable on return.
-   */
+  /** Discards the file's entries and gives it a new place in the log. Durable on return. */
   void begin(long number, FileHeader previous, long first, long kept) throws IOException {
     header = new FileHeader(number, previous.number(), first, kept, header.writes() + 1);
     count = 0;
@@ -109,9 +103,7 @@ final class EntryFile implements Closeable {
     file.force();
   }
 
-  /**
-   * Records that the log's entries before this index are no longer needed. Durable on return.
-   */
+  /** Records that the log's entries before this index are no longer needed. Durable on return. */
   void keep(long index) throws IOException {
     header =
         new FileHeader(
@@ -124,9 +116,7 @@ final class EntryFile implements Closeable {
     write(header.encode(), header.position());
   }
 
-  /**
-   * Writes records, which become part of the file only when they are {@link #add added}.
-   */
+  /** Writes records, which become part of the file only when they are {@link #add added}. */
   void write(ByteBuffer records, long position) throws IOException {
     long after = position + records.remaining();
     file.write(records, position);
@@ -136,11 +126,12 @@ final class EntryFile implements Closeable {
   }
 
   /**
-   * Extends the file with zeros, so that the blocks are allocated and later writes change no file system metadata.
+   * Extends the file with zeros, so that the blocks are allocated and later writes change no file
+   * system metadata.
    */
   private void extend(long from) throws IOException {
-    long step = Math.clamp(size, LEAST_STEP, MOST_STEP);
-    long to = (from + step) & -LEAST_STEP;
+    long step = Math.clamp(size, MIN_GROWTH_BYTES, MAX_GROWTH_BYTES);
+    long to = (from + step) & -MIN_GROWTH_BYTES;
     for (long at = from; at < to; ) {
       ByteBuffer zeros = ZEROS.duplicate();
       zeros.limit((int) Math.min(zeros.capacity(), to - at));
@@ -154,9 +145,7 @@ final class EntryFile implements Closeable {
     file.force();
   }
 
-  /**
-   * Registers the next entry, which is at {@link #end}.
-   */
+  /** Registers the next entry, which is at {@link #end}. */
   void add(RecordHead head) {
     if (count == positions.length) {
       positions = Arrays.copyOf(positions, 2 * count);

@@ -19,29 +19,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log of contiguous entries, addressed by index, each durable once appended. After a failed write the log accepts no further changes and must be reopened to find out its contents. One thread modifies the log; other threads may read concurrently.
+ * A log of contiguous entries, addressed by index, each durable once appended. After a failed write
+ * the log accepts no further changes and must be reopened to find out its contents. One thread
+ * modifies the log; other threads may read concurrently.
  */
 public final class EntryLog implements AutoCloseable {
 
   private static final String SUFFIX = ".entries";
 
-  /**
-   * The maximum number of files kept for reuse.
-   */
-  private static final int MOST_SPARE = 2;
+  /** The maximum number of files kept for reuse. */
+  private static final int MAX_SPARE_FILES = 2;
 
   private final Disk disk;
   private final Path directory;
   private final long fileBytes;
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
-  /**
-   * The files with entries, oldest first. There is always at least one. Guarded by the lock.
-   */
+  /** The files with entries, oldest first. There is always at least one. Guarded by the lock. */
   private final List<EntryFile> files = new ArrayList<>();
 
   private final Deque<EntryFile> spare = new ArrayDeque<>();
-  private final Batch batch = new Batch();
+  private final EntryBatch entryBatch = new EntryBatch();
   private long newestNumber;
   private int opening;
   private volatile long first;
@@ -55,7 +53,8 @@ public final class EntryLog implements AutoCloseable {
   }
 
   /**
-   * Opens the log, or creates it starting at index 1. A file exceeds the given size only if it holds a single larger entry.
+   * Opens the log, or creates it starting at index 1. A file exceeds the given size only if it
+   * holds a single larger entry.
    */
   public static EntryLog open(Disk disk, Path directory, long fileBytes) throws IOException {
     EntryLog log = new EntryLog(disk, directory, fileBytes);
@@ -117,23 +116,17 @@ public final class EntryLog implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the index of the first entry, or one more than {@link #last} if the log is empty.
-   */
+  /** Returns the index of the first entry, or one more than {@link #last} if the log is empty. */
   public long first() {
     return first;
   }
 
-  /**
-   * Returns the index of the last entry or, if the log is empty, of the last dropped entry.
-   */
+  /** Returns the index of the last entry or, if the log is empty, of the last dropped entry. */
   public long last() {
     return last;
   }
 
-  /**
-   * Returns the indexes of the marked entries, in order.
-   */
+  /** Returns the indexes of the marked entries, in order. */
   public List<Long> marked() {
     lock.readLock().lock();
     try {
@@ -149,9 +142,7 @@ public final class EntryLog implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the entry, or null if the log does not contain it.
-   */
+  /** Returns the entry, or null if the log does not contain it. */
   public byte @Nullable [] read(long index) throws IOException {
     lock.readLock().lock();
     try {
@@ -164,9 +155,7 @@ public final class EntryLog implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the list position of the file that contains the entry.
-   */
+  /** Returns the list position of the file that contains the entry. */
   private int fileOf(long index) {
     int at = files.size() - 1;
     while (files.get(at).header().first() > index) {
@@ -175,23 +164,23 @@ public final class EntryLog implements AutoCloseable {
     return at;
   }
 
-  public void append(List<Entry> entries) throws IOException {
-    changing(() -> {
-      batch.begin(files.getLast());
-      for (Entry entry : entries) {
-        long end = batch.end() + RecordHead.recordBytes(entry.bytes().length);
-        if (end > fileBytes && batch.end() > FileHeader.PAGE_BYTES) {
+  public void append(List<EntryData> entries) throws IOException {
+    applyChange(() -> {
+      entryBatch.begin(files.getLast());
+      for (EntryData entryData : entries) {
+        long end = entryBatch.end() + RecordHead.recordBytes(entryData.bytes().length);
+        if (end > fileBytes && entryBatch.end() > FileHeader.PAGE_BYTES) {
           finishBatch();
           EntryFile next = begin(last + 1, files.getLast().header(), first);
           replaceFrom(files.size(), next);
-          batch.begin(files.getLast());
+          entryBatch.begin(files.getLast());
         }
-        long index = last + batch.heads().size() + 1;
-        int crc = RecordHead.bodyCrc(ByteBuffer.wrap(entry.bytes()));
-        batch.add(
+        long index = last + entryBatch.heads().size() + 1;
+        int crc = RecordHead.bodyCrc(ByteBuffer.wrap(entryData.bytes()));
+        entryBatch.add(
             files.getLast(),
-            new RecordHead(entry.bytes().length, index, last, opening, entry.marked(), crc),
-            entry.bytes());
+            new RecordHead(entryData.bytes().length, index, last, opening, entryData.marked(), crc),
+            entryData.bytes());
       }
       finishBatch();
     });
@@ -199,27 +188,29 @@ public final class EntryLog implements AutoCloseable {
 
   private void finishBatch() throws IOException {
     EntryFile file = files.getLast();
-    batch.sync(file);
+    entryBatch.sync(file);
     lock.writeLock().lock();
     try {
-      batch.heads().forEach(file::add);
+      entryBatch.heads().forEach(file::add);
       last = file.last();
     } finally {
       lock.writeLock().unlock();
     }
   }
 
-  /**
-   * Drops the entries before this index. If none remains, the next entry has this index.
-   */
+  /** Drops the entries before this index. If none remains, the next entry has this index. */
   public void dropBefore(long index) throws IOException {
     if (index > last + 1) {
       restart(index);
     } else if (index > first) {
-      changing(() -> {
+      applyChange(() -> {
         int dropped = fileOf(Math.min(index, last));
         if (dropped > 0) {
-          files.getLast().keep(index); // otherwise the dropped files would be reported missing when the log is opened
+          files
+              .getLast()
+              .keep(
+                  index); // otherwise the dropped files would be reported missing when the log is
+                          // opened
         }
         lock.writeLock().lock();
         try {
@@ -236,13 +227,14 @@ public final class EntryLog implements AutoCloseable {
   }
 
   /**
-   * Drops the entries after this index. The following entries go to a new file, so that no entry that may still be valid is overwritten.
+   * Drops the entries after this index. The following entries go to a new file, so that no entry
+   * that may still be valid is overwritten.
    */
   public void dropAfter(long index) throws IOException {
     if (index < first) {
       restart(index + 1);
     } else if (index < last) {
-      changing(() -> {
+      applyChange(() -> {
         int at = fileOf(index);
         replaceFrom(at + 1, begin(index + 1, files.get(at).header(), first));
         deleteSpares();
@@ -250,11 +242,9 @@ public final class EntryLog implements AutoCloseable {
     }
   }
 
-  /**
-   * Drops all entries. The next entry has the given index.
-   */
+  /** Drops all entries. The next entry has the given index. */
   public void restart(long next) throws IOException {
-    changing(() -> {
+    applyChange(() -> {
       EntryFile file = begin(next, FileHeader.UNUSED, next);
       first = next;
       replaceFrom(0, file);
@@ -262,9 +252,7 @@ public final class EntryLog implements AutoCloseable {
     });
   }
 
-  /**
-   * Starts a file for the next entries. Its place in the log is durable on return.
-   */
+  /** Starts a file for the next entries. Its place in the log is durable on return. */
   private EntryFile begin(long index, FileHeader previous, long kept) throws IOException {
     newestNumber++;
     EntryFile file = spare.poll();
@@ -285,9 +273,7 @@ public final class EntryLog implements AutoCloseable {
     }
   }
 
-  /**
-   * Replaces the files from the given list position on with the new file.
-   */
+  /** Replaces the files from the given list position on with the new file. */
   private void replaceFrom(int at, EntryFile file) {
     lock.writeLock().lock();
     try {
@@ -303,7 +289,7 @@ public final class EntryLog implements AutoCloseable {
 
   private void deleteSpares() throws IOException {
     for (EntryFile file : List.copyOf(spare)) {
-      if (spare.size() > MOST_SPARE || file.size() < fileBytes) {
+      if (spare.size() > MAX_SPARE_FILES || file.size() < fileBytes) {
         spare.remove(file);
         file.close();
         Files.delete(file.path());
@@ -311,15 +297,13 @@ public final class EntryLog implements AutoCloseable {
     }
   }
 
-  /**
-   * A modification of the log. No modification is made after one has failed.
-   */
+  /** A modification of the log. No modification is made after one has failed. */
   @FunctionalInterface
   private interface Change {
     void make() throws IOException;
   }
 
-  private void changing(Change change) throws IOException {
+  private void applyChange(Change change) throws IOException {
     if (failed) {
       throw new IOException("the log in " + directory + " has failed before");
     }

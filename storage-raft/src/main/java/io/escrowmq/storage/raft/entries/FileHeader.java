@@ -22,32 +22,26 @@ import java.util.zip.CRC32C;
  */
 record FileHeader(long number, long previous, long first, long kept, long writes) {
 
-  /**
-   * The space reserved for the headers. Records begin after it.
-   */
+  /** The space reserved for the headers. Records begin after it. */
   static final int PAGE_BYTES = 4096;
 
-  /**
-   * Represents the predecessor of the first file, and a file that was never started.
-   */
+  /** Represents the predecessor of the first file, and a file that was never started. */
   static final FileHeader UNUSED = new FileHeader(0, 0, 1, 1, 0);
 
-  private static final int PLACES = 2;
-  private static final int PLACE_BYTES = PAGE_BYTES / PLACES;
+  private static final int SLOTS = 2;
+  private static final int SLOT_BYTES = PAGE_BYTES / SLOTS;
   private static final long MAGIC = 0x454D51454E545259L;
   private static final int VERSION = 1;
   private static final int FIELDS = 16;
   private static final int END = 56;
 
-  /**
-   * Returns the header's position in the file.
-   */
+  /** Returns the header's position in the file. */
   int position() {
-    return (int) (writes % PLACES) * PLACE_BYTES;
+    return (int) (writes % SLOTS) * SLOT_BYTES;
   }
 
   ByteBuffer encode() {
-    ByteBuffer header = ByteBuffer.allocate(PLACE_BYTES);
+    ByteBuffer header = ByteBuffer.allocate(SLOT_BYTES);
     header.putLong(0, MAGIC).putInt(8, VERSION);
     header.putLong(FIELDS, number).putLong(24, previous).putLong(32, first).putLong(40, kept);
     header.putLong(48, writes);
@@ -55,12 +49,10 @@ record FileHeader(long number, long previous, long first, long kept, long writes
     return header;
   }
 
-  /**
-   * Returns the newest intact header of a page, or empty if there is none.
-   */
+  /** Returns the newest intact header of a page, or empty if there is none. */
   static Optional<FileHeader> decode(ByteBuffer page) {
-    return IntStream.range(0, PLACES)
-        .map(place -> place * PLACE_BYTES)
+    return IntStream.range(0, SLOTS)
+        .map(place -> place * SLOT_BYTES)
         .filter(at ->
             page.limit() >= at + END
                 && page.getLong(at) == MAGIC

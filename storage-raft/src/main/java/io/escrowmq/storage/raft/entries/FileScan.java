@@ -8,9 +8,7 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Recovers the entries of a file.
- */
+/** Recovers the entries of a file. */
 final class FileScan {
 
   private static final int WINDOW_BYTES = 64 * 1024;
@@ -25,7 +23,8 @@ final class FileScan {
   }
 
   /**
-   * Returns a file's header, or empty if the file was never started. Throws if the file was started and its header is corrupt.
+   * Returns a file's header, or empty if the file was never started. Throws if the file was started
+   * and its header is corrupt.
    */
   static Optional<FileHeader> header(Path path, DiskFile file) throws IOException {
     ByteBuffer start = ByteBuffer.allocate(FileHeader.PAGE_BYTES + RecordHead.BYTES);
@@ -43,7 +42,8 @@ final class FileScan {
   }
 
   /**
-   * Recovers the entries of a file that has a successor. All entries up to the given last index were synced.
+   * Recovers the entries of a file that has a successor. All entries up to the given last index
+   * were synced.
    */
   void readFull(long last) throws IOException {
     while (file.last() < last) {
@@ -56,21 +56,23 @@ final class FileScan {
   }
 
   /**
-   * Recovers the entries of the newest file, and returns the {@link RecordHead#opening} for subsequent records. The intact records of an interrupted write are kept, and are rewritten and synced because they may exist only in the page cache. Throws if a synced entry is corrupt.
+   * Recovers the entries of the newest file, and returns the {@link RecordHead#opening} for
+   * subsequent records. The intact records of an interrupted write are kept, and are rewritten and
+   * synced because they may exist only in the page cache. Throws if a synced entry is corrupt.
    */
   int readNewest() throws IOException {
     RecordHead last = null;
     RecordHead head = head(file.end());
-    while (head != null && follows(head, last) && isWhole(head)) {
+    while (head != null && follows(head, last) && isIntact(head)) {
       file.add(head);
       last = head;
       head = head(file.end());
     }
     int opening = last == null ? 0 : last.opening();
-    opening = Math.max(opening, newestBehindEnd());
+    opening = Math.max(opening, maxOpeningAfterEnd());
     file.writeHeader();
     if (last != null) {
-      writeAgain(Math.max(file.header().first(), last.synced() + 1));
+      rewriteFrom(Math.max(file.header().first(), last.synced() + 1));
     }
     file.force();
     return opening + 1;
@@ -80,16 +82,14 @@ final class FileScan {
     return head.index() == file.last() + 1 && (last == null || head.opening() >= last.opening());
   }
 
-  /**
-   * Returns the record header at the position, or null if there is none.
-   */
+  /** Returns the record header at the position, or null if there is none. */
   private @Nullable RecordHead head(long position) throws IOException {
     return fill(position, RecordHead.BYTES)
         ? RecordHead.decode(file.header().number(), window, (int) (position - windowAt))
         : null;
   }
 
-  private boolean isWhole(RecordHead head) throws IOException {
+  private boolean isIntact(RecordHead head) throws IOException {
     CRC32C crc = new CRC32C();
     long at = file.end() + RecordHead.BYTES;
     long end = at + head.length();
@@ -106,9 +106,11 @@ final class FileScan {
   }
 
   /**
-   * Returns the highest opening number among the records after the last intact record, or 0 if there are none. Throws if one of those records shows that more entries were synced than were found.
+   * Returns the highest opening number among the records after the last intact record, or 0 if
+   * there are none. Throws if one of those records shows that more entries were synced than were
+   * found.
    */
-  private int newestBehindEnd() throws IOException {
+  private int maxOpeningAfterEnd() throws IOException {
     int newest = 0;
     long last = file.last();
     for (long at = file.end(); fill(at, RecordHead.BYTES); at += ALIGNMENT) {
@@ -123,7 +125,7 @@ final class FileScan {
     return newest;
   }
 
-  private void writeAgain(long index) throws IOException {
+  private void rewriteFrom(long index) throws IOException {
     for (long at = index > file.last() ? file.end() : file.position(index); at < file.end(); ) {
       if (!fill(at, 1)) {
         throw damaged();
@@ -137,7 +139,8 @@ final class FileScan {
   }
 
   /**
-   * Loads the given number of bytes from the position into the window. Returns false if the file ends earlier.
+   * Loads the given number of bytes from the position into the window. Returns false if the file
+   * ends earlier.
    */
   private boolean fill(long position, int bytes) throws IOException {
     if (position >= windowAt && position + bytes <= windowAt + window.limit()) {

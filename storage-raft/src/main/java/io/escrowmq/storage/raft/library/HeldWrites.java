@@ -8,9 +8,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.nio.channels.ClosedChannelException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Buffers the writes to a connection until the peer has authenticated.
- */
+/** Buffers the writes to a connection until the peer has authenticated. */
 final class HeldWrites extends ChannelDuplexHandler {
 
   private @Nullable PendingWriteQueue held;
@@ -39,9 +37,7 @@ final class HeldWrites extends ChannelDuplexHandler {
   @Override
   public void flush(ChannelHandlerContext target) {}
 
-  /**
-   * Sends the buffered writes, and lets later writes pass directly.
-   */
+  /** Sends the buffered writes, and lets later writes pass directly. */
   void release() {
     if (held != null && context != null) {
       var _ = held.removeAndWriteAll();
@@ -51,13 +47,11 @@ final class HeldWrites extends ChannelDuplexHandler {
     }
   }
 
-  /**
-   * Fails all buffered and later writes with the given cause.
-   */
-  void fail(Exception why) {
+  /** Fails all buffered and later writes with the given cause. */
+  void fail(Exception cause) {
     if (held != null && failure == null) {
-      failure = why;
-      held.removeAndFailAll(why);
+      failure = cause;
+      held.removeAndFailAll(cause);
     }
   }
 

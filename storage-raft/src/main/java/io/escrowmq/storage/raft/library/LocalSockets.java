@@ -17,7 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Determines which local account owns the other end of a connection, from Linux's {@code /proc/net/tcp} (proc_net_tcp in the kernel's documentation). On other systems the account is always unknown.
+ * Determines which local account owns the other end of a connection, from Linux's {@code
+ * /proc/net/tcp} (proc_net_tcp in the kernel's documentation). On other systems the account is
+ * always unknown.
  */
 record LocalSockets(Path proc) {
 
@@ -33,16 +35,12 @@ record LocalSockets(Path proc) {
   private static final int STATE = 3;
   private static final int ACCOUNT = 7;
 
-  /**
-   * Uses this machine's {@code /proc}.
-   */
+  /** Uses this machine's {@code /proc}. */
   LocalSockets() {
     this(Path.of("/proc"));
   }
 
-  /**
-   * Whether this process's own account owns the other end of an incoming connection.
-   */
+  /** Whether this process's own account owns the other end of an incoming connection. */
   boolean isOwnCaller(InetSocketAddress caller, InetSocketAddress here) {
     return isOwn(line ->
         line[STATE].equals(ESTABLISHED)
@@ -50,9 +48,7 @@ record LocalSockets(Path proc) {
             && address(line[REMOTE]).equals(Optional.of(here)));
   }
 
-  /**
-   * Whether this process's own account listens at the address.
-   */
+  /** Whether this process's own account listens at the address. */
   boolean isOwnListener(InetSocketAddress there) {
     return isOwn(line ->
         line[STATE].equals(LISTENS)
@@ -64,7 +60,7 @@ record LocalSockets(Path proc) {
                 .isPresent());
   }
 
-  private boolean isOwn(Predicate<String[]> wanted) {
+  private boolean isOwn(Predicate<String[]> filter) {
     try {
       List<String[]> found = new ArrayList<>();
       for (String table : List.of("tcp", "tcp6")) {
@@ -73,7 +69,7 @@ record LocalSockets(Path proc) {
           Files.readAllLines(file, StandardCharsets.US_ASCII).stream()
               .skip(1)
               .map(line -> line.strip().split("\\s+", -1))
-              .filter(line -> line.length > ACCOUNT && wanted.test(line))
+              .filter(line -> line.length > ACCOUNT && filter.test(line))
               .forEach(found::add);
         }
       }
@@ -85,9 +81,7 @@ record LocalSockets(Path proc) {
     }
   }
 
-  /**
-   * Returns the id of the account under which this process runs.
-   */
+  /** Returns the id of the account under which this process runs. */
   private String account() throws IOException {
     for (String line : Files.readAllLines(proc.resolve("self/status"))) {
       if (line.startsWith("Uid:")) {
@@ -97,9 +91,7 @@ record LocalSockets(Path proc) {
     throw new IOException("there is no account in " + proc.resolve("self/status"));
   }
 
-  /**
-   * Parses an address in the kernel's format: 32-bit words in native byte order, and a port.
-   */
+  /** Parses an address in the kernel's format: 32-bit words in native byte order, and a port. */
   private static Optional<InetSocketAddress> address(String text) {
     int colon = text.indexOf(':');
     try {

@@ -11,19 +11,21 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A leader lease: the time until which no other member can lead, by this member's clock. Other members vote for a new leader only if they have not heard from this member for an election timeout ({@link LoyalNode}), even after a restart (see the shard group's startup wait). A majority's response is therefore valid for that long from the time of the request. Thread-safe.
+ * A leader lease: the time until which no other member can lead, by this member's clock. Other
+ * members vote for a new leader only if they have not heard from this member for an election
+ * timeout ({@link LeaderStickyNode}), even after a restart (see the shard group's startup wait). A
+ * majority's response is therefore valid for that long from the time of the request. Thread-safe.
  */
 public final class MajorityLease {
 
   /**
-   * The fraction of the election timeout that is trusted, which allows for clock drift between machines.
+   * The fraction of the election timeout that is trusted, which allows for clock drift between
+   * machines.
    */
   private static final double TRUSTED_SHARE = 0.9;
 
-  /**
-   * The number of renewals per lease duration. Each renewal is a message to every member.
-   */
-  private static final int QUESTIONS = 4;
+  /** The number of renewals per lease duration. Each renewal is a message to every member. */
+  private static final int RENEWALS_PER_LEASE = 4;
 
   private static final long NEVER = Long.MIN_VALUE;
 
@@ -32,13 +34,11 @@ public final class MajorityLease {
   private final long trustedNanos;
   private final long origin;
 
-  /**
-   * Nanoseconds after {@link #origin}; {@link #NEVER} before the first response.
-   */
+  /** Nanoseconds after {@link #origin}; {@link #NEVER} before the first response. */
   private final AtomicLong until = new AtomicLong(NEVER);
 
   /** Nanoseconds after {@link #origin}. */
-  private volatile long lastAsked = NEVER;
+  private volatile long lastRequestNanos = NEVER;
 
   private volatile boolean revoked;
 
@@ -50,7 +50,9 @@ public final class MajorityLease {
   }
 
   /**
-   * Whether this member led a moment ago and no other member can have led since. Also checks the node, which knows immediately when it transfers its leadership to another member, because that member does not wait for the lease to expire.
+   * Whether this member led a moment ago and no other member can have led since. Also checks the
+   * node, which knows immediately when it transfers its leadership to another member, because that
+   * member does not wait for the lease to expire.
    */
   public boolean isCurrent() {
     return !revoked && clock.nanos() - origin < until.get() && node.isLeader(false);
@@ -60,44 +62,45 @@ public final class MajorityLease {
    * Requests a renewal from the other members, unless one was just requested. Returns immediately.
    */
   public void extend() {
-    long asked = clock.nanos() - origin;
-    boolean due = lastAsked == NEVER || asked - lastAsked >= trustedNanos / QUESTIONS;
+    long requestedNanos = clock.nanos() - origin;
+    boolean due =
+        lastRequestNanos == NEVER
+            || requestedNanos - lastRequestNanos >= trustedNanos / RENEWALS_PER_LEASE;
     if (revoked || !due || !(node instanceof RaftServerService service)) {
       return;
     }
-    lastAsked = asked;
+    lastRequestNanos = requestedNanos;
     String self = node.getNodeId().getPeerId().toString();
-    ReadIndexRequest question =
+    ReadIndexRequest request =
         ReadIndexRequest.newBuilder()
             .setGroupId(node.getGroupId())
             .setServerId(self)
             .setPeerId(self)
             .build();
-    service.handleReadIndexRequest(question, new Answer(asked));
+    service.handleReadIndexRequest(request, new RenewalCallback(requestedNanos));
   }
 
-  /**
-   * Ends the lease permanently, before this member transfers its leadership or stops.
-   */
+  /** Ends the lease permanently, before this member transfers its leadership or stops. */
   public void revoke() {
     revoked = true;
   }
 
-  private final class Answer extends RpcResponseClosureAdapter<ReadIndexResponse> {
+  private final class RenewalCallback extends RpcResponseClosureAdapter<ReadIndexResponse> {
 
-    private final long asked;
+    private final long requestedNanos;
 
-    Answer(long asked) {
-      this.asked = asked;
+    RenewalCallback(long requestedNanos) {
+      this.requestedNanos = requestedNanos;
     }
 
     /**
-     * A node that does not lead forwards the request, and the leader's response must not extend this lease.
+     * A node that does not lead forwards the request, and the leader's response must not extend
+     * this lease.
      */
     @Override
     public void run(Status status) {
       if (status.isOk() && getResponse().getSuccess() && node.isLeader(false)) {
-        until.accumulateAndGet(asked + trustedNanos, Math::max);
+        until.accumulateAndGet(requestedNanos + trustedNanos, Math::max);
       }
     }
   }

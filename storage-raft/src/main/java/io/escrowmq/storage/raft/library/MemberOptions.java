@@ -3,26 +3,26 @@ package io.escrowmq.storage.raft.library;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import java.util.Optional;
 
-/**
- * JRaft's node options, with the credentials for connections to other members.
- */
+/** JRaft's node options, with the credentials for connections to other members. */
 public final class MemberOptions extends NodeOptions {
 
-  private final Optional<MemberProof> proof;
+  private final Optional<MemberAuthentication> proof;
 
-  public MemberOptions(Optional<MemberProof> proof) {
+  public MemberOptions(Optional<MemberAuthentication> proof) {
     this.proof = proof;
   }
 
   /**
-   * Returns how long a leader stays in office without a majority. This is somewhat longer than the election timeout, because the other members may only be late. Its {@link MajorityLease} prevents the leader from serving in the meantime.
+   * Returns how long a leader stays in office without a majority. This is somewhat longer than the
+   * election timeout, because the other members may only be late. Its {@link MajorityLease}
+   * prevents the leader from serving in the meantime.
    */
   @Override
   public int getLeaderLeaseTimeoutMs() {
     return getElectionTimeoutMs() * 3 / 2;
   }
 
-  public Optional<MemberProof> proof() {
+  public Optional<MemberAuthentication> proof() {
     return proof;
   }
 }

@@ -18,23 +18,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Authenticates members without certificates, which must all be on one machine. Each member keeps a secret in its data directory and talks only to peers that can read it, so all members must run under one account. <p>Members of earlier releases do not authenticate. While the group may contain such members, an unauthenticated connection is accepted if the operating system reports that this member's own account owns its other end.
+ * Authenticates members without certificates, which must all be on one machine. Each member keeps a
+ * secret in its data directory and talks only to peers that can read it, so all members must run
+ * under one account.
+ *
+ * <p>Members of earlier releases do not authenticate. While the group may contain such members, an
+ * unauthenticated connection is accepted if the operating system reports that this member's own
+ * account owns its other end.
  */
-public final class MemberSecret implements MemberProof {
+public final class MemberSecret implements MemberAuthentication {
 
   private static final Logger log = LoggerFactory.getLogger(MemberSecret.class);
 
-  /**
-   * Limits the log to one line per minute for repeated failed attempts.
-   */
-  private static final long QUIET_NANOS = Duration.ofMinutes(1).toNanos();
+  /** Limits the log to one line per minute for repeated failed attempts. */
+  private static final long LOG_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
   private final SecretFile file;
   private final String self;
   private final Supplier<? extends Collection<String>> others;
   private final TimeSource clock;
   private final LocalSockets sockets = new LocalSockets();
-  private final Set<String> proven = ConcurrentHashMap.newKeySet();
+  private final Set<String> authenticated = ConcurrentHashMap.newKeySet();
   private final AtomicLong quietUntil;
 
   private MemberSecret(
@@ -50,7 +54,8 @@ public final class MemberSecret implements MemberProof {
   }
 
   /**
-   * Uses the secret in this folder, creating it if necessary. {@code others} supplies the current addresses of the other members.
+   * Uses the secret in this folder, creating it if necessary. {@code others} supplies the current
+   * addresses of the other members.
    */
   public static MemberSecret in(
       Path folder, String self, Supplier<? extends Collection<String>> others, TimeSource clock)
@@ -66,74 +71,62 @@ public final class MemberSecret implements MemberProof {
     return self;
   }
 
-  /**
-   * Records that a member has authenticated.
-   */
-  void proved(String member) {
-    if (proven.add(member)) {
+  /** Records that a member has authenticated. */
+  void onAuthenticated(String member) {
+    if (authenticated.add(member)) {
       log.debug("member {} has authenticated with this member's secret", member);
     }
   }
 
-  /**
-   * Whether a caller that does not authenticate is a member of an earlier release.
-   */
+  /** Whether a caller that does not authenticate is a member of an earlier release. */
   boolean isEarlierMember(Channel caller) {
-    return !proven.containsAll(others.get())
+    return !authenticated.containsAll(others.get())
         && caller.remoteAddress() instanceof InetSocketAddress there
         && caller.localAddress() instanceof InetSocketAddress here
         && sockets.isOwnCaller(there, here);
   }
 
-  /**
-   * Whether a listener that does not support secrets is a member of an earlier release.
-   */
+  /** Whether a listener that does not support secrets is a member of an earlier release. */
   boolean isEarlierListener(Channel listener) {
     return listener.remoteAddress() instanceof InetSocketAddress there
         && sockets.isOwnListener(there);
   }
 
-  /**
-   * Logs a rejected connection.
-   */
-  void refused(Channel caller, String why) {
+  /** Logs a rejected connection. */
+  void logRefusal(Channel caller, String reason) {
     long now = clock.nanos();
     long until = quietUntil.get();
-    if (now - until >= 0 && quietUntil.compareAndSet(until, now + QUIET_NANOS)) {
+    if (now - until >= 0 && quietUntil.compareAndSet(until, now + LOG_INTERVAL_NANOS)) {
       log.warn(
           "{} was refused at the members' port: {}. Members without certificates run under one"
               + " account of one machine; else give them certificates"
               + " (escrowmq.storage.raft.tls-certificate)",
           caller.remoteAddress(),
-          why);
+          reason);
     }
   }
 
-  /**
-   * Does nothing, because the file is read again for each connection.
-   */
+  /** Does nothing, because the file is read again for each connection. */
   @Override
   public void refresh() {}
 
   @Override
   public ExtendedNettyChannelHandler accepting() {
-    return new Front(() -> List.of(new SecretAsked(this)));
+    return new FrontHandlers(() -> List.of(new ServerHandshake(this)));
   }
 
   @Override
   public ExtendedNettyChannelHandler connecting() {
-    return new Front(() -> {
+    return new FrontHandlers(() -> {
       HeldWrites writes = new HeldWrites();
-      return List.of(new SecretShown(this, writes), writes);
+      return List.of(new ClientHandshake(this, writes), writes);
     });
   }
 
-  private record Front(Supplier<List<ChannelHandler>> handlers)
+  private record FrontHandlers(Supplier<List<ChannelHandler>> handlers)
       implements ExtendedNettyChannelHandler {
 
-    /**
-     * Called for each connection.
-     */
+    /** Called for each connection. */
     @Override
     public List<ChannelHandler> frontChannelHandlers() {
       return handlers.get();

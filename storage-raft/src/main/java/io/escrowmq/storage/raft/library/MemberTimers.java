@@ -12,54 +12,47 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
 /**
- * Replaces JRaft's default timer factory, whose timers tick. Each node has four timers, so an idle server would wake up a thousand times a second.
+ * Replaces JRaft's default timer factory, whose timers tick. Each node has four timers, so an idle
+ * server would wake up a thousand times a second.
  */
 @SPI(priority = 10)
 public final class MemberTimers extends DefaultRaftTimerFactory {
 
-  /**
-   * The factor by which a candidate waits longer for votes than JRaft's default.
-   */
-  private static final int VOTE_PATIENCE = 2;
+  /** The factor by which a candidate waits longer for votes than JRaft's default. */
+  private static final int VOTE_TIMEOUT_FACTOR = 2;
+
+  /** The factor by which a member that would be a poor leader delays its candidacy. */
+  private static final int CANDIDACY_DELAY_FACTOR = 3;
+
+  /** The node names of the members that delay their candidacy. */
+  private static final Set<String> DELAYED_CANDIDATES = ConcurrentHashMap.newKeySet();
 
   /**
-   * The factor by which a member that would be a poor leader delays its candidacy.
+   * Sets whether this member lets other members start elections first. It still grants votes as
+   * early as before, which would not be the case with a longer election timeout.
    */
-  private static final int RELUCTANCE = 3;
-
-  /**
-   * The node names of the members that delay their candidacy.
-   */
-  private static final Set<String> RELUCTANT = ConcurrentHashMap.newKeySet();
-
-  /**
-   * Sets whether this member lets other members start elections first. It still grants votes as early as before, which would not be the case with a longer election timeout.
-   */
-  public static void setReluctant(NodeId node, boolean reluctant) {
-    if (reluctant) {
-      RELUCTANT.add(node.toString());
+  public static void setCandidacyDelayed(NodeId node, boolean delayed) {
+    if (delayed) {
+      DELAYED_CANDIDATES.add(node.toString());
     } else {
-      RELUCTANT.remove(node.toString());
+      DELAYED_CANDIDATES.remove(node.toString());
     }
   }
 
   @Override
   public Timer getElectionTimer(boolean shared, String name) {
     return new SlowerTimer(
-        createTimer(name), () -> RELUCTANT.stream().anyMatch(name::endsWith) ? RELUCTANCE : 1);
+        createTimer(name),
+        () -> DELAYED_CANDIDATES.stream().anyMatch(name::endsWith) ? CANDIDACY_DELAY_FACTOR : 1);
   }
 
-  /**
-   * Waits longer, because a member grants its vote only after two syncs, which may be slow.
-   */
+  /** Waits longer, because a member grants its vote only after two syncs, which may be slow. */
   @Override
   public Timer getVoteTimer(boolean shared, String name) {
-    return new SlowerTimer(createTimer(name), () -> VOTE_PATIENCE);
+    return new SlowerTimer(createTimer(name), () -> VOTE_TIMEOUT_FACTOR);
   }
 
-  /**
-   * Multiplies every delay by a factor.
-   */
+  /** Multiplies every delay by a factor. */
   private record SlowerTimer(Timer timer, IntSupplier times) implements Timer {
 
     @Override
@@ -75,6 +68,6 @@ public final class MemberTimers extends DefaultRaftTimerFactory {
 
   @Override
   public Timer createTimer(String name) {
-    return new QuietTimer(name);
+    return new TicklessTimer(name);
   }
 }

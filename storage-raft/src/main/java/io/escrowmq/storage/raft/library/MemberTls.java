@@ -1,9 +1,9 @@
 package io.escrowmq.storage.raft.library;
 
 import com.alipay.remoting.ExtendedNettyChannelHandler;
-import io.escrowmq.certificates.Identity;
+import io.escrowmq.certificates.MutualTlsIdentity;
 import io.escrowmq.certificates.RenewedFiles;
-import io.escrowmq.certificates.Vouched;
+import io.escrowmq.certificates.TlsIdentity;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.ClientAuth;
@@ -19,9 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Mutual TLS between members. Any peer with a certificate from the members' authority is a member, regardless of the name in the certificate. Renewed files apply to new connections; open connections continue. Thread-safe.
+ * Mutual TLS between members. Any peer with a certificate from the members' authority is a member,
+ * regardless of the name in the certificate. Renewed files apply to new connections; open
+ * connections continue. Thread-safe.
  */
-public final class MemberTls implements MemberProof {
+public final class MemberTls implements MemberAuthentication {
 
   private static final Logger log = LoggerFactory.getLogger(MemberTls.class);
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
@@ -37,11 +39,13 @@ public final class MemberTls implements MemberProof {
   }
 
   /**
-   * Reads the PEM files: this member's certificate chain, its key in PKCS#8 without a password, and the authority that signs only members' certificates (several during a rotation). Throws if the files are unusable.
+   * Reads the PEM files: this member's certificate chain, its key in PKCS#8 without a password, and
+   * the authority that signs only members' certificates (several during a rotation). Throws if the
+   * files are unusable.
    */
   public static MemberTls read(Path certificate, Path key, Path authority) {
     try {
-      Vouched.Reader reader = new Vouched.Reader();
+      MutualTlsIdentity.Reader reader = new MutualTlsIdentity.Reader();
       return new MemberTls(
           certificate,
           new RenewedFiles<>(
@@ -53,25 +57,23 @@ public final class MemberTls implements MemberProof {
     }
   }
 
-  private static Contexts contexts(Vouched own) throws SSLException {
-    Identity identity = own.identity();
+  private static Contexts contexts(MutualTlsIdentity own) throws SSLException {
+    TlsIdentity tlsIdentity = own.identity();
     return new Contexts(
-        SslContextBuilder.forServer(identity.key(), identity.chain())
+        SslContextBuilder.forServer(tlsIdentity.key(), tlsIdentity.chain())
             .trustManager(own.authorities())
             .clientAuth(ClientAuth.REQUIRE)
             .protocols(PROTOCOLS)
             .build(),
         SslContextBuilder.forClient()
-            .keyManager(identity.key(), identity.chain())
+            .keyManager(tlsIdentity.key(), tlsIdentity.chain())
             .trustManager(own.authorities())
             .endpointIdentificationAlgorithm(null)
             .protocols(PROTOCOLS)
             .build());
   }
 
-  /**
-   * Reloads changed files and logs the outcome.
-   */
+  /** Reloads changed files and logs the outcome. */
   @Override
   public void refresh() {
     switch (files.refresh()) {
@@ -88,24 +90,22 @@ public final class MemberTls implements MemberProof {
 
   @Override
   public ExtendedNettyChannelHandler accepting() {
-    return new First(() -> files.current().accepting());
+    return new TlsHandlers(() -> files.current().accepting());
   }
 
   @Override
   public ExtendedNettyChannelHandler connecting() {
-    return new First(() -> files.current().connecting());
+    return new TlsHandlers(() -> files.current().connecting());
   }
 
-  private record First(Supplier<SslContext> context) implements ExtendedNettyChannelHandler {
+  private record TlsHandlers(Supplier<SslContext> context) implements ExtendedNettyChannelHandler {
 
-    /**
-     * Called for each connection.
-     */
+    /** Called for each connection. */
     @Override
     public List<ChannelHandler> frontChannelHandlers() {
       // Keep handshakes off the threads that carry heartbeats, because a returning member opens
       // several connections at once.
-      return List.of(context.get().newHandler(ByteBufAllocator.DEFAULT, First::handshake));
+      return List.of(context.get().newHandler(ByteBufAllocator.DEFAULT, TlsHandlers::handshake));
     }
 
     private static void handshake(Runnable step) {

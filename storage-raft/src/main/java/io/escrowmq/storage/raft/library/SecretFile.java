@@ -12,13 +12,12 @@ import java.util.HexFormat;
 import java.util.Set;
 
 /**
- * A member's secret, in a file that only the member's account can read, at a path without links. The secret is 32 random bytes in hexadecimal. The file is read again for each connection.
+ * A member's secret, in a file that only the member's account can read, at a path without links.
+ * The secret is 32 random bytes in hexadecimal. The file is read again for each connection.
  */
 record SecretFile(Path path) {
 
-  /**
-   * The name of every member's secret file. No file with another name is ever read as a secret.
-   */
+  /** The name of every member's secret file. No file with another name is ever read as a secret. */
   static final String NAME = "member.secret";
 
   private static final int SECRET_BYTES = 32;
@@ -26,12 +25,13 @@ record SecretFile(Path path) {
       PosixFilePermissions.fromString("rw-------");
 
   /**
-   * Returns the secret file of a member that keeps its files in this folder, creating it if necessary.
+   * Returns the secret file of a member that keeps its files in this folder, creating it if
+   * necessary.
    */
   static SecretFile in(Path folder) throws IOException {
     SecretFile file = new SecretFile(Files.createDirectories(folder).toRealPath().resolve(NAME));
     if (!file.isUsable()) {
-      file.make();
+      file.create();
     }
     return file;
   }
@@ -44,24 +44,25 @@ record SecretFile(Path path) {
     }
   }
 
-  private void make() throws IOException {
+  private void create() throws IOException {
     Path next = path.resolveSibling(NAME + ".next");
     Files.deleteIfExists(next);
-    if (knowsRights(path)) {
+    if (supportsPosixPermissions(path)) {
       Files.createFile(next, PosixFilePermissions.asFileAttribute(OWNER));
     }
     SmallFile.write(path, HexFormat.of().formatHex(MemberRandomness.bytes(SECRET_BYTES)));
   }
 
-  private static boolean knowsRights(Path path) {
+  private static boolean supportsPosixPermissions(Path path) {
     return path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 
   /**
-   * Reads the secret. Throws if this account cannot read the file, or if other accounts have access to it.
+   * Reads the secret. Throws if this account cannot read the file, or if other accounts have access
+   * to it.
    */
   byte[] read() throws IOException {
-    if (knowsRights(path)) {
+    if (supportsPosixPermissions(path)) {
       PosixFileAttributes attributes =
           Files.readAttributes(path, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
       if (!attributes.isRegularFile() || !OWNER.containsAll(attributes.permissions())) {
@@ -79,7 +80,8 @@ record SecretFile(Path path) {
   }
 
   /**
-   * Reads another member's secret from the path that the member named. This account must own the file, because a file created by another account proves nothing.
+   * Reads another member's secret from the path that the member named. This account must own the
+   * file, because a file created by another account proves nothing.
    */
   byte[] readOther(Path named) throws IOException {
     if (!named.isAbsolute() || !named.endsWith(NAME)) {

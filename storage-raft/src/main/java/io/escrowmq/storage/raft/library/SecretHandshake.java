@@ -33,39 +33,31 @@ import org.jspecify.annotations.Nullable;
  */
 final class SecretHandshake {
 
-  static final int NUMBER_BYTES = 32;
+  static final int NONCE_BYTES = 32;
   static final int PROOF_BYTES = 32;
-  static final int LONGEST_NAME = 300;
-  static final int LONGEST_PATH = 4096;
+  static final int MAX_NAME_BYTES = 300;
+  static final int MAX_PATH_BYTES = 4096;
 
-  /**
-   * The code of the transport's first protocol.
-   */
+  /** The code of the transport's first protocol. */
   static final byte TRANSPORT = 1;
 
   private static final int MAGIC = 'E' << 24 | 'M' << 16 | 'Q' << 8 | 'S';
   private static final byte VERSION = 1;
 
-  /**
-   * Part of the wire format. Must not change, even if the class is renamed.
-   */
+  /** Part of the wire format. Must not change, even if the class is renamed. */
   private static final String REQUEST = "io.escrowmq.storage.raft.library.CallMessage";
 
-  private static final int ANSWER_PATIENCE_MS = 5000;
+  private static final int RESPONSE_TIMEOUT_MS = 5000;
   private static final int RESPONSE_HEAD_BYTES = 20;
-  private static final int LONGEST_RESPONSE = 64 * 1024;
+  private static final int MAX_RESPONSE_BYTES = 64 * 1024;
 
   private SecretHandshake() {}
 
-  /**
-   * The listener's challenge.
-   */
+  /** The listener's challenge. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Challenge(Path secret, byte[] number, byte[] proof) {}
+  record Challenge(Path secret, byte[] nonce, byte[] proof) {}
 
-  /**
-   * Returns the greeting up to the caller's nonce.
-   */
+  /** Returns the greeting up to the caller's nonce. */
   static ByteBuf greeting() {
     byte[] name = REQUEST.getBytes(StandardCharsets.US_ASCII);
     return Unpooled.buffer()
@@ -75,28 +67,29 @@ final class SecretHandshake {
         .writeByte(1)
         .writeInt(1) // request id
         .writeByte(1) // serializer, unused for a class with a custom serializer
-        .writeInt(ANSWER_PATIENCE_MS)
+        .writeInt(RESPONSE_TIMEOUT_MS)
         .writeShort(name.length)
         .writeShort(0)
-        .writeInt(2 + NUMBER_BYTES)
+        .writeInt(2 + NONCE_BYTES)
         .writeBytes(name)
         .writeByte(0x7d)
         .writeByte(VERSION);
   }
 
-  static ByteBuf challenge(Path secret, byte[] number, byte[] proof) {
+  static ByteBuf challenge(Path secret, byte[] nonce, byte[] proof) {
     byte[] path = secret.toString().getBytes(StandardCharsets.UTF_8);
     return Unpooled.buffer()
         .writeInt(MAGIC)
         .writeByte(VERSION)
         .writeShort(path.length)
         .writeBytes(path)
-        .writeBytes(number)
+        .writeBytes(nonce)
         .writeBytes(proof);
   }
 
   /**
-   * Reads the listener's challenge, or returns null if it is incomplete. Throws if the bytes are not a challenge.
+   * Reads the listener's challenge, or returns null if it is incomplete. Throws if the bytes are
+   * not a challenge.
    */
   static @Nullable Challenge readChallenge(ByteBuf in) throws IOException {
     if (in.readableBytes() < 7) {
@@ -104,24 +97,22 @@ final class SecretHandshake {
     }
     int at = in.readerIndex();
     int length = in.getUnsignedShort(at + 5);
-    if (in.getInt(at) != MAGIC || in.getByte(at + 4) != VERSION || length > LONGEST_PATH) {
+    if (in.getInt(at) != MAGIC || in.getByte(at + 4) != VERSION || length > MAX_PATH_BYTES) {
       throw new IOException("it is not a member, or runs a later version");
     }
-    if (in.readableBytes() < 7 + length + NUMBER_BYTES + PROOF_BYTES) {
+    if (in.readableBytes() < 7 + length + NONCE_BYTES + PROOF_BYTES) {
       return null;
     }
     in.skipBytes(7);
     String path = in.readCharSequence(length, StandardCharsets.UTF_8).toString();
     try {
-      return new Challenge(Path.of(path), bytes(in, NUMBER_BYTES), bytes(in, PROOF_BYTES));
+      return new Challenge(Path.of(path), bytes(in, NONCE_BYTES), bytes(in, PROOF_BYTES));
     } catch (InvalidPathException e) {
       throw new IOException("it names an invalid path", e);
     }
   }
 
-  /**
-   * Skips the response of an earlier release. Returns false if the response is incomplete.
-   */
+  /** Skips the response of an earlier release. Returns false if the response is incomplete. */
   static boolean skipResponse(ByteBuf in) throws IOException {
     if (in.readableBytes() < RESPONSE_HEAD_BYTES) {
       return false;
@@ -132,7 +123,7 @@ final class SecretHandshake {
             + in.getUnsignedShort(at + 12)
             + in.getUnsignedShort(at + 14)
             + in.getUnsignedInt(at + 16);
-    if (in.getByte(at + 1) != 0 || length > LONGEST_RESPONSE) {
+    if (in.getByte(at + 1) != 0 || length > MAX_RESPONSE_BYTES) {
       throw new IOException("it sent an unexpected response");
     }
     if (in.readableBytes() < length) {
@@ -148,25 +139,21 @@ final class SecretHandshake {
     return bytes;
   }
 
-  /**
-   * The side that presents a proof.
-   */
+  /** The side that presents a proof. */
   enum Side {
     CALLER,
     LISTENER
   }
 
-  /**
-   * The endpoints of one connection, in the same form on both sides.
-   */
-  record Ends(String caller, String listener) {
+  /** The endpoints of one connection, in the same form on both sides. */
+  record ConnectionEndpoints(String caller, String listener) {
 
-    static Ends accepted(Channel channel) {
-      return new Ends(text(channel.remoteAddress()), text(channel.localAddress()));
+    static ConnectionEndpoints accepted(Channel channel) {
+      return new ConnectionEndpoints(text(channel.remoteAddress()), text(channel.localAddress()));
     }
 
-    static Ends connected(Channel channel) {
-      return new Ends(text(channel.localAddress()), text(channel.remoteAddress()));
+    static ConnectionEndpoints connected(Channel channel) {
+      return new ConnectionEndpoints(text(channel.localAddress()), text(channel.remoteAddress()));
     }
 
     private static String text(@Nullable SocketAddress address) {
@@ -176,27 +163,29 @@ final class SecretHandshake {
     }
   }
 
-  /**
-   * Computes the proof that one side knows the secret.
-   */
+  /** Computes the proof that one side knows the secret. */
   static byte[] proof(
-      byte[] secret, Side side, byte[] callersNumber, byte[] listenersNumber, Ends ends) {
+      byte[] secret,
+      Side side,
+      byte[] callerNonce,
+      byte[] listenerNonce,
+      ConnectionEndpoints connectionEndpoints) {
     try {
       Mac mac = Mac.getInstance("HmacSHA256");
       mac.init(new SecretKeySpec(secret, "HmacSHA256"));
       mac.update(side.name().getBytes(StandardCharsets.US_ASCII));
-      mac.update(callersNumber);
-      mac.update(listenersNumber);
-      mac.update((ends.caller() + "\n" + ends.listener()).getBytes(StandardCharsets.UTF_8));
+      mac.update(callerNonce);
+      mac.update(listenerNonce);
+      mac.update(
+          (connectionEndpoints.caller() + "\n" + connectionEndpoints.listener())
+              .getBytes(StandardCharsets.UTF_8));
       return Arrays.copyOf(mac.doFinal(), PROOF_BYTES);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this Java runtime lacks HmacSHA256", e);
     }
   }
 
-  /**
-   * Compares in constant time.
-   */
+  /** Compares in constant time. */
   static boolean same(byte[] one, byte[] other) {
     return MessageDigest.isEqual(one, other);
   }

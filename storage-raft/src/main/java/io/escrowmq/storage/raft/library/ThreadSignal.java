@@ -7,23 +7,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps JRaft from taking over SIGUSR2 for its diagnostic dumps. The JVM uses that signal to suspend threads for profilers, so Flight Recorder would see nothing and JRaft would write a dump each time instead.
+ * Keeps JRaft from taking over SIGUSR2 for its diagnostic dumps. The JVM uses that signal to
+ * suspend threads for profilers, so Flight Recorder would see nothing and JRaft would write a dump
+ * each time instead.
  */
 public final class ThreadSignal {
 
   private static final Logger log = LoggerFactory.getLogger(ThreadSignal.class);
-  private static final boolean KEPT = give();
+  private static final boolean KEPT = restoreHandler();
 
   private ThreadSignal() {}
 
   /**
-   * Lets JRaft install its handler and then restores the JVM's. Must be called before any node is created. Returns false if this JVM does not have the signal.
+   * Lets JRaft install its handler and then restores the JVM's. Must be called before any node is
+   * created. Returns false if this JVM does not have the signal.
    */
   public static boolean keep() {
     return KEPT;
   }
 
-  private static boolean give() {
+  private static boolean restoreHandler() {
     try {
       // Use reflection, because the compiler warns about these classes. JRaft uses them in any
       // case.

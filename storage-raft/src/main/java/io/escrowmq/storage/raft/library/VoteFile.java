@@ -34,10 +34,10 @@ import org.slf4j.LoggerFactory;
 final class VoteFile implements RaftMetaStorage {
 
   private static final Logger log = LoggerFactory.getLogger(VoteFile.class);
-  private static final int PLACE_BYTES = 2048;
-  private static final int PLACES = 2;
+  private static final int SLOT_BYTES = 2048;
+  private static final int SLOTS = 2;
   private static final int MEMBER = 24;
-  private static final String FORMER_FILE = "raft_meta";
+  private static final String LEGACY_FILE = "raft_meta";
 
   private final Path directory;
   private final SyncTimes syncs;
@@ -46,7 +46,8 @@ final class VoteFile implements RaftMetaStorage {
   private Vote vote = new Vote(0, 0, PeerId.emptyPeer().toString());
 
   /**
-   * The newest epoch seen, and the member that received this member's vote in that epoch, in JRaft's notation.
+   * The newest epoch seen, and the member that received this member's vote in that epoch, in
+   * JRaft's notation.
    */
   private record Vote(long write, long epoch, String member) {}
 
@@ -62,8 +63,8 @@ final class VoteFile implements RaftMetaStorage {
     Path path = directory.resolve("votes");
     try {
       if (!Files.exists(path)) {
-        SmallFile.write(path, places(former(options)).array());
-        Files.deleteIfExists(directory.resolve(FORMER_FILE));
+        SmallFile.write(path, initialContent(legacyVote(options)).array());
+        Files.deleteIfExists(directory.resolve(LEGACY_FILE));
       }
       DiskFile opened = Disk.real().open(path);
       file = opened;
@@ -76,46 +77,45 @@ final class VoteFile implements RaftMetaStorage {
   }
 
   /**
-   * Reads the vote that an earlier release left in JRaft's default storage, or an empty vote if there is none.
+   * Reads the vote that an earlier release left in JRaft's default storage, or an empty vote if
+   * there is none.
    */
-  private Vote former(RaftMetaStorageOptions options) throws IOException {
+  private Vote legacyVote(RaftMetaStorageOptions options) throws IOException {
     LocalRaftMetaStorage former = new LocalRaftMetaStorage(directory.toString(), new RaftOptions());
     if (!former.init(options)) {
-      throw new IOException(directory.resolve(FORMER_FILE) + " cannot be read");
+      throw new IOException(directory.resolve(LEGACY_FILE) + " cannot be read");
     }
     return new Vote(0, former.getTerm(), former.getVotedFor().toString());
   }
 
-  /**
-   * Returns the content of a new file with one vote.
-   */
-  private static ByteBuffer places(Vote first) {
-    return ByteBuffer.allocate(PLACES * PLACE_BYTES).put(0, encode(first), 0, PLACE_BYTES);
+  /** Returns the content of a new file with one vote. */
+  private static ByteBuffer initialContent(Vote first) {
+    return ByteBuffer.allocate(SLOTS * SLOT_BYTES).put(0, encode(first), 0, SLOT_BYTES);
   }
 
   private static ByteBuffer encode(Vote vote) {
     byte[] member = vote.member().getBytes(StandardCharsets.UTF_8);
-    ByteBuffer place = ByteBuffer.allocate(PLACE_BYTES);
-    place.putInt(4, member.length).putLong(8, vote.write()).putLong(16, vote.epoch());
-    place.put(MEMBER, member);
-    return place.putInt(0, crc(place));
+    ByteBuffer slot = ByteBuffer.allocate(SLOT_BYTES);
+    slot.putInt(4, member.length).putLong(8, vote.write()).putLong(16, vote.epoch());
+    slot.put(MEMBER, member);
+    return slot.putInt(0, crc(slot));
   }
 
-  private static int crc(ByteBuffer place) {
+  private static int crc(ByteBuffer slot) {
     CRC32C crc = new CRC32C();
-    crc.update(place.duplicate().position(4));
+    crc.update(slot.duplicate().position(4));
     return (int) crc.getValue();
   }
 
   private static Vote read(DiskFile file) throws IOException {
     Vote newest = null;
-    for (int number = 0; number < PLACES; number++) {
-      ByteBuffer place = ByteBuffer.allocate(PLACE_BYTES);
-      file.readWhole(place, (long) number * PLACE_BYTES);
-      if (place.getInt(0) == crc(place.rewind())
-          && (newest == null || place.getLong(8) > newest.write())) {
-        String member = new String(place.array(), MEMBER, place.getInt(4), StandardCharsets.UTF_8);
-        newest = new Vote(place.getLong(8), place.getLong(16), member);
+    for (int number = 0; number < SLOTS; number++) {
+      ByteBuffer slot = ByteBuffer.allocate(SLOT_BYTES);
+      file.readWhole(slot, (long) number * SLOT_BYTES);
+      if (slot.getInt(0) == crc(slot.rewind())
+          && (newest == null || slot.getLong(8) > newest.write())) {
+        String member = new String(slot.array(), MEMBER, slot.getInt(4), StandardCharsets.UTF_8);
+        newest = new Vote(slot.getLong(8), slot.getLong(16), member);
       }
     }
     if (newest == null) {
@@ -133,7 +133,7 @@ final class VoteFile implements RaftMetaStorage {
         throw new IOException("it is not open");
       }
       syncs.measure(() -> {
-        open.write(encode(next), next.write() % PLACES * PLACE_BYTES);
+        open.write(encode(next), next.write() % SLOTS * SLOT_BYTES);
         open.force();
       });
       vote = next;

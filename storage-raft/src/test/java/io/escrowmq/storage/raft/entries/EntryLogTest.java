@@ -44,7 +44,7 @@ final class EntryLogTest {
     private final Random random;
     private final Path directory;
     private final FaultyDisk disk;
-    private final NavigableMap<Long, Entry> model = new TreeMap<>();
+    private final NavigableMap<Long, EntryData> model = new TreeMap<>();
     private long first = 1;
     private long last;
     private EntryLog log;
@@ -76,11 +76,11 @@ final class EntryLogTest {
     }
 
     private void append(int count) throws IOException {
-      List<Entry> entries = new ArrayList<>();
+      List<EntryData> entries = new ArrayList<>();
       for (int i = 0; i < count; i++) {
         byte[] bytes = new byte[random.nextInt(random.nextInt(20) == 0 ? 30_000 : 2_000)];
         random.nextBytes(bytes);
-        entries.add(new Entry(bytes, random.nextInt(10) == 0));
+        entries.add(new EntryData(bytes, random.nextInt(10) == 0));
       }
       boolean done = attempt(() -> log.append(entries));
       // After a failure the log may have any part of them, from the first on.
@@ -138,7 +138,7 @@ final class EntryLogTest {
       assertThat(log.first()).isLessThanOrEqualTo(first); // files are dropped as a whole
       assertThat(log.last()).isEqualTo(last);
       assertThat(log.read(last + 1)).isNull();
-      NavigableMap<Long, Entry> kept = model.tailMap(first, true);
+      NavigableMap<Long, EntryData> kept = model.tailMap(first, true);
       for (var each : kept.entrySet()) {
         assertThat(log.read(each.getKey())).isEqualTo(each.getValue().bytes());
       }
@@ -159,7 +159,7 @@ final class EntryLogTest {
     FaultyDisk disk = new FaultyDisk(1);
     try (EntryLog log = EntryLog.open(disk, folder, 1 << 20)) {
       for (int i = 0; i < 5; i++) {
-        log.append(List.of(new Entry(new byte[1000], false)));
+        log.append(List.of(new EntryData(new byte[1000], false)));
       }
     }
     Path file = files().getFirst();
@@ -183,7 +183,7 @@ final class EntryLogTest {
     long fileBytes = 100 * 1024;
     try (EntryLog log = EntryLog.open(disk, folder, fileBytes)) {
       for (int i = 0; i < 1000; i++) {
-        log.append(List.of(new Entry(new byte[10_000], false)));
+        log.append(List.of(new EntryData(new byte[10_000], false)));
         log.dropBefore(Math.max(1, log.last() - 20));
       }
     }

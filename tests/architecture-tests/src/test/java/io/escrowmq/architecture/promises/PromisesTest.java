@@ -49,7 +49,8 @@ final class PromisesTest {
     Baseline.check(
         "settings",
         SettingsCatalog.instance().settings().stream()
-            .map(setting -> setting.key() + " = " + setting.defaultText())
+            .map(settingDescriptor ->
+                settingDescriptor.key() + " = " + settingDescriptor.defaultText())
             .toList(),
         "Keep the old name beside the new one, and the default of those who set nothing.");
   }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.escrowmq.light.internal.Call;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowStreams;
 import io.escrowmq.spring.EscrowTemplate;

@@ -59,7 +59,9 @@ final class SetupsIT {
     running = server;
     databases = new SharedDatabases(server);
     for (String topic : List.of("sent", "received")) {
-      server.server().ask("POST", "/api/v1/topics", "{\"name\":\"" + topic + "\",\"queues\":1}");
+      server
+          .server()
+          .request("POST", "/api/v1/topics", "{\"name\":\"" + topic + "\",\"queues\":1}");
     }
     producer = new DefaultMQProducer("setups-others");
     producer.setNamesrvAddr(server.address());

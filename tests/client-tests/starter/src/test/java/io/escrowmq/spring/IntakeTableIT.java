@@ -51,7 +51,7 @@ class IntakeTableIT {
     int taken = 0;
     for (int i = 0; i < 500; i++) {
       MessageDraft message = draft(random);
-      if (IntakeTable.takes(message)) {
+      if (IntakeTable.accepts(message)) {
         taken++;
         assertThat(written(transaction, sql, direct, message))
             .isEqualTo(written(transaction, sql, byFunction, message));

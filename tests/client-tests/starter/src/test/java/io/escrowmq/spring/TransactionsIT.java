@@ -52,7 +52,7 @@ class TransactionsIT {
   @BeforeAll
   static void start(TestServer.Running running) throws Exception {
     server = running.server();
-    server.ask("POST", "/api/v1/topics", "{\"name\":\"events\",\"queues\":1}");
+    server.request("POST", "/api/v1/topics", "{\"name\":\"events\",\"queues\":1}");
     consumer = new DefaultMQPushConsumer("readers");
     consumer.setNamesrvAddr(server.nameServer());
     consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
@@ -213,7 +213,7 @@ class TransactionsIT {
   @Test
   void anotherProcessAnswersForTheOneThatDied() throws Exception {
     SharedClient client = new SharedClient(ServerAddress.of(server.nameServer()), "shop");
-    HalfPath dying = new HalfPath(client, Drafts.settings("shop"), database);
+    HalfMessagePath dying = new HalfMessagePath(client, Drafts.settings("shop"), database);
     transaction.executeWithoutResult(status -> dying.hold(List.of(Drafts.of("left over"))));
     transaction.executeWithoutResult(status -> {
       dying.hold(List.of(Drafts.of("never happened")));

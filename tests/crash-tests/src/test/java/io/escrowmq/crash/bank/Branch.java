@@ -2,7 +2,7 @@ package io.escrowmq.crash.bank;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.escrowmq.server.process.Signals;
+import io.escrowmq.server.process.ProcessSignals;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,11 +52,11 @@ final class Branch implements AutoCloseable {
   }
 
   void pause() {
-    Signals.pause(process.pid());
+    ProcessSignals.pause(process.pid());
   }
 
   void resume() {
-    Signals.resume(process.pid());
+    ProcessSignals.resume(process.pid());
   }
 
   /** No new transfers and no faults from now on. */

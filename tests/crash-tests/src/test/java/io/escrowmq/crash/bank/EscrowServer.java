@@ -63,7 +63,7 @@ final class EscrowServer implements TestedServer {
   void guess() {
     for (Side side : Side.values()) {
       String answer =
-          process.ask(
+          process.request(
               "PUT",
               "/api/v1/transactions/rules/groups/" + side.senders(),
               """

@@ -2,7 +2,7 @@ package io.escrowmq.crash.bank;
 
 import io.escrowmq.crash.bank.Evidence.Decided;
 import io.escrowmq.dev.rocketmq.DevRocketMq;
-import io.escrowmq.server.process.Signals;
+import io.escrowmq.server.process.ProcessSignals;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -55,12 +55,12 @@ final class RocketServer implements TestedServer {
 
   @Override
   public void pause() {
-    Signals.pause(cluster.pid(BROKER));
+    ProcessSignals.pause(cluster.pid(BROKER));
   }
 
   @Override
   public void resume() {
-    Signals.resume(cluster.pid(BROKER));
+    ProcessSignals.resume(cluster.pid(BROKER));
   }
 
   @Override

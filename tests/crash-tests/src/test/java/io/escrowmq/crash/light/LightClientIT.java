@@ -120,7 +120,7 @@ final class LightClientIT extends LightContract {
 
   @Test
   void inOrderAQueueChangesHandsBetweenBothClientsWithoutLossOrDisorder() throws Exception {
-    server.ask("POST", "/api/v1/topics", "{\"name\":\"" + topic + "\",\"queues\":4}");
+    server.request("POST", "/api/v1/topics", "{\"name\":\"" + topic + "\",\"queues\":4}");
     Map<String, List<Integer>> byKey = new ConcurrentHashMap<>();
     Set<String> lately = ConcurrentHashMap.newKeySet();
     BiConsumer<String, String> note =
@@ -184,7 +184,7 @@ final class LightClientIT extends LightContract {
         });
     assertThat(next().text()).isEqualTo("poison");
 
-    server.ask(
+    server.request(
         "POST",
         "/api/v1/groups/g-" + topic + "/offset-resets",
         "{\"topic\":\"" + topic + "\",\"to\":\"LATEST\"}");

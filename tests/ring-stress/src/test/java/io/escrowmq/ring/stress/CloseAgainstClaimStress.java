@@ -3,7 +3,7 @@ package io.escrowmq.ring.stress;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
-import io.escrowmq.storage.commitlog.log.Ring;
+import io.escrowmq.storage.commitlog.log.FrameRingBuffer;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;
 import org.openjdk.jcstress.annotations.JCStressTest;
@@ -27,7 +27,7 @@ public class CloseAgainstClaimStress {
   @Actor
   public void writer(IIII_Result result) {
     long claim = ring.write(1, StressedRing.SLOT);
-    result.r1 = claim == Ring.CLOSED ? 0 : 1;
+    result.r1 = claim == FrameRingBuffer.CLOSED ? 0 : 1;
   }
 
   @Actor

@@ -1,6 +1,6 @@
 package io.escrowmq.ring.stress;
 
-import io.escrowmq.storage.commitlog.log.Ring;
+import io.escrowmq.storage.commitlog.log.FrameRingBuffer;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,18 +21,19 @@ final class StressedRing {
 
   private static final Entry PADDING = new Entry(-1, 0, 0);
 
-  private final Ring<Entry> ring = new Ring<>(CAPACITY, PADDING, new HeapArena());
+  private final FrameRingBuffer<Entry> frameRingBuffer =
+      new FrameRingBuffer<>(CAPACITY, PADDING, new HeapArena());
 
   /** What a writer published: who it is, where it claimed, how much. */
   record Entry(long position, int id, int bytes) {}
 
-  Ring<Entry> ring() {
-    return ring;
+  FrameRingBuffer<Entry> ring() {
+    return frameRingBuffer;
   }
 
   /** Claims, fills and publishes; the claim's answer. */
   long write(int id, int bytes) {
-    long position = ring.claim(bytes);
+    long position = frameRingBuffer.claim(bytes);
     if (position >= 0) {
       fill(position, id, bytes);
       publish(position, id, bytes);
@@ -41,28 +42,28 @@ final class StressedRing {
   }
 
   void fill(long position, int id, int bytes) {
-    ByteBuffer view = ring.view();
+    ByteBuffer view = frameRingBuffer.view();
     long word = id * 0x0101010101010101L;
     for (int at = 0; at < bytes; at += Long.BYTES) {
-      view.putLong(ring.offset(position) + at, word);
+      view.putLong(frameRingBuffer.offset(position) + at, word);
     }
   }
 
   void publish(long position, int id, int bytes) {
-    ring.publish(position, new Entry(position, id, bytes));
+    frameRingBuffer.publish(position, new Entry(position, id, bytes));
   }
 
   /** The id of the next entry, {@link #NOTHING} or {@link #TORN}. Reader's thread only. */
   int look() {
-    return check(ring.peek());
+    return check(frameRingBuffer.peek());
   }
 
   /** As {@link #look()}, and moves past the entry, keeping its room. Reader's thread only. */
   int take() {
-    Entry entry = ring.peek();
+    Entry entry = frameRingBuffer.peek();
     int id = check(entry);
     if (entry != null) {
-      ring.advance(entry.bytes());
+      frameRingBuffer.advance(entry.bytes());
     }
     return id;
   }
@@ -70,7 +71,7 @@ final class StressedRing {
   /** As {@link #take()}, and gives the room back. Reader's thread only. */
   int takeAndRelease() {
     int id = take();
-    ring.release(ring.head());
+    frameRingBuffer.release(frameRingBuffer.head());
     return id;
   }
 
@@ -78,13 +79,13 @@ final class StressedRing {
     if (entry == null) {
       return NOTHING;
     }
-    if (entry.position() != ring.head()) {
+    if (entry.position() != frameRingBuffer.head()) {
       return TORN;
     }
-    ByteBuffer view = ring.view();
+    ByteBuffer view = frameRingBuffer.view();
     long word = entry.id() * 0x0101010101010101L;
     for (int at = 0; at < entry.bytes(); at += Long.BYTES) {
-      if (view.getLong(ring.offset(entry.position()) + at) != word) {
+      if (view.getLong(frameRingBuffer.offset(entry.position()) + at) != word) {
         return TORN;
       }
     }

@@ -1,6 +1,6 @@
 package io.escrowmq.storage.jdbc;
 
-import io.escrowmq.storage.jdbc.database.Schema;
+import io.escrowmq.storage.jdbc.database.SchemaManager;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
@@ -15,7 +15,7 @@ class GaleraSharedStoreIT extends SharedStoreContract {
 
   @Override
   void runScript() {
-    String script = Schema.sharedScript("mariadb", PostgresServer.schemaOf(directory), 2);
+    String script = SchemaManager.sharedScript("mariadb", PostgresServer.schemaOf(directory), 2);
     MariaDbServer.execute(MariaDbServer.galeraUrlFor(directory, 0), script);
   }
 }

@@ -8,9 +8,9 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
-import io.escrowmq.storage.jdbc.database.Connections;
+import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
-import io.escrowmq.storage.jdbc.database.Readers;
+import io.escrowmq.storage.jdbc.database.ReaderPool;
 import java.util.Map;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
@@ -52,7 +52,7 @@ class GaleraStorageIT extends WithoutLocksContract {
   void aReadOnAnotherNodeSeesWhatWasJustAcknowledged() {
     Bytes key = Bytes.utf8("balance");
     try (Storage owner = open(0);
-        Readers elsewhere = new Readers(new Connections(JdbcOptions.of(options(1))))) {
+        ReaderPool elsewhere = new ReaderPool(new ConnectionFactory(JdbcOptions.of(options(1))))) {
       JdbcTables rows = new JdbcTables(elsewhere, "mq_row");
       for (int i = 0; i < 200; i++) {
         Bytes value = Bytes.utf8("v" + i);

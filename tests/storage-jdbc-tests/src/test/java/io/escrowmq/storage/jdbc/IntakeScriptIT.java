@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.escrowmq.spi.storage.ForeignIntake;
 import io.escrowmq.spi.storage.IntakeRow;
 import io.escrowmq.spi.storage.StorageContext;
-import io.escrowmq.storage.jdbc.database.Schema;
+import io.escrowmq.storage.jdbc.database.SchemaManager;
 import io.escrowmq.storage.jdbc.intake.IntakeSchema;
 import io.escrowmq.storage.jdbc.intake.JdbcIntakeProvider;
 import java.nio.file.Path;
@@ -98,7 +98,7 @@ class IntakeScriptIT {
 
   @Test
   void anIntakeOfTheFirstReleaseIsUsedAsItIsAndUpgradedByTheScript() throws SQLException {
-    String released = Schema.read("released/postgresql-intake.sql");
+    String released = SchemaManager.read("released/postgresql-intake.sql");
     PostgresServer.execute(url, released.replace("${schema}", '"' + schema + '"'));
     String source = query(url, "select escrow_intake_source()");
     String application = role("APPLICATION", "application");

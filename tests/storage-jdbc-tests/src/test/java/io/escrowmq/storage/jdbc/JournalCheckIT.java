@@ -174,8 +174,9 @@ final class JournalCheckIT {
         new JournalCheck(place("jdbc:h2:mem:no-journal-" + directory.getFileName()))) {
       assertThatThrownBy(() -> nowhere.settle("k")).isInstanceOf(SQLException.class);
     }
-    assertThatThrownBy(
-            () -> new JournalCheck.Place("jdbc:h2:mem:x", null, null, "t; drop table a", "k", "s"))
+    assertThatThrownBy(() ->
+            new JournalCheck.JournalLocation(
+                "jdbc:h2:mem:x", null, null, "t; drop table a", "k", "s"))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
@@ -205,7 +206,7 @@ final class JournalCheckIT {
     }
   }
 
-  private static JournalCheck.Place place(String url) {
-    return new JournalCheck.Place(url, null, null, "escrow_tx", "tx_id", "state");
+  private static JournalCheck.JournalLocation place(String url) {
+    return new JournalCheck.JournalLocation(url, null, null, "escrow_tx", "tx_id", "state");
   }
 }

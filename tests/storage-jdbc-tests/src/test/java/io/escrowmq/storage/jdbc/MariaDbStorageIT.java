@@ -19,7 +19,7 @@ import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.storage.jdbc.database.MariaDbDialect;
-import io.escrowmq.storage.jdbc.database.Schema;
+import io.escrowmq.storage.jdbc.database.SchemaManager;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -269,7 +269,7 @@ class MariaDbStorageIT {
 
   @Test
   void aSchemaMadeByHandIsTaken() {
-    execute(Schema.script("mariadb"));
+    execute(SchemaManager.script("mariadb"));
     try (Storage storage = open(Map.of("schema", "validate"))) {
       assertThat(append(storage, "m")).isZero();
     }

@@ -1,6 +1,6 @@
 package io.escrowmq.storage.jdbc;
 
-import io.escrowmq.storage.jdbc.database.Schema;
+import io.escrowmq.storage.jdbc.database.SchemaManager;
 import java.util.Map;
 
 /** Several servers on a database without advisory locks. */
@@ -13,7 +13,8 @@ class PlainSharedStoreIT extends SharedStoreContract {
 
   @Override
   void runScript() {
-    String script = Schema.sharedScript("postgresql-plain", PostgresServer.schemaOf(directory), 2);
+    String script =
+        SchemaManager.sharedScript("postgresql-plain", PostgresServer.schemaOf(directory), 2);
     PostgresServer.execute(PostgresServer.plainUrlFor(directory), script);
   }
 }

@@ -12,7 +12,7 @@ import io.escrowmq.spi.storage.MovedRows;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.storage.jdbc.database.Schema;
+import io.escrowmq.storage.jdbc.database.SchemaManager;
 import io.escrowmq.storage.jdbc.intake.IntakeSchema;
 import io.escrowmq.storage.jdbc.intake.JdbcIntakeProvider;
 import java.sql.SQLException;
@@ -76,7 +76,7 @@ class PlainStorageIT extends WithoutLocksContract {
 
   @Test
   void theSettingIsRefusedForTablesWithPartitions() {
-    execute(Schema.script("postgresql"));
+    execute(SchemaManager.script("postgresql"));
     assertThatThrownBy(() -> open(0))
         .isInstanceOfSatisfying(
             StorageException.Unavailable.class,
@@ -94,7 +94,7 @@ class PlainStorageIT extends WithoutLocksContract {
             StorageException.Unavailable.class,
             e -> assertThat(e.remedy()).contains("--vendor postgresql-plain"));
     for (int run = 0; run < 2; run++) {
-      execute(Schema.script("postgresql-plain"));
+      execute(SchemaManager.script("postgresql-plain"));
       try (Storage storage = open(0, validate)) {
         assertThat(append(storage, "m")).isEqualTo(run);
       }

@@ -15,7 +15,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.spi.storage.testkit.StorageFixture;
-import io.escrowmq.storage.jdbc.database.Schema;
+import io.escrowmq.storage.jdbc.database.SchemaManager;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -312,7 +312,7 @@ class PostgresBucketsIT {
     String schema = url().substring(url().lastIndexOf('=') + 1);
     PostgresServer.execute(
         url(),
-        Schema.script("postgresql")
+        SchemaManager.script("postgresql")
             + ("create role %s login; grant usage on schema %s to %s; grant select, insert, update,"
                     + " delete on all tables in schema %s to %s")
                 .formatted(role, schema, role, schema, role));

@@ -1,6 +1,6 @@
 package io.escrowmq.storage.jdbc;
 
-import io.escrowmq.storage.jdbc.database.Schema;
+import io.escrowmq.storage.jdbc.database.SchemaManager;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,7 +49,7 @@ public final class PostgresServer {
                 + "; set search_path to "
                 + schema
                 + ";"
-                + Schema.script("postgresql"));
+                + SchemaManager.script("postgresql"));
       }
     } catch (SQLException e) {
       throw new IllegalStateException("the test database refused the tables of " + schema, e);

@@ -20,7 +20,7 @@ import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
-import io.escrowmq.storage.jdbc.database.Schema;
+import io.escrowmq.storage.jdbc.database.SchemaManager;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -211,7 +211,7 @@ class PostgresStorageIT {
 
   @Test
   void aSchemaMadeByHandIsTaken() {
-    PostgresServer.execute(url(), Schema.script("postgresql"));
+    PostgresServer.execute(url(), SchemaManager.script("postgresql"));
     try (Storage storage = open(Map.of("schema", "validate"))) {
       assertThat(append(storage, "m")).isZero();
     }
@@ -255,7 +255,7 @@ class PostgresStorageIT {
   void aMissingRightIsNeitherAMissingTableNorTheMessagesFault() {
     String schema = url().substring(url().lastIndexOf('=') + 1);
     String role = "server_" + schema;
-    PostgresServer.execute(url(), Schema.script("postgresql"));
+    PostgresServer.execute(url(), SchemaManager.script("postgresql"));
     PostgresServer.execute(url(), "create role " + role + " login");
     PostgresServer.execute(url(), "grant usage on schema " + schema + " to " + role);
     Map<String, String> asRole =
@@ -289,7 +289,7 @@ class PostgresStorageIT {
               assertThat(e.remedy()).contains("encoding 'UTF8'");
             });
 
-    PostgresServer.execute(latin, Schema.script("postgresql"));
+    PostgresServer.execute(latin, SchemaManager.script("postgresql"));
     try (Storage storage = open(Map.of("url", latin))) {
       assertThat(append(storage, "an old store goes on")).isZero();
     }

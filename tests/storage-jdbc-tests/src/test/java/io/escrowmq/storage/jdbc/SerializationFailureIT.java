@@ -12,7 +12,7 @@ import io.escrowmq.spi.storage.testkit.contract.ModelContract;
 import io.escrowmq.spi.storage.testkit.contract.RetentionContract;
 import io.escrowmq.spi.storage.testkit.contract.SnapshotContract;
 import io.escrowmq.spi.storage.testkit.contract.TableContract;
-import io.escrowmq.storage.jdbc.database.Schema;
+import io.escrowmq.storage.jdbc.database.SchemaManager;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -105,7 +105,7 @@ class SerializationFailureIT extends EngineSuites {
   private static String urlFor(Path store) {
     String url = PostgresServer.plainUrlFor(store);
     if (PREPARED.add(store)) {
-      PostgresServer.execute(url, Schema.script("postgresql-plain") + IN_EVERY_TABLE);
+      PostgresServer.execute(url, SchemaManager.script("postgresql-plain") + IN_EVERY_TABLE);
     }
     return url;
   }

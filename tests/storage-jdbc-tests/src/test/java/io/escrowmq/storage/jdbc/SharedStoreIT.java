@@ -7,7 +7,7 @@ import io.escrowmq.spi.storage.ShardLeases.ShardLease;
 import io.escrowmq.spi.storage.SharedStore;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
-import io.escrowmq.storage.jdbc.database.Schema;
+import io.escrowmq.storage.jdbc.database.SchemaManager;
 import io.escrowmq.storage.jdbc.database.SchemaNames;
 import io.escrowmq.storage.jdbc.database.SessionLocks;
 import java.sql.Connection;
@@ -32,7 +32,7 @@ class SharedStoreIT extends SharedStoreContract {
 
   @Override
   void runScript() {
-    PostgresServer.execute(url(), Schema.sharedScript("postgresql", schema(), 2));
+    PostgresServer.execute(url(), SchemaManager.sharedScript("postgresql", schema(), 2));
   }
 
   /** They make what is missing in turns; at once, one in some dozens failed. */
@@ -42,7 +42,7 @@ class SharedStoreIT extends SharedStoreContract {
     List<CompletableFuture<SharedStore>> starting;
     try (Connection earlier = DriverManager.getConnection(url());
         Statement turn = earlier.createStatement()) {
-      assertThat(new SessionLocks.Postgres().takeTurn(Jdbi.open(earlier))).isTrue();
+      assertThat(new SessionLocks.Postgres().tryLockSetup(Jdbi.open(earlier))).isTrue();
       starting = startFour();
       Awaitility.await()
           .atMost(Duration.ofMinutes(2))
@@ -71,7 +71,7 @@ class SharedStoreIT extends SharedStoreContract {
         // The database notices a moment later that a connection was closed.
         Awaitility.await()
             .atMost(Duration.ofMinutes(1))
-            .until(() -> new SessionLocks.Postgres().own(Jdbi.open(stopped)));
+            .until(() -> new SessionLocks.Postgres().tryLockStore(Jdbi.open(stopped)));
         stopped.setAutoCommit(false);
         statement.executeUpdate(
             "insert into mq_group select group_no + 1, epoch, last_position + 1, last_version,"

@@ -19,7 +19,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.testkit.FaultyDisk;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
-import io.escrowmq.storage.raft.library.LoyalNode;
+import io.escrowmq.storage.raft.library.LeaderStickyNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -129,7 +129,7 @@ final class GroupIT {
       boolean _ =
           group.await(
               "a vote that the leader wants",
-              () -> isElected(group, LoyalNode::invited) ? true : null);
+              () -> isElected(group, LeaderStickyNode::invited) ? true : null);
       write(group, 1);
     }
   }
@@ -143,7 +143,7 @@ final class GroupIT {
             .setGroupId("shard-0")
             .setServerId(group.peer((leader + 2) % 3).toString())
             .setPeerId(voter.toString())
-            .setTerm(group.group(leader).proposer().map(Proposer::epoch).orElse(0L) + 1)
+            .setTerm(group.group(leader).leaderProposer().map(LeaderProposer::epoch).orElse(0L) + 1)
             .setLastLogTerm(Long.MAX_VALUE)
             .setLastLogIndex(Long.MAX_VALUE)
             .setPreVote(false)
@@ -206,7 +206,7 @@ final class GroupIT {
       disk.fullAfter(0);
       write(group, 40); // several segments
       StorageException.Full reason =
-          group.await("no room", () -> group.group(full).waitsForRoom().orElse(null));
+          group.await("no room", () -> group.group(full).diskFull().orElse(null));
       assertThat(reason).hasMessageContaining("room");
       boolean _ =
           group.await(
@@ -219,7 +219,7 @@ final class GroupIT {
       boolean _ =
           group.await(
               "the member to have room",
-              () -> group.group(full).waitsForRoom().isEmpty() ? true : null);
+              () -> group.group(full).diskFull().isEmpty() ? true : null);
       assertMessages(group, 3, 46);
     }
   }
@@ -236,11 +236,11 @@ final class GroupIT {
       group.awaitEqual();
       disk.fullAfter(0);
       write(group, 40);
-      var _ = group.await("no room", () -> group.group(full).waitsForRoom().orElse(null));
+      var _ = group.await("no room", () -> group.group(full).diskFull().orElse(null));
 
       int leader = group.awaitLeader();
-      long epoch = group.group(leader).proposer().orElseThrow().epoch();
-      group.group(leader).handOver(epoch, Optional.of(group.peer(full)));
+      long epoch = group.group(leader).leaderProposer().orElseThrow().epoch();
+      group.group(leader).transferLeadership(epoch, Optional.of(group.peer(full)));
       write(group, 5);
       assertThat(group.awaitLeader()).isNotEqualTo(full);
 

@@ -244,30 +244,30 @@ final class MemberChangesIT {
   }
 
   /** Answers as a server that waits to be added; it never becomes more than that. */
-  private static Transport newcomer(Endpoint at, String name, int shards) {
-    Transport transport = new Transport(at, Optional.empty());
-    transport.listen(call ->
+  private static MemberTransport newcomer(Endpoint at, String name, int shards) {
+    MemberTransport memberTransport = new MemberTransport(at, Optional.empty());
+    memberTransport.listen(call ->
         switch (call) {
-          case MemberCall.Greet _ ->
+          case MemberCall.Heartbeat _ ->
               new MemberState(
                       name,
                       new ServerState("", "", "", false),
-                      Collections.nCopies(shards, new MemberState.Standing(0, 0, "", 0)),
+                      Collections.nCopies(shards, new MemberState.ShardStatus(0, 0, "", 0)),
                       List.of(),
-                      new MemberList.Agreed(0, List.of(at)))
+                      new MemberList.VersionedList(0, List.of(at)))
                   .encode();
           case MemberCall.AskHistory _ -> new History(false, false).encode();
           default -> throw new IOException("not yet");
         });
-    return transport;
+    return memberTransport;
   }
 
   @Test
   void thereIsOneChangeAtATime() {
     try (TestServers servers = new TestServers(folder, SHARDS);
-        Transport _ = newcomer(b, b.toString(), SHARDS);
-        Transport _ = newcomer(c, "c.bank:9870", SHARDS);
-        Transport _ = newcomer(d, d.toString(), SHARDS + 1)) {
+        MemberTransport _ = newcomer(b, b.toString(), SHARDS);
+        MemberTransport _ = newcomer(c, "c.bank:9870", SHARDS);
+        MemberTransport _ = newcomer(d, d.toString(), SHARDS + 1)) {
       servers.start(a, List.of(a));
       servers.write();
       StoreMembers members = members(servers);
@@ -276,7 +276,9 @@ final class MemberChangesIT {
       members.add(b.toString());
       assertThat(members.addresses()).containsExactly(a.toString(), b.toString());
       assertRefused(
-          () -> members.add(c.toString()), "another change is in progress: " + b, "remove it first");
+          () -> members.add(c.toString()),
+          "another change is in progress: " + b,
+          "remove it first");
 
       // It has no vote, so that nobody needs it.
       servers.write();

@@ -94,7 +94,7 @@ final class PreparedStoreIT {
             group.await("a refusal", () -> group.group(each).failure().orElse(null));
         assertThat(refusal).hasMessageContaining("has data, too");
       }
-      assertThat(IntStream.range(0, 3).mapToObj(it -> group.group(it).proposer()))
+      assertThat(IntStream.range(0, 3).mapToObj(it -> group.group(it).leaderProposer()))
           .containsOnly(Optional.empty());
 
       // The remedy of the message.

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spi.storage.copy.CopyListener;
 import io.escrowmq.spi.storage.copy.StoreComparison;
-import io.escrowmq.storage.commitlog.replica.LogPiece;
+import io.escrowmq.storage.commitlog.replica.LogChunk;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -29,9 +29,9 @@ final class SameStores {
     long from = Math.max(one.first(), other.first());
     assertThat(one.end()).isEqualTo(other.end());
     while (from < one.end()) {
-      LogPiece piece = one.read(from, PART_BYTES);
-      ByteBuffer expected = PieceCodec.encode(piece);
-      assertThat(PieceCodec.encode(other.read(from, PART_BYTES)))
+      LogChunk piece = one.read(from, PART_BYTES);
+      ByteBuffer expected = LogChunkCodec.encode(piece);
+      assertThat(LogChunkCodec.encode(other.read(from, PART_BYTES)))
           .as("log from %s on", from)
           .isEqualTo(expected);
       assertThat(piece.to()).isGreaterThan(from);

@@ -44,7 +44,7 @@ final class TestGroup implements AutoCloseable {
   private final GroupSettings.Timing timing;
   private final AtomicReferenceArray<Member> members;
 
-  private record Member(Transport transport, ShardGroup group) {}
+  private record Member(MemberTransport transport, ShardGroup group) {}
 
   /** Members that were never started; {@code store} changes the settings of their stores. */
   TestGroup(
@@ -78,12 +78,12 @@ final class TestGroup implements AutoCloseable {
 
   /** Opens the port and begins; the member may still have to wait for others. */
   void start(int member, StorageContext context) {
-    Transport transport = new Transport(addresses.get(member), Optional.empty());
+    MemberTransport memberTransport = new MemberTransport(addresses.get(member), Optional.empty());
     ShardGroup group =
-        new ShardGroup(settings(member), transport, context, TimeSource.system(), () -> {});
-    transport.listen(group::answer);
+        new ShardGroup(settings(member), memberTransport, context, TimeSource.system(), () -> {});
+    memberTransport.listen(group::handle);
     group.start();
-    members.set(member, new Member(transport, group));
+    members.set(member, new Member(memberTransport, group));
   }
 
   GroupSettings settings(int member) {
@@ -134,9 +134,9 @@ final class TestGroup implements AutoCloseable {
               int leader = awaitLeader();
               if (leader != wanted) {
                 group(leader)
-                    .proposer()
-                    .ifPresent(
-                        now -> group(leader).handOver(now.epoch(), Optional.of(peer(wanted))));
+                    .leaderProposer()
+                    .ifPresent(now ->
+                        group(leader).transferLeadership(now.epoch(), Optional.of(peer(wanted))));
               }
               return leader == wanted ? true : null;
             });

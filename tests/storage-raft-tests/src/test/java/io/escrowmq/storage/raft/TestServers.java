@@ -141,7 +141,7 @@ final class TestServers implements AutoCloseable {
   /** Where a server's log of each shard ends. */
   List<Long> ends(Endpoint address) {
     return ((LeaderLeases) server(address).leases())
-        .standings().stream().map(MemberState.Standing::end).toList();
+        .shardStatuses().stream().map(MemberState.ShardStatus::end).toList();
   }
 
   /** Writes a message to each shard, again and again until it is agreed. */

@@ -1,7 +1,7 @@
 package io.escrowmq.commandline.machine;
 
 import io.escrowmq.certificates.CertificateState;
-import io.escrowmq.certificates.Identity;
+import io.escrowmq.certificates.TlsIdentity;
 import io.escrowmq.server.settings.SettingsReport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,9 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/**
- * Checks the certificates that the settings refer to.
- */
+/** Checks the certificates that the settings refer to. */
 public final class CertificateFindings {
 
   private static final Pattern SETTING =
@@ -22,31 +20,29 @@ public final class CertificateFindings {
 
   private CertificateFindings() {}
 
-  /**
-   * Returns one finding for each PEM file.
-   */
-  public static List<Finding> of(SettingsReport report, Instant now) {
+  /** Returns one finding for each PEM file. */
+  public static List<DoctorFinding> of(SettingsReport report, Instant now) {
     return report.set().stream()
         .filter(line -> SETTING.matcher(line.setting()).matches())
         .map(line -> of(line.setting(), Path.of(line.value().replaceFirst("^file:", "")), now))
         .toList();
   }
 
-  private static Finding of(String setting, Path file, Instant now) {
+  private static DoctorFinding of(String setting, Path file, Instant now) {
     try {
       CertificateState state =
           CertificateState.of(
               setting,
               file.toString(),
-              Identity.certificates(Files.readAllBytes(file)).getFirst(),
+              TlsIdentity.certificates(Files.readAllBytes(file)).getFirst(),
               Optional.empty(),
               now);
       return state
           .warning()
-          .map(warning -> Finding.bad("certificate", warning, CertificateState.REMEDY))
-          .orElseGet(() -> Finding.good("certificate", file + " ends on " + state.ends()));
+          .map(warning -> DoctorFinding.bad("certificate", warning, CertificateState.REMEDY))
+          .orElseGet(() -> DoctorFinding.good("certificate", file + " ends on " + state.ends()));
     } catch (IOException | GeneralSecurityException e) {
-      return Finding.bad(
+      return DoctorFinding.bad(
           "certificate",
           setting + ": " + file + " cannot be read (" + e.getMessage() + ")",
           "Run this as the server's account, or name a PEM file.");

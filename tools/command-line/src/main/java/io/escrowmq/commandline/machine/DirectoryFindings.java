@@ -14,6 +14,7 @@ import java.util.Optional;
 
 /**
  * Checks a data directory.
+ *
  * @param directory the directory, which may not exist yet
  * @param disk the directory's disk
  * @param time the clock for measuring syncs
@@ -23,51 +24,47 @@ public record DirectoryFindings(Path directory, Disk disk, TimeSource time) {
   private static final int SYNCS = 50;
   private static final int BLOCK_BYTES = 4096;
   private static final long SLOW_SYNC_MICROS = 10_000;
-  private static final long LITTLE_BYTES = 2L << 30;
+  private static final long MIN_FREE_BYTES = 2L << 30;
 
-  /**
-   * From this usage on, engines delete the oldest messages early and soon reject new ones.
-   */
+  /** From this usage on, engines delete the oldest messages early and soon reject new ones. */
   private static final int FULL_PERCENT = 85;
 
-  /**
-   * Checks the free space and the sync latency of the disk.
-   */
-  public List<Finding> space() {
-    Path place = existing();
+  /** Checks the free space and the sync latency of the disk. */
+  public List<DoctorFinding> space() {
+    Path path = existing();
     try {
-      return List.of(room(place), speed(place));
+      return List.of(freeSpace(path), syncLatency(path));
     } catch (IOException e) {
       return List.of(
-          Finding.bad("disk", e.toString(), "Make " + place + " writable for this account."));
+          DoctorFinding.bad("disk", e.toString(), "Make " + path + " writable for this account."));
     }
   }
 
-  private Finding room(Path place) throws IOException {
-    long freeBytes = disk.usableBytes(place);
-    long usedPercent = 100 - freeBytes * 100 / Math.max(1, disk.totalBytes(place));
+  private DoctorFinding freeSpace(Path path) throws IOException {
+    long freeBytes = disk.usableBytes(path);
+    long usedPercent = 100 - freeBytes * 100 / Math.max(1, disk.totalBytes(path));
     String value =
-        (freeBytes >> 20) + " MiB at " + place + ", " + usedPercent + " % of the disk are in use";
-    return Finding.of(
+        (freeBytes >> 20) + " MiB at " + path + ", " + usedPercent + " % of the disk are in use";
+    return DoctorFinding.of(
         "free space",
-        freeBytes >= LITTLE_BYTES && usedPercent < FULL_PERCENT,
+        freeBytes >= MIN_FREE_BYTES && usedPercent < FULL_PERCENT,
         value,
         "Free space, or keep the data elsewhere (escrowmq.data-dir): from "
             + FULL_PERCENT
             + " % on the oldest messages are deleted early, then new ones are refused.");
   }
 
-  private Finding speed(Path place) throws IOException {
-    long micros = syncMicros(place);
-    return Finding.of(
+  private DoctorFinding syncLatency(Path path) throws IOException {
+    long micros = syncMicros(path);
+    return DoctorFinding.of(
         "disk sync",
         micros <= SLOW_SYNC_MICROS,
         micros + " us per 4 KiB write and sync",
         "Use a local SSD: every durable send waits for a sync.");
   }
 
-  private long syncMicros(Path place) throws IOException {
-    Path probe = Files.createTempFile(place, ".probe", "");
+  private long syncMicros(Path path) throws IOException {
+    Path probe = Files.createTempFile(path, ".probe", "");
     try (DiskFile file = disk.open(probe)) {
       long start = time.nanos();
       for (int i = 0; i < SYNCS; i++) {
@@ -81,9 +78,10 @@ public record DirectoryFindings(Path directory, Disk disk, TimeSource time) {
   }
 
   /**
-   * Checks that the directory belongs to the account that would start a server. Empty if the directory does not exist.
+   * Checks that the directory belongs to the account that would start a server. Empty if the
+   * directory does not exist.
    */
-  public Optional<Finding> owner(String account) {
+  public Optional<DoctorFinding> owner(String account) {
     if (!Files.isDirectory(directory)) {
       return Optional.empty();
     }
@@ -95,8 +93,8 @@ public record DirectoryFindings(Path directory, Disk disk, TimeSource time) {
     }
     return Optional.of(
         owner.equals(account)
-            ? Finding.good("data directory", directory + " of " + owner)
-            : Finding.bad(
+            ? DoctorFinding.good("data directory", directory + " of " + owner)
+            : DoctorFinding.bad(
                 "data directory",
                 directory + " belongs to " + owner + ", this account is " + account,
                 ("Start the server as %s (sudo -u %s ./mq server), or give the directory to "
@@ -106,32 +104,31 @@ public record DirectoryFindings(Path directory, Disk disk, TimeSource time) {
 
   /**
    * Checks whether another process has the store open. Empty if there is no store.
+   *
    * @param engine the engine, which names the store's subdirectory
    */
-  public Optional<Finding> store(String engine) {
+  public Optional<DoctorFinding> store(String engine) {
     Path store = directory.resolve(engine);
     if (!Files.isWritable(store.resolve("LOCK"))) {
       return Optional.empty();
     }
     try (DirectoryLock _ = DirectoryLock.take(store)) {
-      return Optional.of(Finding.good("store", store + " is free"));
+      return Optional.of(DoctorFinding.good("store", store + " is free"));
     } catch (StorageException.Unavailable e) {
       return Optional.of(
-          Finding.bad(
+          DoctorFinding.bad(
               "store", String.valueOf(e.getMessage()), "Stop that process, or wait for it."));
     } catch (IOException e) {
-      return Optional.of(Finding.bad("store", e.toString(), "Make " + store + " writable."));
+      return Optional.of(DoctorFinding.bad("store", e.toString(), "Make " + store + " writable."));
     }
   }
 
-  /**
-   * Returns the directory, or its nearest existing ancestor.
-   */
+  /** Returns the directory, or its nearest existing ancestor. */
   private Path existing() {
-    Path place = directory.toAbsolutePath().normalize();
-    while (!Files.isDirectory(place) && place.getParent() != null) {
-      place = place.getParent();
+    Path path = directory.toAbsolutePath().normalize();
+    while (!Files.isDirectory(path) && path.getParent() != null) {
+      path = path.getParent();
     }
-    return place;
+    return path;
   }
 }

@@ -1,6 +1,6 @@
 package io.escrowmq.commandline.machine;
 
-import io.escrowmq.certificates.Identity;
+import io.escrowmq.certificates.TlsIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A server on this machine, as described in its data directory.
+ *
  * @param url the URL of the server's REST API
  * @param certificates the server's certificates; empty without TLS
  */
@@ -25,6 +26,7 @@ public record LocalServer(String url, Collection<? extends Certificate> certific
 
   /**
    * Returns the server that is running on a data directory, or empty.
+   *
    * @throws IOException if the server's endpoint file cannot be read
    */
   public static Optional<LocalServer> in(Path data) throws IOException {
@@ -44,7 +46,7 @@ public record LocalServer(String url, Collection<? extends Certificate> certific
                   url.replace("//0.0.0.0:", "//127.0.0.1:").replace("//[::]:", "//[::1]:"),
                   certificate.isEmpty()
                       ? List.of()
-                      : Identity.certificates(Base64.getDecoder().decode(certificate))));
+                      : TlsIdentity.certificates(Base64.getDecoder().decode(certificate))));
     } catch (JacksonException | GeneralSecurityException | IllegalArgumentException e) {
       throw new IOException(file + " is unreadable: " + e, e);
     }

@@ -2,7 +2,7 @@ package io.escrowmq.storage.check;
 
 import io.escrowmq.commandline.CliException;
 import io.escrowmq.commandline.ExitCode;
-import io.escrowmq.commandline.Typed;
+import io.escrowmq.commandline.OptionParsing;
 import io.escrowmq.server.files.DurationText;
 import io.escrowmq.spi.storage.TimeSource;
 import java.nio.file.Path;
@@ -20,9 +20,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 
-/**
- * The command {@code mq storage check}: its options and its exit code.
- */
+/** The command {@code mq storage check}: its options and its exit code. */
 @Command(
     name = "mq storage check",
     description = {
@@ -42,7 +40,7 @@ final class CheckCommand implements Callable<Integer> {
       names = "--only",
       paramLabel = "SUITE",
       split = ",",
-      completionCandidates = Suites.class,
+      completionCandidates = SuiteNames.class,
       description = "Only these suites: ${COMPLETION-CANDIDATES}.")
   private List<String> only = List.of();
 
@@ -81,9 +79,7 @@ final class CheckCommand implements Callable<Integer> {
   @SuppressWarnings("UnusedVariable") // Read by picocli.
   private boolean help;
 
-  /**
-   * Captured here because picocli would echo them, and one may be a password.
-   */
+  /** Captured here because picocli would echo them, and one may be a password. */
   @Unmatched private List<String> unmatched = new ArrayList<>();
 
   private final TimeSource time;
@@ -95,24 +91,25 @@ final class CheckCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     refuseUnmatched();
-    Target target = Typed.parse(spec, place::target);
-    Check.Plan plan =
-        Typed.parse(
+    CheckTarget checkTarget = OptionParsing.parse(spec, place::target);
+    CheckRun.Plan plan =
+        OptionParsing.parse(
             spec,
             () ->
-                new Check.Plan(
-                    Suites.chosen(only, skip),
+                new CheckRun.Plan(
+                    SuiteNames.chosen(only, skip),
                     duration("--time-limit", timeLimit),
                     duration("--measure", measure)));
     CommandLine line = spec.commandLine();
-    try (Database database = Database.connect(target, time)) {
-      CheckedSchema schema = CheckedSchema.find(database);
+    try (CheckSession checkSession = CheckSession.connect(checkTarget, time)) {
+      CheckedSchema schema = CheckedSchema.find(checkSession);
       if (clean) {
-        line.getOut().println(Check.clean(schema, line.getErr()));
+        line.getOut().println(CheckRun.clean(schema, line.getErr()));
         return ExitCode.OK;
       }
-      Report report = new Report(line.getOut(), line.getErr(), reportFile, target);
-      return new Check(schema, plan, report).run() ? ExitCode.OK : ExitCode.FAILED;
+      CheckReport checkReport =
+          new CheckReport(line.getOut(), line.getErr(), reportFile, checkTarget);
+      return new CheckRun(schema, plan, checkReport).run() ? ExitCode.OK : ExitCode.FAILED;
     } catch (CheckFailure e) {
       throw new CliException(e.exitCode(), String.valueOf(e.getMessage()), e.remedy());
     }

@@ -10,32 +10,27 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * The engine for one run of one test. A schema holds only one store, but some tests need two. The other store then uses the same engine on H2, in the test's directory. Thread-safe.
+ * The engine for one run of one test. A schema holds only one store, but some tests need two. The
+ * other store then uses the same engine on H2, in the test's directory. Thread-safe.
  */
 final class CheckedEngine implements EngineUnderTest {
 
   private static final String NO_FILES = "about an engine's own files and disk; this one has none";
 
-  /**
-   * Identifies which of a test's stores is in the checked schema.
-   */
-  enum Place {
-    /**
-     * The store with which every test begins.
-     */
+  /** Identifies which of a test's stores is in the checked schema. */
+  enum StoreSlot {
+    /** The store with which every test begins. */
     FIRST,
-    /**
-     * The store that a test copies into, or that is written by a process that the test kills.
-     */
+    /** The store that a test copies into, or that is written by a process that the test kills. */
     SECOND
   }
 
   private final CheckedStores stores;
-  private final Place checked;
+  private final StoreSlot checked;
   private final Map<String, String> options;
-  private final Map<Path, Place> places = new HashMap<>();
+  private final Map<Path, StoreSlot> storeSlots = new HashMap<>();
 
-  CheckedEngine(CheckedStores stores, Place checked, Map<String, String> options) {
+  CheckedEngine(CheckedStores stores, StoreSlot checked, Map<String, String> options) {
     this.stores = stores;
     this.checked = checked;
     this.options = options;
@@ -49,23 +44,21 @@ final class CheckedEngine implements EngineUnderTest {
   @Override
   public synchronized Map<String, String> options(Path directory) {
     stores.requireRunning();
-    if (places.computeIfAbsent(directory, _ -> free()) == checked) {
+    if (storeSlots.computeIfAbsent(directory, _ -> free()) == checked) {
       return options;
     }
     String file = directory.toAbsolutePath().resolve("database").toString();
     return Map.of("url", "jdbc:h2:file:" + file, "retention-interval-ms", "0");
   }
 
-  /**
-   * Whether the test has requested this store.
-   */
-  synchronized boolean used(Place place) {
-    return places.containsValue(place);
+  /** Whether the test has requested this store. */
+  synchronized boolean used(StoreSlot storeSlot) {
+    return storeSlots.containsValue(storeSlot);
   }
 
-  private Place free() {
-    return Stream.of(Place.values())
-        .filter(place -> !used(place))
+  private StoreSlot free() {
+    return Stream.of(StoreSlot.values())
+        .filter(storeSlot -> !used(storeSlot))
         .findFirst()
         .orElseThrow(() -> new IllegalStateException("the test wants a third store"));
   }

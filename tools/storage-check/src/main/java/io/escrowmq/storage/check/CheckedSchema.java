@@ -9,15 +9,14 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/**
- * The single schema that the URL names or, on MariaDB, the database.
- */
-record CheckedSchema(Database database, String name) {
+/** The single schema that the URL names or, on MariaDB, the database. */
+record CheckedSchema(CheckSession database, String name) {
 
-  private static final int MOST_NAMED = 5;
+  private static final int MAX_NAMED = 5;
 
   /**
-   * Avoids information_schema, which hides the tables of other owners. Indexes are omitted because they belong to tables.
+   * Avoids information_schema, which hides the tables of other owners. Indexes are omitted because
+   * they belong to tables.
    */
   private static final String POSTGRESQL_TABLES =
       "select c.relname from pg_catalog.pg_class c join pg_catalog.pg_namespace n on n.oid ="
@@ -33,30 +32,31 @@ record CheckedSchema(Database database, String name) {
 
   /**
    * Queries the current schema of the database's sessions.
+   *
    * @throws CheckFailure if that is not the schema of the URL
    */
-  static CheckedSchema find(Database database) {
-    Target target = database.target();
-    String query = target.isMariaDb() ? "select database()" : "select current_schema()";
+  static CheckedSchema find(CheckSession checkSession) {
+    CheckTarget checkTarget = checkSession.target();
+    String query = checkTarget.isMariaDb() ? "select database()" : "select current_schema()";
     Optional<String> current =
-        database.run(
+        checkSession.run(
             "name its schema", handle -> handle.select(query).mapTo(String.class).findFirst());
-    if (target.isMariaDb()) {
+    if (checkTarget.isMariaDb()) {
       return new CheckedSchema(
-          database,
+          checkSession,
           current.orElseThrow(() ->
               new CheckFailure(
                   ExitCode.USAGE,
                   "the URL names no database",
                   "Name an empty one, as in jdbc:mariadb://db:3306/mq_check.")));
     }
-    String typed = target.schema().strip();
+    String typed = checkTarget.schema().strip();
     String name =
         typed.matches("\".+\"")
             ? typed.substring(1, typed.length() - 1)
             : typed.toLowerCase(Locale.ROOT);
     if (current.isEmpty()) {
-      throw unusable(database, name);
+      throw unusable(checkSession, name);
     }
     if (!current.get().equals(name)) {
       throw new CheckFailure(
@@ -64,12 +64,12 @@ record CheckedSchema(Database database, String name) {
           "the URL names the schema " + name + ", but its sessions are in " + current.get(),
           "Remove what else sets search_path: a parameter of the URL, or a pooler.");
     }
-    return new CheckedSchema(database, name);
+    return new CheckedSchema(checkSession, name);
   }
 
-  private static CheckFailure unusable(Database database, String name) {
+  private static CheckFailure unusable(CheckSession checkSession, String name) {
     String query = "select count(*) > 0 from pg_catalog.pg_namespace where nspname = ?";
-    return database.run(
+    return checkSession.run(
             "list its schemas", handle -> handle.select(query, name).mapTo(boolean.class).one())
         ? new CheckFailure(
             ExitCode.NO_PERMISSION,
@@ -81,16 +81,12 @@ record CheckedSchema(Database database, String name) {
             "Create it: create schema " + name + " authorization USER;");
   }
 
-  /**
-   * Returns the schema's tables, views and sequences.
-   */
+  /** Returns the schema's tables, views and sequences. */
   SortedSet<String> tables() {
     return names(database.target().isMariaDb() ? MARIADB_TABLES : POSTGRESQL_TABLES);
   }
 
-  /**
-   * Returns the schema's tables, views, sequences and functions.
-   */
+  /** Returns the schema's tables, views, sequences and functions. */
   SortedSet<String> everything() {
     SortedSet<String> all = tables();
     all.addAll(names(database.target().isMariaDb() ? MARIADB_ROUTINES : POSTGRESQL_ROUTINES));
@@ -105,13 +101,11 @@ record CheckedSchema(Database database, String name) {
     return new TreeSet<>(names);
   }
 
-  /**
-   * Returns the first few names, and the number of the remaining ones.
-   */
-  static String some(Collection<String> names) {
-    String first = names.stream().limit(MOST_NAMED).collect(Collectors.joining(", "));
-    return names.size() > MOST_NAMED
-        ? first + " and " + (names.size() - MOST_NAMED) + " more"
+  /** Returns the first few names, and the number of the remaining ones. */
+  static String abbreviated(Collection<String> names) {
+    String first = names.stream().limit(MAX_NAMED).collect(Collectors.joining(", "));
+    return names.size() > MAX_NAMED
+        ? first + " and " + (names.size() - MAX_NAMED) + " more"
         : first;
   }
 

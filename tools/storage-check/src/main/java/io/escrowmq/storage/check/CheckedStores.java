@@ -12,19 +12,20 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The jdbc engine for stores in the checked schema. It keeps servers out of those stores, and tracks which are open. Other stores are opened normally. Thread-safe.
+ * The jdbc engine for stores in the checked schema. It keeps servers out of those stores, and
+ * tracks which are open. Other stores are opened normally. Thread-safe.
  */
 final class CheckedStores implements StorageProvider {
 
   private final StorageProvider engine = new JdbcStorageProvider();
   private final Set<Storage> open = ConcurrentHashMap.newKeySet();
   private final StoreTables tables;
-  private final Target target;
+  private final CheckTarget checkTarget;
   private volatile boolean stopped;
 
-  CheckedStores(StoreTables tables, Target target) {
+  CheckedStores(StoreTables tables, CheckTarget checkTarget) {
     this.tables = tables;
-    this.target = target;
+    this.checkTarget = checkTarget;
   }
 
   @Override
@@ -36,7 +37,7 @@ final class CheckedStores implements StorageProvider {
   public Storage open(StorageSettings settings, StorageContext context) {
     requireRunning();
     Storage opened = engine.open(settings, context);
-    if (!Objects.equals(settings.options().get("url"), target.given().get("url"))) {
+    if (!Objects.equals(settings.options().get("url"), checkTarget.given().get("url"))) {
       return opened;
     }
     Storage guarded = new Guarded(opened);
@@ -51,16 +52,12 @@ final class CheckedStores implements StorageProvider {
     return guarded;
   }
 
-  /**
-   * Closes all stores, because an open store would write into the tables of the next test.
-   */
+  /** Closes all stores, because an open store would write into the tables of the next test. */
   void closeAll() {
     open.forEach(Storage::close);
   }
 
-  /**
-   * Prevents any further store from being opened.
-   */
+  /** Prevents any further store from being opened. */
   void stop() {
     stopped = true;
   }
@@ -75,8 +72,8 @@ final class CheckedStores implements StorageProvider {
     }
   }
 
-  Target target() {
-    return target;
+  CheckTarget target() {
+    return checkTarget;
   }
 
   private final class Guarded extends ForwardingStorage {

@@ -11,7 +11,7 @@ import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.copy.CopyMark;
 import io.escrowmq.storage.jdbc.JdbcStorageProvider;
-import io.escrowmq.storage.jdbc.database.Schema;
+import io.escrowmq.storage.jdbc.database.SchemaManager;
 import io.escrowmq.tx.ServerSecret;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,12 +26,19 @@ import java.util.stream.Stream;
 import org.jdbi.v3.core.Handle;
 
 /**
- * The engine's tables in the checked schema. The engine creates them, as it does for a server. They are then emptied for each test instead of being created again, because a distributed database takes seconds to create a table. <p>A server that is started on the schema by mistake is kept out by the engine while the check has the store open, and otherwise by the marker of an unfinished copy. A server that gets in anyway is detected by its secret, and nothing is deleted from then on. Thread-safe.
+ * The engine's tables in the checked schema. The engine creates them, as it does for a server. They
+ * are then emptied for each test instead of being created again, because a distributed database
+ * takes seconds to create a table.
+ *
+ * <p>A server that is started on the schema by mistake is kept out by the engine while the check
+ * has the store open, and otherwise by the marker of an unfinished copy. A server that gets in
+ * anyway is detected by its secret, and nothing is deleted from then on. Thread-safe.
  */
 final class StoreTables {
 
   /**
-   * The engine's tables that are not part of a store's contents, in the order in which they are dropped.
+   * The engine's tables that are not part of a store's contents, in the order in which they are
+   * dropped.
    */
   private static final List<String> VERSIONS = List.of("mq_flyway_history", "mq_schema");
 
@@ -41,8 +48,8 @@ final class StoreTables {
   private static final Pattern INSERT = Pattern.compile("insert (?:ignore )?into (\\w+)");
 
   private final CheckedSchema schema;
-  private final Database database;
-  private final Claim claim;
+  private final CheckSession checkSession;
+  private final SchemaClaim schemaClaim;
   private final List<String> views = new ArrayList<>();
   private final List<String> contents = new ArrayList<>();
   private final List<String> firstRows = new ArrayList<>();
@@ -50,12 +57,12 @@ final class StoreTables {
   private Set<String> asMade = Set.of();
   private boolean removed;
 
-  StoreTables(CheckedSchema schema, Claim claim) {
+  StoreTables(CheckedSchema schema, SchemaClaim schemaClaim) {
     this.schema = schema;
-    this.database = schema.database();
-    this.claim = claim;
+    this.checkSession = schema.database();
+    this.schemaClaim = schemaClaim;
     for (String statement :
-        Schema.script(database.dialect()).replaceAll("--.*", "").split(";", -1)) {
+        SchemaManager.script(checkSession.dialect()).replaceAll("--.*", "").split(";", -1)) {
       Matcher create = CREATE.matcher(statement.strip());
       Matcher insert = INSERT.matcher(statement.strip());
       if (create.lookingAt() && !VERSIONS.contains(create.group(2))) {
@@ -67,7 +74,8 @@ final class StoreTables {
   }
 
   /**
-   * Has the engine create the tables again. Returns the failures that a durable write survives, according to the engine.
+   * Has the engine create the tables again. Returns the failures that a durable write survives,
+   * according to the engine.
    */
   synchronized Set<Mishap> make() {
     if (removed) {
@@ -75,7 +83,7 @@ final class StoreTables {
     }
     drop();
     StorageSettings settings =
-        StorageSettings.defaults(Path.of("")).withOptions(database.target().forRates());
+        StorageSettings.defaults(Path.of("")).withOptions(checkSession.target().forRates());
     Set<Mishap> survives;
     try (Storage storage = new JdbcStorageProvider().open(settings, StorageContext.system())) {
       CopyMark.set(
@@ -92,17 +100,15 @@ final class StoreTables {
     return survives;
   }
 
-  /**
-   * Resets the tables to their state before any store was opened. No store may be open.
-   */
+  /** Resets the tables to their state before any store was opened. No store may be open. */
   synchronized void empty() {
     if (!withPartitions().equals(asMade)) {
       // The engine has added or dropped partitions.
       Set<Mishap> _ = make();
     }
-    claim.require();
+    schemaClaim.require();
     boolean _ =
-        database.inTransaction(
+        checkSession.inTransaction(
             "empty the tables",
             handle -> {
               requireNoServer(handle);
@@ -122,16 +128,12 @@ final class StoreTables {
         .collect(Collectors.toSet());
   }
 
-  /**
-   * Adds the marker that keeps servers out. Called before the store is closed.
-   */
+  /** Adds the marker that keeps servers out. Called before the store is closed. */
   void keepServersOut() {
-    boolean _ = database.inTransaction("mark the store", this::addMark);
+    boolean _ = checkSession.inTransaction("mark the store", this::addMark);
   }
 
-  /**
-   * Returns false if a test has left its own marker, which has the same effect.
-   */
+  /** Returns false if a test has left its own marker, which has the same effect. */
   private boolean addMark(Handle handle) {
     if (has(handle, CopyMark.TABLE)) {
       return false;
@@ -147,21 +149,21 @@ final class StoreTables {
   }
 
   /**
-   * Removes the marker after the store was opened, because tests expect only their own data in the store.
+   * Removes the marker after the store was opened, because tests expect only their own data in the
+   * store.
    */
   void removeMark() {
     // The engine never assigns the version 0 to a row.
     String delete = "delete from mq_row where table_name = ? and version = 0";
     int _ =
-        database.run("remove the store's mark", handle -> handle.execute(delete, CopyMark.TABLE));
+        checkSession.run(
+            "remove the store's mark", handle -> handle.execute(delete, CopyMark.TABLE));
   }
 
-  /**
-   * Whether a server has taken over this store.
-   */
+  /** Whether a server has taken over this store. */
   boolean belongToServer() {
     return schema.tables().contains("mq_row")
-        && database.run("read mq_row", handle -> has(handle, ServerSecret.TABLE));
+        && checkSession.run("read mq_row", handle -> has(handle, ServerSecret.TABLE));
   }
 
   private void requireNoServer(Handle handle) {
@@ -185,30 +187,26 @@ final class StoreTables {
         .one();
   }
 
-  /**
-   * Drops the tables permanently. Waits if they are being created.
-   */
+  /** Drops the tables permanently. Waits if they are being created. */
   synchronized void remove() {
     removed = true;
     drop();
   }
 
-  /**
-   * Drops the existing tables by name, without cascading to objects that others built on them.
-   */
+  /** Drops the existing tables by name, without cascading to objects that others built on them. */
   private void drop() {
-    claim.require();
+    schemaClaim.require();
     if (belongToServer()) {
       throw takenByServer();
     }
     Set<String> there = schema.tables();
     views.stream()
         .filter(there::contains)
-        .forEach(view -> database.execute("drop view if exists " + view));
+        .forEach(view -> checkSession.execute("drop view if exists " + view));
     // The version table is dropped last, because no server creates its own tables here while it
     // exists.
     Stream.concat(contents.stream(), VERSIONS.stream())
         .filter(there::contains)
-        .forEach(table -> database.execute("drop table if exists " + table));
+        .forEach(table -> checkSession.execute("drop table if exists " + table));
   }
 }

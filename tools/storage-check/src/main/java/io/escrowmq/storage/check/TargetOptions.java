@@ -6,9 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/**
- * The options for the database to check and its credentials.
- */
+/** The options for the database to check and its credentials. */
 final class TargetOptions {
 
   @Option(
@@ -37,17 +35,15 @@ final class TargetOptions {
               + " environment variable: write passwords so.")
   private List<String> settings = List.of();
 
-  /**
-   * Returns the target, or fails like {@link Target#of}.
-   */
-  Target target() {
+  /** Returns the target, or fails like {@link CheckTarget#of}. */
+  CheckTarget target() {
     List<String> all = new ArrayList<>(settings);
     if (user != null) {
-      all.add(Target.PREFIX + "username=" + user);
+      all.add(CheckTarget.PREFIX + "username=" + user);
     }
     if (passwordFile != null) {
-      all.add(Target.PREFIX + "password-file=" + passwordFile);
+      all.add(CheckTarget.PREFIX + "password-file=" + passwordFile);
     }
-    return Target.of(url, all);
+    return CheckTarget.of(url, all);
   }
 }

@@ -11,7 +11,7 @@ import io.escrowmq.node.NodeStartException;
 import io.escrowmq.server.settings.NodeSettingsFactory;
 import io.escrowmq.server.settings.SettingsText;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.storage.check.Result.Verdict;
+import io.escrowmq.storage.check.CheckResult.Verdict;
 import io.escrowmq.tx.ServerSecret;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -116,19 +116,19 @@ final class PostgresCheckIT {
   /** A database that fails only as the target of a copy. */
   @Test
   void aTestWithTwoStoresHasEachOfThemInTheDatabase() {
-    Target target = Target.of(url(), List.of());
-    try (Database database = Database.connect(target, TimeSource.system());
-        Claim claim = Claim.take(CheckedSchema.find(database));
-        Kit kit = new Kit()) {
-      StoreTables tables = new StoreTables(CheckedSchema.find(database), claim);
-      CheckedStores stores = new CheckedStores(tables, target);
+    CheckTarget checkTarget = CheckTarget.of(url(), List.of());
+    try (CheckSession checkSession = CheckSession.connect(checkTarget, TimeSource.system());
+        SchemaClaim schemaClaim = SchemaClaim.take(CheckedSchema.find(checkSession));
+        ContractKitRunner contractKitRunner = new ContractKitRunner()) {
+      StoreTables tables = new StoreTables(CheckedSchema.find(checkSession), schemaClaim);
+      CheckedStores stores = new CheckedStores(tables, checkTarget);
       tables.make();
-      Kit.Case test =
-          kit.cases(List.of("Copy")).stream()
+      ContractKitRunner.Case test =
+          contractKitRunner.cases(List.of("Copy")).stream()
               .filter(found -> found.method().equals("restoredMessagesAreFound"))
               .findFirst()
               .orElseThrow();
-      assertThat(kit.run(test, tables, stores)).isEqualTo(Result.PASSED);
+      assertThat(contractKitRunner.run(test, tables, stores)).isEqualTo(CheckResult.PASSED);
 
       // Keys get lost while the store has the mark of a copy.
       administer(
@@ -137,9 +137,9 @@ final class PostgresCheckIT {
                   + " return new; end $$; create trigger lose before insert on %1$s.mq_message_key"
                   + " for each row execute function %1$s.lose()")
               .formatted(schema));
-      Result result = kit.run(test, tables, stores);
-      assertThat(result.verdict()).isEqualTo(Verdict.FAILED);
-      assertThat(result.details()).contains("the SECOND store");
+      CheckResult checkResult = contractKitRunner.run(test, tables, stores);
+      assertThat(checkResult.verdict()).isEqualTo(Verdict.FAILED);
+      assertThat(checkResult.details()).contains("the SECOND store");
     }
   }
 
@@ -246,16 +246,17 @@ final class PostgresCheckIT {
     assertThat(run.code()).isEqualTo(ExitCode.FAILED);
     assertThat(run.out()).contains("a server was started on the schema " + schema);
     assertThat(query("select table_name from " + schema + ".mq_row")).contains(ServerSecret.TABLE);
-    assertThat(tables()).contains("mq_message").doesNotContain(Claim.TABLE);
+    assertThat(tables()).contains("mq_message").doesNotContain(SchemaClaim.TABLE);
   }
 
   @Test
   void whatAKilledCheckLeftIsRemoved() {
-    try (Database database = Database.connect(Target.of(url(), List.of()), TimeSource.system());
-        Claim claim = Claim.take(CheckedSchema.find(database))) {
-      new StoreTables(CheckedSchema.find(database), claim).make();
+    try (CheckSession checkSession =
+            CheckSession.connect(CheckTarget.of(url(), List.of()), TimeSource.system());
+        SchemaClaim schemaClaim = SchemaClaim.take(CheckedSchema.find(checkSession))) {
+      new StoreTables(CheckedSchema.find(checkSession), schemaClaim).make();
     }
-    assertThat(tables()).contains(Claim.TABLE, "mq_message");
+    assertThat(tables()).contains(SchemaClaim.TABLE, "mq_message");
 
     Run run = check("--clean");
     assertThat(run.code()).as("%s", run).isZero();

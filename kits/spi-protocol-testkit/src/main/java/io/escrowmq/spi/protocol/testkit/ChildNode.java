@@ -15,12 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/**
- * A node that runs in a separate JVM and stores messages on disk, so that it can be killed.
- */
+/** A node that runs in a separate JVM and stores messages on disk, so that it can be killed. */
 final class ChildNode implements Mortal {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration EXIT_TIMEOUT = Duration.ofMinutes(1);
 
   private final Path directory;
   private final List<ProtocolUnderTest> protocols;
@@ -68,7 +66,7 @@ final class ChildNode implements Mortal {
 
   private Map<String, InetSocketAddress> awaitReady() {
     Path file = ChildNodeMain.endpoints(directory);
-    Patience.await("the node's start").until(() -> Files.exists(file) || !process.isAlive());
+    KitAwaitility.await("the node's start").until(() -> Files.exists(file) || !process.isAlive());
     try {
       if (!Files.exists(file)) {
         throw new AssertionError(
@@ -83,7 +81,8 @@ final class ChildNode implements Mortal {
   @Override
   public InetSocketAddress address(String role) {
     return Optional.ofNullable(endpoints.get(role))
-        .orElseThrow(() -> new AssertionError("no listener has the role " + role + ": " + endpoints));
+        .orElseThrow(
+            () -> new AssertionError("no listener has the role " + role + ": " + endpoints));
   }
 
   @Override
@@ -94,13 +93,13 @@ final class ChildNode implements Mortal {
   @Override
   public void kill() {
     process.destroyForcibly();
-    awaitEnd();
+    awaitExit();
   }
 
   @Override
   public void stop() {
     process.destroy();
-    awaitEnd();
+    awaitExit();
   }
 
   @Override
@@ -109,10 +108,10 @@ final class ChildNode implements Mortal {
     endpoints = awaitReady();
   }
 
-  private void awaitEnd() {
+  private void awaitExit() {
     try {
-      if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-        throw new AssertionError("the node did not exit within " + PATIENCE);
+      if (!process.waitFor(EXIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+        throw new AssertionError("the node did not exit within " + EXIT_TIMEOUT);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

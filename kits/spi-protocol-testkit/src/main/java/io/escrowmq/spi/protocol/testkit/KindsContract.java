@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.protocol.messages.PlainMessage;
-import io.escrowmq.spi.protocol.testkit.Inbox.Arrival;
+import io.escrowmq.spi.protocol.testkit.ReceivedMessages.Arrival;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -15,18 +15,19 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Sends every kind of message from every protocol to every other protocol and to itself. Unsupported combinations appear in the test names, and the suite verifies that they are rejected.
+ * Sends every kind of message from every protocol to every other protocol and to itself.
+ * Unsupported combinations appear in the test names, and the suite verifies that they are rejected.
  */
 public abstract class KindsContract extends ProtocolContract {
 
   private static final String TOPIC = "kit-kinds";
 
-  private final Map<String, Inbox> inboxes = new HashMap<>();
+  private final Map<String, ReceivedMessages> inboxes = new HashMap<>();
 
   private Stream<Arguments> pairs() {
-    return clients().everybody().stream()
+    return clients().allProtocols().stream()
         .flatMap(from ->
-            clients().everybody().stream()
+            clients().allProtocols().stream()
                 .filter(to -> protocols().contains(from) || protocols().contains(to))
                 .filter(to -> to.cannotReceive().isEmpty())
                 .map(to -> List.of(from, to)))
@@ -40,10 +41,10 @@ public abstract class KindsContract extends ProtocolContract {
   @MethodSource("pairs")
   void arrivesAsItWasSent(ProtocolUnderTest from, ProtocolUnderTest to, MessageKind kind)
       throws Exception {
-    PlainMessage sent = Samples.of(kind, TOPIC, clients().name(kind + " for " + to.id()));
+    PlainMessage sent = KitMessages.of(kind, TOPIC, clients().name(kind + " for " + to.id()));
     Sender sender = clients().sender(from);
     switch (kind) {
-      case BATCHED -> sender.sendBatch(List.of(Samples.plain(TOPIC, "before"), sent));
+      case BATCHED -> sender.sendBatch(List.of(KitMessages.plain(TOPIC, "before"), sent));
       case TRANSACTIONAL -> sender.hold(sent).commit();
       case PLAIN, LONG, DESCRIBED, ORDERED, DELAYED -> sender.send(sent);
     }
@@ -52,12 +53,10 @@ public abstract class KindsContract extends ProtocolContract {
     assertThat(arrival.atMs()).as("delivery time").isGreaterThanOrEqualTo(sent.deliverAtMs());
   }
 
-  /**
-   * Returns the single receiver of the protocol, which all tests of this suite share.
-   */
-  private Inbox inbox(ProtocolUnderTest protocol) throws Exception {
+  /** Returns the single receiver of the protocol, which all tests of this suite share. */
+  private ReceivedMessages inbox(ProtocolUnderTest protocol) throws Exception {
     synchronized (inboxes) {
-      Inbox known = inboxes.get(protocol.id());
+      ReceivedMessages known = inboxes.get(protocol.id());
       if (known == null) {
         known = clients().inbox(protocol, TOPIC, false);
         inboxes.put(protocol.id(), known);
@@ -79,7 +78,7 @@ public abstract class KindsContract extends ProtocolContract {
   void whatCannotBeSentIsRefused(ProtocolUnderTest protocol, MessageKind kind, String reason)
       throws Exception {
     String topic = clients().name("unsendable");
-    PlainMessage message = Samples.of(kind, topic, "never");
+    PlainMessage message = KitMessages.of(kind, topic, "never");
     assertThat(reason).isNotBlank();
     Sender sender = clients().sender(protocol);
     assertThatThrownBy(

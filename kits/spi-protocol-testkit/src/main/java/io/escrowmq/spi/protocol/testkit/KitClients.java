@@ -10,9 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * Holds the shared server and the clients that are closed with it. Thread-safe.
- */
+/** Holds the shared server and the clients that are closed with it. Thread-safe. */
 final class KitClients implements AutoCloseable {
 
   private final List<ProtocolUnderTest> protocols;
@@ -30,32 +28,24 @@ final class KitClients implements AutoCloseable {
     return server;
   }
 
-  /**
-   * Returns the protocols under test and the other protocols of the server.
-   */
-  List<ProtocolUnderTest> everybody() {
-    List<ProtocolUnderTest> everybody = new ArrayList<>(protocols);
-    everybody.addAll(server.others());
-    return everybody;
+  /** Returns the protocols under test and the other protocols of the server. */
+  List<ProtocolUnderTest> allProtocols() {
+    List<ProtocolUnderTest> allProtocols = new ArrayList<>(protocols);
+    allProtocols.addAll(server.others());
+    return allProtocols;
   }
 
-  /**
-   * Returns a name that is unique on this server.
-   */
+  /** Returns a name that is unique on this server. */
   String name(String purpose) {
     return "kit-" + purpose + "-" + names.incrementAndGet();
   }
 
-  /**
-   * Returns the protocol's sender that all tests share. It is logged in as the administrator.
-   */
+  /** Returns the protocol's sender that all tests share. It is logged in as the administrator. */
   Sender sender(ProtocolUnderTest protocol) throws Exception {
     return sender(protocol, "everything");
   }
 
-  /**
-   * Returns the sender that all tests with the given purpose share.
-   */
+  /** Returns the sender that all tests with the given purpose share. */
   Sender sender(ProtocolUnderTest protocol, String purpose) throws Exception {
     synchronized (senders) {
       Sender known = senders.get(protocol.id() + " for " + purpose);
@@ -68,33 +58,34 @@ final class KitClients implements AutoCloseable {
   }
 
   Sender sender(ProtocolUnderTest protocol, Login login) throws Exception {
-    return ending(protocol.sender(server, login));
+    return closeWithServer(protocol.sender(server, login));
   }
 
-  Inbox inbox(ProtocolUnderTest protocol, String topic, boolean inOrder) throws Exception {
+  ReceivedMessages inbox(ProtocolUnderTest protocol, String topic, boolean inOrder)
+      throws Exception {
     return inbox(protocol, server.administrator(), new Wish(topic, name("readers"), inOrder));
   }
 
-  Inbox inbox(ProtocolUnderTest protocol, Login login, Wish wish) throws Exception {
-    Inbox inbox = new Inbox(protocol.id());
-    receive(protocol, login, wish, inbox);
-    return inbox;
+  ReceivedMessages inbox(ProtocolUnderTest protocol, Login login, Wish spec) throws Exception {
+    ReceivedMessages receivedMessages = new ReceivedMessages(protocol.id());
+    receive(protocol, login, spec, receivedMessages);
+    return receivedMessages;
   }
 
-  void receive(ProtocolUnderTest protocol, Login login, Wish wish, Inbox inbox) throws Exception {
-    ending(protocol.receiver(server, login, wish, inbox));
+  void receive(
+      ProtocolUnderTest protocol, Login login, Wish spec, ReceivedMessages receivedMessages)
+      throws Exception {
+    closeWithServer(protocol.receiver(server, login, spec, receivedMessages));
   }
 
-  private <T extends AutoCloseable> T ending(T client) {
+  private <T extends AutoCloseable> T closeWithServer(T client) {
     synchronized (clients) {
       clients.push(client);
     }
     return client;
   }
 
-  /**
-   * Sends a message, within a transaction if the protocol cannot send plain messages.
-   */
+  /** Sends a message, within a transaction if the protocol cannot send plain messages. */
   static void deliver(ProtocolUnderTest protocol, Sender sender, PlainMessage message)
       throws Exception {
     if (protocol.cannotSend().containsKey(MessageKind.PLAIN)) {
@@ -104,9 +95,7 @@ final class KitClients implements AutoCloseable {
     }
   }
 
-  /**
-   * Closes the clients, and then the server.
-   */
+  /** Closes the clients, and then the server. */
   @Override
   public void close() throws Exception {
     synchronized (clients) {

@@ -15,12 +15,13 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Verifies that acknowledged messages survive a kill or a shutdown of the server, and that clients notice it. All protocols run concurrently on a dedicated server.
+ * Verifies that acknowledged messages survive a kill or a shutdown of the server, and that clients
+ * notice it. All protocols run concurrently on a dedicated server.
  */
 @Execution(ExecutionMode.SAME_THREAD)
 public abstract class LifeContract extends ProtocolContract {
 
-  private static final int ENOUGH = 20;
+  private static final int MIN_ACKNOWLEDGED = 20;
 
   private Optional<ServerUnderTest.Mortal> server = Optional.empty();
 
@@ -36,54 +37,57 @@ public abstract class LifeContract extends ProtocolContract {
 
   @Test
   void whatWasAcknowledgedOutlivesAKill() throws Exception {
-    ServerUnderTest.Mortal mortal = server.orElseThrow();
-    keepsWhatItAcknowledged(clients().name("killed"), mortal, mortal::kill);
+    ServerUnderTest.Mortal killable = server.orElseThrow();
+    keepsWhatItAcknowledged(clients().name("killed"), killable, killable::kill);
   }
 
   @Test
   void whatWasAcknowledgedOutlivesAStop() throws Exception {
-    ServerUnderTest.Mortal mortal = server.orElseThrow();
-    keepsWhatItAcknowledged(clients().name("stopped"), mortal, mortal::stop);
+    ServerUnderTest.Mortal killable = server.orElseThrow();
+    keepsWhatItAcknowledged(clients().name("stopped"), killable, killable::stop);
   }
 
-  private void keepsWhatItAcknowledged(String topic, ServerUnderTest.Mortal mortal, Runnable end)
+  private void keepsWhatItAcknowledged(String topic, ServerUnderTest.Mortal killable, Runnable end)
       throws Exception {
-    List<Outflow> outflows = new ArrayList<>();
+    List<SendLoop> sendLoops = new ArrayList<>();
     for (ProtocolUnderTest protocol : protocols()) {
-      Sender sender = protocol.sender(mortal, mortal.administrator());
-      outflows.add(new Outflow(protocol, sender, topic));
+      Sender sender = protocol.sender(killable, killable.administrator());
+      sendLoops.add(new SendLoop(protocol, sender, topic));
     }
-    outflows.forEach(Outflow::start);
-    for (Outflow outflow : outflows) {
-      Patience.await(outflow + " sends")
-          .until(() -> outflow.acknowledged().size() >= ENOUGH || outflow.failure() != null);
-      assertThat(outflow.failure()).as("%s before the end", outflow).isNull();
+    sendLoops.forEach(SendLoop::start);
+    for (SendLoop sendLoop : sendLoops) {
+      KitAwaitility.await(sendLoop + " sends")
+          .until(() ->
+              sendLoop.acknowledged().size() >= MIN_ACKNOWLEDGED || sendLoop.failure() != null);
+      assertThat(sendLoop.failure()).as("%s before the end", sendLoop).isNull();
     }
     end.run();
-    for (Outflow outflow : outflows) {
-      Patience.await(outflow + " notices that the server has stopped").until(() -> outflow.failure() != null);
+    for (SendLoop sendLoop : sendLoops) {
+      KitAwaitility.await(sendLoop + " notices that the server has stopped")
+          .until(() -> sendLoop.failure() != null);
     }
-    mortal.restart();
+    killable.restart();
     List<PlainMessage> acknowledged =
-        outflows.stream().flatMap(outflow -> outflow.acknowledged().stream()).toList();
-    assertAllReceive(topic, mortal, acknowledged);
+        sendLoops.stream().flatMap(sendLoop -> sendLoop.acknowledged().stream()).toList();
+    assertAllReceive(topic, killable, acknowledged);
   }
 
   private void assertAllReceive(
-      String topic, ServerUnderTest.Mortal mortal, List<PlainMessage> messages) throws Exception {
-    List<Inbox> inboxes = new ArrayList<>();
+      String topic, ServerUnderTest.Mortal killable, List<PlainMessage> messages) throws Exception {
+    List<ReceivedMessages> inboxes = new ArrayList<>();
     List<AutoCloseable> receivers = new ArrayList<>();
     for (ProtocolUnderTest protocol : protocols()) {
       if (protocol.cannotReceive().isEmpty()) {
-        Inbox inbox = new Inbox(protocol.id());
-        Wish wish = new Wish(topic, clients().name("readers"), false);
-        inboxes.add(inbox);
-        receivers.add(protocol.receiver(mortal, mortal.administrator(), wish, inbox));
+        ReceivedMessages receivedMessages = new ReceivedMessages(protocol.id());
+        Wish spec = new Wish(topic, clients().name("readers"), false);
+        inboxes.add(receivedMessages);
+        receivers.add(
+            protocol.receiver(killable, killable.administrator(), spec, receivedMessages));
       }
     }
-    for (Inbox inbox : inboxes) {
+    for (ReceivedMessages receivedMessages : inboxes) {
       for (PlainMessage message : messages) {
-        inbox.next(message.body());
+        receivedMessages.next(message.body());
       }
     }
     for (AutoCloseable receiver : receivers) {
@@ -91,10 +95,8 @@ public abstract class LifeContract extends ProtocolContract {
     }
   }
 
-  /**
-   * A client that sends messages one after another until a send fails.
-   */
-  private static final class Outflow {
+  /** A client that sends messages one after another until a send fails. */
+  private static final class SendLoop {
 
     private final ProtocolUnderTest protocol;
     private final Sender sender;
@@ -102,7 +104,7 @@ public abstract class LifeContract extends ProtocolContract {
     private final List<PlainMessage> acknowledged = new ArrayList<>();
     private @Nullable Exception failure;
 
-    Outflow(ProtocolUnderTest protocol, Sender sender, String topic) {
+    SendLoop(ProtocolUnderTest protocol, Sender sender, String topic) {
       this.protocol = protocol;
       this.sender = sender;
       this.topic = topic;
@@ -115,7 +117,7 @@ public abstract class LifeContract extends ProtocolContract {
     private void send() {
       try (sender) {
         for (int i = 0; ; i++) {
-          PlainMessage message = Samples.plain(topic, protocol.id() + " " + i);
+          PlainMessage message = KitMessages.plain(topic, protocol.id() + " " + i);
           KitClients.deliver(protocol, sender, message);
           synchronized (this) {
             acknowledged.add(message);

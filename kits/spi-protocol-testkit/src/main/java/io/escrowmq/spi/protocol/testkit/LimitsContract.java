@@ -8,7 +8,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Verifies that an oversized message is rejected promptly, with an error that states the limit, and without affecting other messages or clients.
+ * Verifies that an oversized message is rejected promptly, with an error that states the limit, and
+ * without affecting other messages or clients.
  */
 public abstract class LimitsContract extends ProtocolContract {
 
@@ -20,7 +21,7 @@ public abstract class LimitsContract extends ProtocolContract {
     byte[] body = new byte[protocol.mostBodyBytes() + protocol.mostBodyBytes() / 100];
     // Random bytes, so that a client cannot compress the body.
     new java.util.Random(1).nextBytes(body);
-    refuses(protocol, PlainMessage.of(topic, body), protocol.mostBodyBytes());
+    assertRejected(protocol, PlainMessage.of(topic, body), protocol.mostBodyBytes());
   }
 
   @ParameterizedTest(name = "{0} has a limit for properties")
@@ -28,38 +29,36 @@ public abstract class LimitsContract extends ProtocolContract {
   void propertiesBeyondTheLimitAreRefused(ProtocolUnderTest protocol) throws Exception {
     String topic = clients().name("large-properties");
     String value = "x".repeat(protocol.mostPropertyBytes());
-    refuses(
+    assertRejected(
         protocol,
-        Samples.plain(topic, "large").withProperties(Map.of("name", value)),
+        KitMessages.plain(topic, "large").withProperties(Map.of("name", value)),
         protocol.mostPropertyBytes());
   }
 
-  /**
-   * The limit is in bytes, so this value exceeds it with fewer characters.
-   */
+  /** The limit is in bytes, so this value exceeds it with fewer characters. */
   @ParameterizedTest(name = "{0} has the same limit in every script")
   @MethodSource("each")
   void propertiesInAnyScriptHaveTheSameLimit(ProtocolUnderTest protocol) throws Exception {
     String topic = clients().name("wide-properties");
     String value = "字".repeat(protocol.mostPropertyBytes() / 3 + 1);
-    refuses(
+    assertRejected(
         protocol,
-        Samples.plain(topic, "wide").withProperties(Map.of("name", value)),
+        KitMessages.plain(topic, "wide").withProperties(Map.of("name", value)),
         protocol.mostPropertyBytes());
   }
 
-  private void refuses(ProtocolUnderTest protocol, PlainMessage message, int limit)
+  private void assertRejected(ProtocolUnderTest protocol, PlainMessage message, int limit)
       throws Exception {
     Sender sender = clients().sender(protocol, "what is too large");
     Sender other = clients().sender(protocol);
-    KitClients.deliver(protocol, sender, Samples.plain(message.topic(), "before"));
-    KitClients.deliver(protocol, other, Samples.plain(message.topic(), "before, from another"));
-    Refusal refusal =
-        Refusal.of(
+    KitClients.deliver(protocol, sender, KitMessages.plain(message.topic(), "before"));
+    KitClients.deliver(protocol, other, KitMessages.plain(message.topic(), "before, from another"));
+    RejectedCall rejectedCall =
+        RejectedCall.of(
             "a message beyond the limit", () -> KitClients.deliver(protocol, sender, message));
-    assertThat(refusal.reason()).contains(Integer.toString(limit));
-    KitClients.deliver(protocol, sender, Samples.plain(message.topic(), "after"));
-    KitClients.deliver(protocol, other, Samples.plain(message.topic(), "after, from another"));
+    assertThat(rejectedCall.reason()).contains(Integer.toString(limit));
+    KitClients.deliver(protocol, sender, KitMessages.plain(message.topic(), "after"));
+    KitClients.deliver(protocol, other, KitMessages.plain(message.topic(), "after, from another"));
     assertThat(clients().server().messages(message.topic())).isEqualTo(4);
   }
 }

@@ -22,11 +22,11 @@ public abstract class OrderContract extends ProtocolContract {
 
   @BeforeAll
   final void send() throws Exception {
-    for (ProtocolUnderTest from : clients().everybody()) {
+    for (ProtocolUnderTest from : clients().allProtocols()) {
       Sender sender = clients().sender(from);
       for (int i = 0; i < KEYS * ROUNDS; i++) {
         PlainMessage message =
-            Samples.plain(TOPIC, from.id() + " " + i).withOrderingKey(from.id() + i % KEYS);
+            KitMessages.plain(TOPIC, from.id() + " " + i).withOrderingKey(from.id() + i % KEYS);
         KitClients.deliver(from, sender, message);
         sent.add(message);
       }
@@ -36,19 +36,21 @@ public abstract class OrderContract extends ProtocolContract {
   @ParameterizedTest(name = "{0} receives in order", allowZeroInvocations = true)
   @MethodSource("receivers")
   void keysKeepTheirOrder(ProtocolUnderTest to) throws Exception {
-    Inbox inbox = clients().inbox(to, TOPIC, true);
+    ReceivedMessages receivedMessages = clients().inbox(to, TOPIC, true);
     for (PlainMessage message : sent) {
-      inbox.next(message.body());
+      receivedMessages.next(message.body());
     }
     for (String key : sent.stream().map(PlainMessage::orderingKey).distinct().toList()) {
-      assertThat(titles(inbox.messages(), key)).as("with %s", key).isEqualTo(titles(sent, key));
+      assertThat(titles(receivedMessages.messages(), key))
+          .as("with %s", key)
+          .isEqualTo(titles(sent, key));
     }
   }
 
   private static List<String> titles(List<PlainMessage> messages, String orderingKey) {
     return messages.stream()
         .filter(message -> message.orderingKey().equals(orderingKey))
-        .map(message -> Samples.title(message.body()))
+        .map(message -> KitMessages.title(message.body()))
         .toList();
   }
 }

@@ -17,30 +17,28 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Verifies that peers that send malformed input, or are too slow, do not affect other clients.
- */
+/** Verifies that peers that send malformed input, or are too slow, do not affect other clients. */
 public abstract class PeersContract extends ProtocolContract {
 
   private static final int SLOW_PEERS = 20;
   private static final int MESSAGES = 100;
-  private static final Duration SOON = Duration.ofMinutes(1);
+  private static final Duration MAX_SEND_DURATION = Duration.ofMinutes(1);
 
   @ParameterizedTest(name = "{0} hangs up on nonsense")
   @MethodSource("each")
   void nonsenseEndsItsOwnConnectionOnly(ProtocolUnderTest protocol) throws Exception {
     String topic = clients().name("nonsense");
     Sender sender = clients().sender(protocol);
-    for (Nonsense nonsense : Nonsense.all()) {
+    for (MalformedInput malformedInput : MalformedInput.all()) {
       InetSocketAddress address = clients().server().address(protocol.role());
       if (protocol.overDatagrams()) {
-        nonsense.throwAt(address);
+        malformedInput.sendAsDatagram(address);
       } else {
-        nonsense.sayTo(address);
+        malformedInput.sendOverTcp(address);
       }
-      KitClients.deliver(protocol, sender, Samples.plain(topic, "after " + nonsense));
+      KitClients.deliver(protocol, sender, KitMessages.plain(topic, "after " + malformedInput));
     }
-    assertThat(clients().server().messages(topic)).isEqualTo(Nonsense.all().size());
+    assertThat(clients().server().messages(topic)).isEqualTo(MalformedInput.all().size());
   }
 
   @ParameterizedTest(name = "{0} does not wait for slow peers")
@@ -64,9 +62,10 @@ public abstract class PeersContract extends ProtocolContract {
       long before = TimeSource.system().nanos();
       Sender newcomer = clients().sender(protocol, clients().server().administrator());
       for (int i = 0; i < SLOW_PEERS; i++) {
-        KitClients.deliver(protocol, newcomer, Samples.plain(topic, "message " + i));
+        KitClients.deliver(protocol, newcomer, KitMessages.plain(topic, "message " + i));
       }
-      assertThat(Duration.ofNanos(TimeSource.system().nanos() - before)).isLessThan(SOON);
+      assertThat(Duration.ofNanos(TimeSource.system().nanos() - before))
+          .isLessThan(MAX_SEND_DURATION);
     } finally {
       for (Closeable socket : slow) {
         socket.close();
@@ -79,28 +78,28 @@ public abstract class PeersContract extends ProtocolContract {
   void aConsumerThatStandsStillDelaysNobody(ProtocolUnderTest protocol) throws Exception {
     String topic = clients().name("standstill");
     Sender sender = clients().sender(protocol);
-    KitClients.deliver(protocol, sender, Samples.plain(topic, "first"));
+    KitClients.deliver(protocol, sender, KitMessages.plain(topic, "first"));
     CountDownLatch stuck = new CountDownLatch(1);
     CountDownLatch end = new CountDownLatch(1);
     Login login = clients().server().administrator();
-    Wish wish = new Wish(topic, clients().name("stuck"), false);
+    Wish spec = new Wish(topic, clients().name("stuck"), false);
     try (AutoCloseable _ =
         protocol.receiver(
             clients().server(),
             login,
-            wish,
+            spec,
             _ -> {
               stuck.countDown();
               awaitEnd(end);
             })) {
       stuck.await();
-      Inbox inbox = clients().inbox(protocol, topic, false);
-      PlainMessage last = Samples.plain(topic, "last");
+      ReceivedMessages receivedMessages = clients().inbox(protocol, topic, false);
+      PlainMessage last = KitMessages.plain(topic, "last");
       for (int i = 0; i < MESSAGES; i++) {
-        KitClients.deliver(protocol, sender, Samples.plain(topic, "message " + i));
+        KitClients.deliver(protocol, sender, KitMessages.plain(topic, "message " + i));
       }
       KitClients.deliver(protocol, sender, last);
-      inbox.next(last.body());
+      receivedMessages.next(last.body());
       end.countDown();
     }
   }

@@ -10,7 +10,9 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * The base class for the suites of a {@link WholeContract}. It provides the protocols, and clients on a server that outlives the suite. Tests may run in parallel, because each has its own topics and groups.
+ * The base class for the suites of a {@link WholeContract}. It provides the protocols, and clients
+ * on a server that outlives the suite. Tests may run in parallel, because each has its own topics
+ * and groups.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Execution(ExecutionMode.CONCURRENT)
@@ -20,30 +22,22 @@ public abstract class ProtocolContract {
   private @Nullable WholeContract whole;
   private @Nullable KitClients clients;
 
-  /**
-   * Returns the protocols that must satisfy the contract, individually and in combination.
-   */
+  /** Returns the protocols that must satisfy the contract, individually and in combination. */
   final List<ProtocolUnderTest> protocols() {
-    return begun(whole).protocols();
+    return requireInitialized(whole).protocols();
   }
 
-  /**
-   * Returns the source of the servers.
-   */
+  /** Returns the source of the servers. */
   final ServerUnderTest.Source servers() {
-    return begun(whole).servers();
+    return requireInitialized(whole).servers();
   }
 
-  /**
-   * Returns the protocols under test as named test arguments.
-   */
+  /** Returns the protocols under test as named test arguments. */
   final Stream<Named<ProtocolUnderTest>> each() {
     return protocols().stream().map(ProtocolContract::named);
   }
 
-  /**
-   * Returns the protocols under test that can receive.
-   */
+  /** Returns the protocols under test that can receive. */
   final Stream<Named<ProtocolUnderTest>> receivers() {
     return protocols().stream()
         .filter(protocol -> protocol.cannotReceive().isEmpty())
@@ -56,6 +50,7 @@ public abstract class ProtocolContract {
 
   /**
    * Initializes the suite before its first test.
+   *
    * @param all the contract that the suite is part of
    */
   final void begin(WholeContract all, KitClients shared) {
@@ -64,10 +59,10 @@ public abstract class ProtocolContract {
   }
 
   final KitClients clients() {
-    return begun(clients);
+    return requireInitialized(clients);
   }
 
-  private static <T> T begun(@Nullable T part) {
+  private static <T> T requireInitialized(@Nullable T part) {
     if (part == null) {
       throw new IllegalStateException("the suite has not been initialized");
     }

@@ -8,9 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Verifies that a request without the required permission is rejected and has no effect.
- */
+/** Verifies that a request without the required permission is rejected and has no effect. */
 public abstract class RightsContract extends ProtocolContract {
 
   @ParameterizedTest(name = "{0} sends only where it may")
@@ -20,13 +18,13 @@ public abstract class RightsContract extends ProtocolContract {
     String closed = topicWithOneMessage("closed");
     Login writer = user("writer", Map.of("Topic:" + open, "Pub", "Group:*", "Pub"));
     Sender sender = clients().sender(protocol, writer);
-    KitClients.deliver(protocol, sender, Samples.plain(open, "allowed"));
-    Refusal refusal =
-        Refusal.of(
+    KitClients.deliver(protocol, sender, KitMessages.plain(open, "allowed"));
+    RejectedCall rejectedCall =
+        RejectedCall.of(
             "a message to a topic of others",
-            () -> KitClients.deliver(protocol, sender, Samples.plain(closed, "forbidden")));
-    assertThat(refusal.reason()).contains(writer.user()).contains(closed);
-    KitClients.deliver(protocol, sender, Samples.plain(open, "allowed again"));
+            () -> KitClients.deliver(protocol, sender, KitMessages.plain(closed, "forbidden")));
+    assertThat(rejectedCall.reason()).contains(writer.user()).contains(closed);
+    KitClients.deliver(protocol, sender, KitMessages.plain(open, "allowed again"));
     assertThat(clients().server().messages(open)).isEqualTo(3);
     assertThat(clients().server().messages(closed)).isEqualTo(1);
   }
@@ -37,11 +35,11 @@ public abstract class RightsContract extends ProtocolContract {
     String topic = topicWithOneMessage("secret");
     Login writer = user("forgetful", Map.of("Topic:*", "Pub", "Group:*", "Pub"));
     Login guess = new Login(writer.user(), "a guess");
-    Refusal.of(
+    RejectedCall.of(
         "a wrong secret",
         () -> {
           try (Sender sender = protocol.sender(clients().server(), guess)) {
-            KitClients.deliver(protocol, sender, Samples.plain(topic, "forbidden"));
+            KitClients.deliver(protocol, sender, KitMessages.plain(topic, "forbidden"));
           }
         });
     assertThat(clients().server().messages(topic)).isEqualTo(1);
@@ -53,30 +51,32 @@ public abstract class RightsContract extends ProtocolContract {
     String open = topicWithOneMessage("readable");
     String closed = topicWithOneMessage("unreadable");
     Login reader = user("reader", Map.of("Topic:" + open, "Sub", "Group:*", "Sub"));
-    Inbox forbidden = new Inbox(protocol.id());
-    Wish wish = new Wish(closed, clients().name("readers"), false);
-    String said = "nothing";
+    ReceivedMessages forbidden = new ReceivedMessages(protocol.id());
+    Wish spec = new Wish(closed, clients().name("readers"), false);
+    String error = "nothing";
     try {
-      clients().receive(protocol, reader, wish, forbidden);
+      clients().receive(protocol, reader, spec, forbidden);
     } catch (Exception e) {
       // Some clients fail here, and others keep retrying.
-      said = e.toString();
+      error = e.toString();
     }
     Wish allowed = new Wish(open, clients().name("readers"), false);
-    Inbox inbox = clients().inbox(protocol, reader, allowed);
-    inbox.next(first(open).body());
-    assertThat(forbidden.messages()).as("messages received by a client whose error was: %s", said).isEmpty();
+    ReceivedMessages receivedMessages = clients().inbox(protocol, reader, allowed);
+    receivedMessages.next(first(open).body());
+    assertThat(forbidden.messages())
+        .as("messages received by a client whose error was: %s", error)
+        .isEmpty();
   }
 
-  private Login user(String purpose, Map<String, String> rights) {
+  private Login user(String purpose, Map<String, String> permissions) {
     String name = clients().name(purpose);
     Login login = new Login(name, "secret-of-" + name);
-    clients().server().addUser(login, rights);
+    clients().server().addUser(login, permissions);
     return login;
   }
 
   private static PlainMessage first(String topic) {
-    return Samples.plain(topic, "first");
+    return KitMessages.plain(topic, "first");
   }
 
   private String topicWithOneMessage(String purpose) throws Exception {

@@ -42,11 +42,13 @@ final class SharedNode implements ServerUnderTest.Shared {
   }
 
   @Override
-  public void addUser(Login login, Map<String, String> rights) {
-    BrokerServices broker = node.door();
+  public void addUser(Login login, Map<String, String> permissions) {
+    BrokerServices broker = node.services();
     broker.authority().users().create(KitNodes.user(login, User.Type.NORMAL));
     List<PolicyEntry> entries =
-        rights.entrySet().stream().map(right -> entry(right.getKey(), right.getValue())).toList();
+        permissions.entrySet().stream()
+            .map(permission -> entry(permission.getKey(), permission.getValue()))
+            .toList();
     broker.authority().acls().put(new Acl(login.user(), entries, List.of()));
   }
 
@@ -60,12 +62,12 @@ final class SharedNode implements ServerUnderTest.Shared {
 
   @Override
   public long messages(String topic) {
-    return node.door()
+    return node.services()
         .topics()
         .route(topic)
         .map(found ->
             IntStream.range(0, found.readQueues())
-                .mapToObj(queue -> node.door().offsets().bounds(new QueueId(topic, queue)))
+                .mapToObj(queue -> node.services().offsets().bounds(new QueueId(topic, queue)))
                 .mapToLong(SharedNode::count)
                 .sum())
         .orElse(0L);
@@ -77,7 +79,7 @@ final class SharedNode implements ServerUnderTest.Shared {
 
   @Override
   public List<ProtocolUnderTest> others() {
-    return List.of(new BrokerDoor(node.door()));
+    return List.of(new InProcessProtocol(node.services()));
   }
 
   @Override

@@ -8,9 +8,7 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Verifies that a held message is visible if and only if its transaction was committed.
- */
+/** Verifies that a held message is visible if and only if its transaction was committed. */
 public abstract class TransactionsContract extends ProtocolContract {
 
   private Stream<Named<ProtocolUnderTest>> transactional() {
@@ -24,15 +22,16 @@ public abstract class TransactionsContract extends ProtocolContract {
   void isVisibleExactlyWhenCommitted(ProtocolUnderTest protocol) throws Exception {
     String topic = clients().name("committed");
     Sender sender = clients().sender(protocol);
-    HeldMessage held = sender.hold(Samples.plain(topic, "held"));
-    KitClients.deliver(protocol, sender, Samples.plain(topic, "after it"));
+    HeldMessage held = sender.hold(KitMessages.plain(topic, "held"));
+    KitClients.deliver(protocol, sender, KitMessages.plain(topic, "after it"));
     assertThat(clients().server().messages(topic)).isEqualTo(1);
     held.commit();
     // Some clients send their first decision without getting a response.
-    Patience.await("the message is visible").until(() -> clients().server().messages(topic) == 2);
+    KitAwaitility.await("the message is visible")
+        .until(() -> clients().server().messages(topic) == 2);
 
     held.commit();
-    assertThat(Refusal.of("a rollback after the commit", held::rollback).reason())
+    assertThat(RejectedCall.of("a rollback after the commit", held::rollback).reason())
         .containsIgnoringCase("commit");
     assertThat(clients().server().messages(topic)).isEqualTo(2);
   }
@@ -42,12 +41,12 @@ public abstract class TransactionsContract extends ProtocolContract {
   void isNeverVisibleAfterARollback(ProtocolUnderTest protocol) throws Exception {
     String topic = clients().name("rolled-back");
     Sender sender = clients().sender(protocol);
-    HeldMessage held = sender.hold(Samples.plain(topic, "held"));
+    HeldMessage held = sender.hold(KitMessages.plain(topic, "held"));
     held.rollback();
     held.rollback();
-    assertThat(Refusal.of("a commit after the rollback", held::commit).reason())
+    assertThat(RejectedCall.of("a commit after the rollback", held::commit).reason())
         .containsIgnoringCase("roll");
-    KitClients.deliver(protocol, sender, Samples.plain(topic, "after it"));
+    KitClients.deliver(protocol, sender, KitMessages.plain(topic, "after it"));
     assertThat(clients().server().messages(topic)).isEqualTo(1);
   }
 }

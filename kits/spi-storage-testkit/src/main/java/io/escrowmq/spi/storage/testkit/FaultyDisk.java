@@ -12,7 +12,12 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * A disk with fault injection. It uses real files, so that an engine can also memory-map the data that it wrote. It can simulate a power loss ({@link #cutPower()}): each sector that was not forced either survives or is lost, and files whose directory was not forced may disappear. It can also fail the n-th write, read or force, run out of space, and return short reads. As on Linux, the sectors covered by a failed force are never made durable by a later successful force. All random choices derive from the seed. Thread-safe.
+ * A disk with fault injection. It uses real files, so that an engine can also memory-map the data
+ * that it wrote. It can simulate a power loss ({@link #cutPower()}): each sector that was not
+ * forced either survives or is lost, and files whose directory was not forced may disappear. It can
+ * also fail the n-th write, read or force, run out of space, and return short reads. As on Linux,
+ * the sectors covered by a failed force are never made durable by a later successful force. All
+ * random choices derive from the seed. Thread-safe.
  */
 public final class FaultyDisk implements Disk {
 
@@ -41,7 +46,8 @@ public final class FaultyDisk implements Disk {
   private int generation;
 
   /**
-   * Creates a disk without faults. The seed also determines whether writes tear at 512 bytes or at 4 KiB.
+   * Creates a disk without faults. The seed also determines whether writes tear at 512 bytes or at
+   * 4 KiB.
    */
   public FaultyDisk(long seed) {
     this.random = new Random(seed);
@@ -49,15 +55,14 @@ public final class FaultyDisk implements Disk {
   }
 
   /**
-   * Makes the n-th call from this point fail (1 is the next call) and, with {@link Repeat#FOREVER}, all later calls too.
+   * Makes the n-th call from this point fail (1 is the next call) and, with {@link Repeat#FOREVER},
+   * all later calls too.
    */
   public synchronized void fail(Call call, int nth, Repeat repeat) {
     faults.put(call, new Fault(calls(call) + nth, repeat));
   }
 
-  /**
-   * Removes all injected faults, the space limit and short reads.
-   */
+  /** Removes all injected faults, the space limit and short reads. */
   public synchronized void heal() {
     faults.clear();
     shortReads = false;
@@ -65,36 +70,32 @@ public final class FaultyDisk implements Disk {
   }
 
   /**
-   * Sets whether reads may return fewer bytes than requested. A short read returns at least one byte.
+   * Sets whether reads may return fewer bytes than requested. A short read returns at least one
+   * byte.
    */
   public synchronized void shortReads(boolean on) {
     shortReads = on;
   }
 
-  /**
-   * Rejects writes that extend files once the given number of additional bytes has been used.
-   */
+  /** Rejects writes that extend files once the given number of additional bytes has been used. */
   public synchronized void fullAfter(long bytes) {
     space.left = bytes;
   }
 
-  /**
-   * Sets the values that {@link #usableBytes(Path)} and {@link #totalBytes(Path)} return.
-   */
+  /** Sets the values that {@link #usableBytes(Path)} and {@link #totalBytes(Path)} return. */
   public synchronized void report(long usableBytes, long totalBytes) {
     space.reportedUsable = usableBytes;
     space.reportedTotal = totalBytes;
   }
 
-  /**
-   * Returns the number of calls of the given kind so far.
-   */
+  /** Returns the number of calls of the given kind so far. */
   public synchronized long calls(Call call) {
     return calls.getOrDefault(call, 0L);
   }
 
   /**
-   * Simulates a power loss: every call fails until {@link #restorePower()}. The engine can be closed in between, so that it no longer maps files that are about to be truncated.
+   * Simulates a power loss: every call fails until {@link #restorePower()}. The engine can be
+   * closed in between, so that it no longer maps files that are about to be truncated.
    */
   public synchronized void cutPower() {
     generation++;
@@ -102,13 +103,15 @@ public final class FaultyDisk implements Disk {
   }
 
   /**
-   * Ends the power loss. Each unforced sector either keeps its new content or reverts to the last forced content, and each new file in an unforced directory either stays or is deleted. Files that were opened earlier remain unusable; files can be opened again.
+   * Ends the power loss. Each unforced sector either keeps its new content or reverts to the last
+   * forced content, and each new file in an unforced directory either stays or is deleted. Files
+   * that were opened earlier remain unusable; files can be opened again.
    */
   public synchronized void restorePower() throws IOException {
     double survival = random.nextInt(5) / 4.0;
     for (Map.Entry<Path, UnsyncedSectors> file : unsynced.entrySet()) {
       if (Files.exists(file.getKey())) {
-        file.getValue().lose(file.getKey(), random, survival);
+        file.getValue().applyPowerLoss(file.getKey(), random, survival);
       }
     }
     for (Path name : unsyncedNames) {
@@ -121,9 +124,7 @@ public final class FaultyDisk implements Disk {
     powered = true;
   }
 
-  /**
-   * Cuts and restores the power in one step, for callers that do not memory-map files.
-   */
+  /** Cuts and restores the power in one step, for callers that do not memory-map files. */
   public void crash() throws IOException {
     cutPower();
     restorePower();
@@ -162,9 +163,7 @@ public final class FaultyDisk implements Disk {
     return space.total(Disk.real().totalBytes(directory));
   }
 
-  /**
-   * Counts a call on an open file, and fails the call if a fault is due.
-   */
+  /** Counts a call on an open file, and fails the call if a fault is due. */
   void count(Call call, int fileGeneration) throws IOException {
     requirePower();
     if (fileGeneration != generation) {
@@ -174,21 +173,18 @@ public final class FaultyDisk implements Disk {
     calls.put(call, number);
     Fault fault = faults.get(call);
     if (fault != null && fault.hits(number)) {
-      throw new IOException("Input/output error (" + call + " " + number + " failed by fault injection)");
+      throw new IOException(
+          "Input/output error (" + call + " " + number + " failed by fault injection)");
     }
   }
 
-  /**
-   * Reserves space for a growing file.
-   */
+  /** Reserves space for a growing file. */
   void takeSpace(long bytes) throws IOException {
     space.take(bytes);
   }
 
-  /**
-   * Returns a random length of at most the requested one, for a short read or a failed write.
-   */
-  int part(int requested) {
+  /** Returns a random length of at most the requested one, for a short read or a failed write. */
+  int randomLength(int requested) {
     return requested <= 1 ? requested : 1 + random.nextInt(requested);
   }
 
@@ -208,9 +204,7 @@ public final class FaultyDisk implements Disk {
     }
   }
 
-  /**
-   * The remaining space, and the values that are reported for it.
-   */
+  /** The remaining space, and the values that are reported for it. */
   private static final class Space {
     private static final long UNLIMITED = Long.MAX_VALUE;
 

@@ -15,7 +15,7 @@ record FaultyFile(FaultyDisk disk, DiskFile real, UnsyncedSectors unsynced, int 
         disk.count(Call.WRITE, generation);
         disk.takeSpace(Math.max(0, position + source.remaining() - real.size()));
       } catch (IOException e) {
-        writeSome(source, position);
+        writeRandomPrefix(source, position);
         throw e;
       }
       unsynced.remember(real, position, source.remaining());
@@ -23,16 +23,14 @@ record FaultyFile(FaultyDisk disk, DiskFile real, UnsyncedSectors unsynced, int 
     }
   }
 
-  /**
-   * Writes a random prefix, because a failed write may have written any part of its data.
-   */
-  private void writeSome(ByteBuffer source, long position) throws IOException {
+  /** Writes a random prefix, because a failed write may have written any part of its data. */
+  private void writeRandomPrefix(ByteBuffer source, long position) throws IOException {
     long inside = real.size() - position;
-    int most = (int) Math.min(source.remaining(), Math.max(0, inside));
-    int length = disk.part(most);
-    ByteBuffer beginning = source.slice(source.position(), length);
+    int maxLength = (int) Math.min(source.remaining(), Math.max(0, inside));
+    int length = disk.randomLength(maxLength);
+    ByteBuffer prefix = source.slice(source.position(), length);
     unsynced.remember(real, position, length);
-    real.write(beginning, position);
+    real.write(prefix, position);
   }
 
   @Override
@@ -43,7 +41,7 @@ record FaultyFile(FaultyDisk disk, DiskFile real, UnsyncedSectors unsynced, int 
         return real.read(target, position);
       }
       int limit = target.limit();
-      target.limit(target.position() + disk.part(target.remaining()));
+      target.limit(target.position() + disk.randomLength(target.remaining()));
       try {
         return real.read(target, position);
       } finally {

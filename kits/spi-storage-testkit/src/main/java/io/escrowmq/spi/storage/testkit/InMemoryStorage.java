@@ -19,25 +19,26 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * The reference engine: the shortest implementation of the storage SPI, intended to be read as its specification. A single lock guards plain collections ({@code MemoryContents}), and {@code MemoryWriter} defines the semantics of each mutation. Thread-safe. No data survives the process, but tests can simulate a restart with {@link #reopen}.
+ * The reference engine: the shortest implementation of the storage SPI, intended to be read as its
+ * specification. A single lock guards plain collections ({@code MemoryContents}), and {@code
+ * MemoryWriter} defines the semantics of each mutation. Thread-safe. No data survives the process,
+ * but tests can simulate a restart with {@link #reopen}.
  */
 public final class InMemoryStorage extends AssembledStorage {
 
-  private final Inside inside;
+  private final SharedState shared;
   private final Executor completions;
   private final Runnable stopCompletions;
 
-  /**
-   * The state that the components of the store share.
-   */
-  private record Inside(
-      MemoryGate gate, MemoryContents contents, MemoryWriter writer, MemoryLog log) {
+  /** The state that the components of the store share. */
+  private record SharedState(
+      MemoryStoreLock gate, MemoryContents contents, MemoryWriter writer, MemoryLog log) {
 
-    static Inside of(MemoryContents contents, StorageSettings settings, TimeSource time) {
+    static SharedState of(MemoryContents contents, StorageSettings settings, TimeSource time) {
       requireLocal("in-memory", settings.durability());
-      MemoryGate gate = new MemoryGate();
+      MemoryStoreLock gate = new MemoryStoreLock();
       MemoryWriter writer = new MemoryWriter(contents, time, settings.decisionRetention());
-      return new Inside(gate, contents, writer, new MemoryLog(gate, contents));
+      return new SharedState(gate, contents, writer, new MemoryLog(gate, contents));
     }
 
     Parts parts(StorageSettings settings, TimeSource time) {
@@ -52,13 +53,13 @@ public final class InMemoryStorage extends AssembledStorage {
   }
 
   private InMemoryStorage(
-      Inside inside,
+      SharedState shared,
       StorageSettings settings,
       StorageContext context,
       Executor completions,
       Runnable stopCompletions) {
-    super(inside.parts(settings, context.time()), context.time());
-    this.inside = inside;
+    super(shared.parts(settings, context.time()), context.time());
+    this.shared = shared;
     this.completions = completions;
     this.stopCompletions = stopCompletions;
   }
@@ -71,19 +72,18 @@ public final class InMemoryStorage extends AssembledStorage {
   }
 
   /**
-   * Opens an empty store that delivers receipts and notifications within {@link #write}, on the caller's thread. For deterministic tests.
+   * Opens an empty store that delivers receipts and notifications within {@link #write}, on the
+   * caller's thread. For deterministic tests.
    */
   public static InMemoryStorage openInline(StorageSettings settings, StorageContext context) {
-    Inside inside = Inside.of(new MemoryContents(), settings, context.time());
-    return new InMemoryStorage(inside, settings, context, Runnable::run, () -> {});
+    SharedState sharedState = SharedState.of(new MemoryContents(), settings, context.time());
+    return new InMemoryStorage(sharedState, settings, context, Runnable::run, () -> {});
   }
 
-  /**
-   * Closes this store and opens another one with the same contents, to simulate a restart.
-   */
+  /** Closes this store and opens another one with the same contents, to simulate a restart. */
   public InMemoryStorage reopen(StorageSettings settings, StorageContext context) {
     close();
-    return threaded(settings, context, inside.contents());
+    return threaded(settings, context, shared.contents());
   }
 
   @Override
@@ -95,7 +95,7 @@ public final class InMemoryStorage extends AssembledStorage {
   public CompletionStage<WriteReceipt> write(WriteBatch batch) {
     CompletableFuture<WriteReceipt> receipt = new CompletableFuture<>();
     try {
-      return inside.gate().enter(() -> enqueue(inside.writer().apply(batch), receipt));
+      return shared.gate().withLock(() -> enqueue(shared.writer().apply(batch), receipt));
     } catch (StorageException refused) {
       receipt.completeExceptionally(refused);
       return receipt;
@@ -104,20 +104,21 @@ public final class InMemoryStorage extends AssembledStorage {
 
   @Override
   public void close() {
-    if (inside.gate().close()) {
+    if (shared.gate().close()) {
       stopCompletions.run();
     }
   }
 
   /**
-   * Called under the store's lock, so that receipts are delivered in the order in which the batches were applied.
+   * Called under the store's lock, so that receipts are delivered in the order in which the batches
+   * were applied.
    */
   private CompletionStage<WriteReceipt> enqueue(
       WriteReceipt done, CompletableFuture<WriteReceipt> receipt) {
-    Map<QueueId, Long> grown = inside.contents().takeGrown();
+    Map<QueueId, Long> grown = shared.contents().takeGrown();
     completions.execute(() -> {
       receipt.complete(done);
-      grown.forEach(inside.log()::announce);
+      grown.forEach(shared.log()::announce);
     });
     return receipt;
   }
@@ -128,6 +129,10 @@ public final class InMemoryStorage extends AssembledStorage {
         Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("memory-storage").factory());
     return new InMemoryStorage(
-        Inside.of(contents, settings, context.time()), settings, context, thread, thread::close);
+        SharedState.of(contents, settings, context.time()),
+        settings,
+        context,
+        thread,
+        thread::close);
   }
 }

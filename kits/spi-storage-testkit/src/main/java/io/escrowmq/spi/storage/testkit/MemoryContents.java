@@ -17,21 +17,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The entire state of a store, in plain collections. Guarded by the store's {@link MemoryGate}.
+ * The entire state of a store, in plain collections. Guarded by the store's {@link
+ * MemoryStoreLock}.
  */
 final class MemoryContents {
 
-  /**
-   * Queues that have had at least one message.
-   */
+  /** Queues that have had at least one message. */
   final Map<QueueId, Queue> queues = new HashMap<>();
 
   /** Visible messages by position. */
   final NavigableMap<Long, Message> visible = new TreeMap<>();
 
-  /**
-   * Message positions by index key.
-   */
+  /** Message positions by index key. */
   final Map<IndexKey, NavigableSet<Long>> index = new HashMap<>();
 
   final NavigableMap<HoldId, HeldMessage> held = new TreeMap<>();
@@ -42,9 +39,7 @@ final class MemoryContents {
   /** Rows by table and key. */
   final Map<String, NavigableMap<Bytes, TableRow>> tables = new HashMap<>();
 
-  /**
-   * Queues that have received messages since the listeners were last notified.
-   */
+  /** Queues that have received messages since the listeners were last notified. */
   private final Map<QueueId, Long> grown = new HashMap<>();
 
   long lastPosition;
@@ -52,9 +47,7 @@ final class MemoryContents {
   long lastStoreTimeMs;
   long visibleBytes;
 
-  /**
-   * The key by which a message is looked up.
-   */
+  /** The key by which a message is looked up. */
   record IndexKey(String topic, Field field, String value) {}
 
   /** A queue: its readable messages by offset, and its bounds. */
@@ -102,7 +95,8 @@ final class MemoryContents {
   }
 
   /**
-   * Sets the first offset of a queue that has never had a message. Returns false if the queue has had one.
+   * Sets the first offset of a queue that has never had a message. Returns false if the queue has
+   * had one.
    */
   boolean begin(QueueId id, long firstOffset) {
     Queue queue = queues.computeIfAbsent(id, ignored -> new Queue());
@@ -129,9 +123,7 @@ final class MemoryContents {
     gone.clear();
   }
 
-  /**
-   * Returns the queues that have grown since the last call, with their new max offsets.
-   */
+  /** Returns the queues that have grown since the last call, with their new max offsets. */
   Map<QueueId, Long> takeGrown() {
     Map<QueueId, Long> taken = Map.copyOf(grown);
     grown.clear();

@@ -16,10 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Reads held messages.
- */
-record MemoryEscrow(MemoryGate gate, MemoryContents contents, MemoryWriter writer)
+/** Reads held messages. */
+record MemoryEscrow(MemoryStoreLock gate, MemoryContents contents, MemoryWriter writer)
     implements Escrow {
 
   private static final Comparator<HoldEntry> BY_WAKE_UP =
@@ -27,17 +25,17 @@ record MemoryEscrow(MemoryGate gate, MemoryContents contents, MemoryWriter write
 
   @Override
   public Optional<HeldMessage> get(HoldId id) {
-    return gate.enter(() -> Optional.ofNullable(contents.held.get(id)));
+    return gate.withLock(() -> Optional.ofNullable(contents.held.get(id)));
   }
 
   @Override
   public HoldStatus status(HoldId id) {
-    return gate.enter(() -> writer.status(id));
+    return gate.withLock(() -> writer.status(id));
   }
 
   @Override
   public List<HoldEntry> due(HoldKind kind, Optional<HoldEntry> after, long beforeMs, int limit) {
-    return gate.enter(() ->
+    return gate.withLock(() ->
         entries(kind)
             .filter(entry -> entry.wakeAtMs() < beforeMs)
             .filter(entry -> after.isEmpty() || BY_WAKE_UP.compare(entry, after.get()) > 0)
@@ -48,7 +46,7 @@ record MemoryEscrow(MemoryGate gate, MemoryContents contents, MemoryWriter write
 
   @Override
   public List<HoldEntry> scan(HoldKind kind, Optional<HoldId> after, int limit) {
-    return gate.enter(() ->
+    return gate.withLock(() ->
         entries(kind)
             .filter(entry -> after.isEmpty() || entry.id().compareTo(after.get()) > 0)
             .limit(limit)
@@ -57,10 +55,10 @@ record MemoryEscrow(MemoryGate gate, MemoryContents contents, MemoryWriter write
 
   @Override
   public List<DecidedHold> decided(Optional<HoldId> after, int limit) {
-    return gate.enter(() ->
+    return gate.withLock(() ->
         contents.decided.entrySet().stream()
             .map(decision -> new DecidedHold(decision.getKey(), decision.getValue()))
-            .filter(decision -> !writer.isForgotten(decision.status()))
+            .filter(decision -> !writer.isExpired(decision.status()))
             .filter(decision -> after.isEmpty() || decision.id().compareTo(after.get()) > 0)
             .sorted(Comparator.comparing(DecidedHold::id))
             .limit(limit)
@@ -69,7 +67,7 @@ record MemoryEscrow(MemoryGate gate, MemoryContents contents, MemoryWriter write
 
   @Override
   public Map<HoldGroup, Long> counts() {
-    return gate.enter(() ->
+    return gate.withLock(() ->
         contents.held.values().stream()
             .map(HeldMessage::entry)
             .collect(

@@ -10,12 +10,13 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Looks up messages. Positions increase with the store time, so descending positions yield the newest message first.
+ * Looks up messages. Positions increase with the store time, so descending positions yield the
+ * newest message first.
  */
-record MemoryIndex(MemoryGate gate, MemoryContents contents) implements MessageIndex {
+record MemoryIndex(MemoryStoreLock gate, MemoryContents contents) implements MessageIndex {
   @Override
   public Answer find(Query query) {
-    return gate.enter(() -> {
+    return gate.withLock(() -> {
       List<Message> matches = matches(query);
       if (matches.size() <= query.limit()) {
         return new Answer(matches, Optional.empty());
@@ -25,9 +26,7 @@ record MemoryIndex(MemoryGate gate, MemoryContents contents) implements MessageI
     });
   }
 
-  /**
-   * Returns up to one match more than the limit, to detect whether the result is complete.
-   */
+  /** Returns up to one match more than the limit, to detect whether the result is complete. */
   private List<Message> matches(Query query) {
     long below = query.continuation().map(Bytes::asUtf8).map(Long::valueOf).orElse(Long.MAX_VALUE);
     NavigableSet<Long> positions =

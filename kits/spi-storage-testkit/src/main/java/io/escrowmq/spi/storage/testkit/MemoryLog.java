@@ -14,33 +14,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Reads visible messages.
- */
+/** Reads visible messages. */
 final class MemoryLog implements MessageLog {
 
-  private final MemoryGate gate;
+  private final MemoryStoreLock gate;
   private final MemoryContents contents;
   private final AppendListeners listeners = new AppendListeners();
 
-  MemoryLog(MemoryGate gate, MemoryContents contents) {
+  MemoryLog(MemoryStoreLock gate, MemoryContents contents) {
     this.gate = gate;
     this.contents = contents;
   }
 
   @Override
   public MessageBatch read(QueueId id, long fromOffset, ReadLimits limits) {
-    return gate.enter(() -> MessageBatch.owned(take(id, fromOffset, limits), boundsOf(id)));
+    return gate.withLock(() -> MessageBatch.owned(take(id, fromOffset, limits), boundsOf(id)));
   }
 
   @Override
   public QueueBounds bounds(QueueId id) {
-    return gate.enter(() -> boundsOf(id));
+    return gate.withLock(() -> boundsOf(id));
   }
 
   @Override
   public long offsetAt(QueueId id, long timeMs) {
-    return gate.enter(() ->
+    return gate.withLock(() ->
         queue(id).messages.values().stream()
             .filter(message -> message.storeTimeMs() >= timeMs)
             .findFirst()
@@ -50,12 +48,12 @@ final class MemoryLog implements MessageLog {
 
   @Override
   public Optional<Message> at(long position) {
-    return gate.enter(() -> Optional.ofNullable(contents.visible.get(position)));
+    return gate.withLock(() -> Optional.ofNullable(contents.visible.get(position)));
   }
 
   @Override
   public List<QueueId> queues(Optional<QueueId> after, int limit) {
-    return gate.enter(() ->
+    return gate.withLock(() ->
         contents.queues.entrySet().stream()
             .filter(queue -> queue.getValue().max > 0)
             .map(Map.Entry::getKey)
@@ -70,9 +68,7 @@ final class MemoryLog implements MessageLog {
     return listeners.add(listener);
   }
 
-  /**
-   * Notifies all listeners. Called after the appended messages have become readable.
-   */
+  /** Notifies all listeners. Called after the appended messages have become readable. */
   void announce(QueueId id, long maxOffset) {
     listeners.announce(Map.of(id, maxOffset));
   }

@@ -14,18 +14,22 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Applies retention and reports statistics. An in-memory store has no checksums to verify and nothing to checkpoint.
+ * Applies retention and reports statistics. An in-memory store has no checksums to verify and
+ * nothing to checkpoint.
  */
 final class MemoryMaintenance implements Maintenance {
 
-  private final MemoryGate gate;
+  private final MemoryStoreLock gate;
   private final MemoryContents contents;
   private final MemoryWriter writer;
   private final RetentionPolicy retention;
   private final ToldReaders readers = new ToldReaders();
 
   MemoryMaintenance(
-      MemoryGate gate, MemoryContents contents, MemoryWriter writer, RetentionPolicy retention) {
+      MemoryStoreLock gate,
+      MemoryContents contents,
+      MemoryWriter writer,
+      RetentionPolicy retention) {
     this.gate = gate;
     this.contents = contents;
     this.writer = writer;
@@ -36,9 +40,9 @@ final class MemoryMaintenance implements Maintenance {
   public void retain() {
     Map<QueueId, QueueBounds> gone = new HashMap<>();
     boolean _ =
-        gate.enter(() -> {
+        gate.withLock(() -> {
           for (Message oldest : new ArrayList<>(contents.visible.values())) {
-            if (!mayGo(oldest)) {
+            if (!isDeletable(oldest)) {
               break;
             }
             long offset = oldest.queueOffset();
@@ -48,7 +52,7 @@ final class MemoryMaintenance implements Maintenance {
                 new QueueBounds(offset, offset + 1),
                 (first, next) -> new QueueBounds(first.min(), next.max()));
           }
-          return contents.decided.values().removeIf(writer::isForgotten);
+          return contents.decided.values().removeIf(writer::isExpired);
         });
     readers.forgotten(gone);
   }
@@ -60,17 +64,17 @@ final class MemoryMaintenance implements Maintenance {
 
   @Override
   public void checkpoint() {
-    gate.enter(() -> contents);
+    gate.withLock(() -> contents);
   }
 
   @Override
   public Verification verify() {
-    return gate.enter(() -> new Verification(contents.visible.size(), contents.visibleBytes));
+    return gate.withLock(() -> new Verification(contents.visible.size(), contents.visibleBytes));
   }
 
   @Override
   public Map<String, Long> statistics() {
-    return gate.enter(() ->
+    return gate.withLock(() ->
         Map.of(
             "visible-messages", (long) contents.visible.size(),
             "visible-bytes", contents.visibleBytes,
@@ -85,7 +89,7 @@ final class MemoryMaintenance implements Maintenance {
         : StorageHealth.UP;
   }
 
-  private boolean mayGo(Message message) {
+  private boolean isDeletable(Message message) {
     return writer.nowMs() - message.storeTimeMs() > retention.maxAge().toMillis()
         || contents.visibleBytes > retention.maxBytes();
   }

@@ -9,22 +9,21 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.util.function.Function;
 
-/**
- * Takes snapshots by copying the collections.
- */
+/** Takes snapshots by copying the collections. */
 record MemorySnapshots(
-    MemoryGate gate, MemoryContents contents, TimeSource time, Duration decisionRetention)
+    MemoryStoreLock gate, MemoryContents contents, TimeSource time, Duration decisionRetention)
     implements Snapshots.OfReads {
 
-  private record Frozen(MessageLog log, Escrow escrow, Tables tables) implements StoreReads {}
+  private record SnapshotReads(MessageLog log, Escrow escrow, Tables tables)
+      implements StoreReads {}
 
   @Override
   public <T> T read(Function<StoreReads, T> reader) {
-    MemoryContents now = gate.enter(contents::copy);
-    MemoryGate open = new MemoryGate();
+    MemoryContents now = gate.withLock(contents::copy);
+    MemoryStoreLock open = new MemoryStoreLock();
     MemoryWriter writer = new MemoryWriter(now, time, decisionRetention);
     return reader.apply(
-        new Frozen(
+        new SnapshotReads(
             new MemoryLog(open, now),
             new MemoryEscrow(open, now, writer),
             new MemoryTables(open, now)));

@@ -9,18 +9,16 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * Reads table rows.
- */
-record MemoryTables(MemoryGate gate, MemoryContents contents) implements Tables {
+/** Reads table rows. */
+record MemoryTables(MemoryStoreLock gate, MemoryContents contents) implements Tables {
   @Override
   public Optional<TableRow> get(String table, Bytes key) {
-    return gate.enter(() -> Optional.ofNullable(rows(table).get(key)));
+    return gate.withLock(() -> Optional.ofNullable(rows(table).get(key)));
   }
 
   @Override
   public List<TableRow> scan(String table, Bytes prefix, Optional<Bytes> after, int limit) {
-    return gate.enter(() ->
+    return gate.withLock(() ->
         rows(table).tailMap(prefix).values().stream()
             .takeWhile(row -> row.key().startsWith(prefix))
             .filter(row -> after.isEmpty() || row.key().compareTo(after.get()) > 0)
@@ -30,7 +28,7 @@ record MemoryTables(MemoryGate gate, MemoryContents contents) implements Tables 
 
   @Override
   public List<String> names() {
-    return gate.enter(() ->
+    return gate.withLock(() ->
         contents.tables.entrySet().stream()
             .filter(table -> !table.getValue().isEmpty())
             .map(Map.Entry::getKey)

@@ -21,13 +21,12 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * Applies batches to the contents. Called only while the {@link MemoryGate} is held.
- */
+/** Applies batches to the contents. Called only while the {@link MemoryStoreLock} is held. */
 record MemoryWriter(MemoryContents contents, TimeSource time, Duration decisionRetention)
     implements Preconditions.Known {
   /**
-   * Evaluates all preconditions against the state before the batch, and then applies the changes in order.
+   * Evaluates all preconditions against the state before the batch, and then applies the changes in
+   * order.
    */
   WriteReceipt apply(WriteBatch batch) {
     long _ = BatchLimits.check(batch);
@@ -40,9 +39,7 @@ record MemoryWriter(MemoryContents contents, TimeSource time, Duration decisionR
     return new WriteReceipt(true, nowMs(), outcomes);
   }
 
-  /**
-   * Returns the store time, which follows the clock but never moves backwards.
-   */
+  /** Returns the store time, which follows the clock but never moves backwards. */
   long nowMs() {
     return Math.max(contents.lastStoreTimeMs, time.nowMs());
   }
@@ -53,13 +50,11 @@ record MemoryWriter(MemoryContents contents, TimeSource time, Duration decisionR
       return HoldStatus.HELD;
     }
     HoldStatus decision = contents.decided.getOrDefault(id, HoldStatus.UNKNOWN);
-    return isForgotten(decision) ? HoldStatus.UNKNOWN : decision;
+    return isExpired(decision) ? HoldStatus.UNKNOWN : decision;
   }
 
-  /**
-   * Whether the decision is older than the decision retention period.
-   */
-  boolean isForgotten(HoldStatus decision) {
+  /** Whether the decision is older than the decision retention period. */
+  boolean isExpired(HoldStatus decision) {
     return nowMs() - decision.decidedAtMs() > decisionRetention.toMillis();
   }
 

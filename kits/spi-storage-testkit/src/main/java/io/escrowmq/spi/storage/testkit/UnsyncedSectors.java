@@ -12,13 +12,14 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Tracks the sectors of one file whose content after a power loss would differ from the written content.
+ * Tracks the sectors of one file whose content after a power loss would differ from the written
+ * content.
  */
 final class UnsyncedSectors {
 
   private final int sectorBytes;
   private final Map<Long, byte[]> durable = new HashMap<>();
-  private final Map<Long, byte[]> doomed = new HashMap<>();
+  private final Map<Long, byte[]> markedClean = new HashMap<>();
   private long durableSize;
 
   UnsyncedSectors(int sectorBytes, long durableSize) {
@@ -26,16 +27,14 @@ final class UnsyncedSectors {
     this.durableSize = durableSize;
   }
 
-  /**
-   * Saves the durable content of the sectors that are about to be overwritten.
-   */
+  /** Saves the durable content of the sectors that are about to be overwritten. */
   void remember(DiskFile file, long position, int length) throws IOException {
     if (length == 0) {
       return;
     }
     long last = (position + length - 1) / sectorBytes;
     for (long sector = position / sectorBytes; sector <= last; sector++) {
-      byte[] earlier = doomed.remove(sector);
+      byte[] earlier = markedClean.remove(sector);
       if (durable.containsKey(sector)) {
         continue;
       }
@@ -55,19 +54,17 @@ final class UnsyncedSectors {
    * Simulates that the kernel marks the dirty sectors as clean, so that no later force writes them.
    */
   void markedCleanByFailure() {
-    durable.forEach(doomed::putIfAbsent);
+    durable.forEach(markedClean::putIfAbsent);
     durable.clear();
   }
 
-  /**
-   * Reverts the sectors that do not survive the power loss.
-   */
-  void lose(Path path, Random random, double survival) throws IOException {
+  /** Reverts the sectors that do not survive the power loss. */
+  void applyPowerLoss(Path path, Random random, double survival) throws IOException {
     markedCleanByFailure();
     try (DiskFile file = Disk.real().open(path)) {
       long writtenSize = file.size();
       long size = durableSize;
-      for (Map.Entry<Long, byte[]> sector : doomed.entrySet()) {
+      for (Map.Entry<Long, byte[]> sector : markedClean.entrySet()) {
         long position = sector.getKey() * sectorBytes;
         if (random.nextDouble() < survival) {
           size = Math.max(size, Math.min(writtenSize, position + sectorBytes));
@@ -80,11 +77,12 @@ final class UnsyncedSectors {
       }
       truncate(path, size);
     }
-    doomed.clear();
+    markedClean.clear();
   }
 
   /**
-   * Returns the content of a sector. The result is shorter or empty beyond the durable end of the file.
+   * Returns the content of a sector. The result is shorter or empty beyond the durable end of the
+   * file.
    */
   private byte[] content(DiskFile file, long sector) throws IOException {
     long position = sector * sectorBytes;

@@ -8,32 +8,27 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The offset of a queue's head reader. Connected sessions have been offered all messages below this offset, unless their rows say otherwise.
+ * The offset of a queue's head reader. Connected sessions have been offered all messages below this
+ * offset, unless their rows say otherwise.
  */
 public record ReaderRow(QueueId queue, long offset) {
 
   private static final int FORMAT = 1;
 
-  /**
-   * Returns the row key.
-   */
+  /** Returns the row key. */
   public Bytes key() {
     return Bytes.wrap(new ByteWriter().text16(queue.topic()).int32(queue.queue()).toArray());
   }
 
-  /**
-   * Returns the row value.
-   */
+  /** Returns the row value. */
   public Bytes value() {
     return Bytes.wrap(new ByteWriter().int8(FORMAT).int64(offset).toArray());
   }
 
-  /**
-   * Returns all stored reader offsets by queue. Blocks.
-   */
-  public static Map<QueueId, Long> offsets(Journal journal) {
+  /** Returns all stored reader offsets by queue. Blocks. */
+  public static Map<QueueId, Long> offsets(SessionWriter sessionWriter) {
     Map<QueueId, Long> offsets = new HashMap<>();
-    journal.scan(
+    sessionWriter.scan(
         DeviceTable.READERS,
         Bytes.EMPTY,
         row -> {
@@ -43,9 +38,7 @@ public record ReaderRow(QueueId queue, long offset) {
     return offsets;
   }
 
-  /**
-   * Decodes a row.
-   */
+  /** Decodes a row. */
   public static ReaderRow of(Bytes key, Bytes value) {
     ByteReader name = ByteReader.ofRow("a reader offset", key.toArray());
     ByteReader in = ByteReader.ofRow("a reader offset", value.toArray());

@@ -1,29 +1,27 @@
 package io.escrowmq.device.topics.rows;
 
 import io.escrowmq.codec.ByteWriter;
-import io.escrowmq.device.topics.messages.Digests;
+import io.escrowmq.device.topics.messages.TextDigests;
 import io.escrowmq.spi.storage.Bytes;
 import java.nio.ByteBuffer;
 
 /**
- * Identifies a session by user and client id, so that knowing a client id is not enough to take over another user's session.
+ * Identifies a session by user and client id, so that knowing a client id is not enough to take
+ * over another user's session.
+ *
  * @param user empty if authentication is disabled
  */
 public record SessionKey(String user, String clientId) implements Comparable<SessionKey> {
 
   private static final char END = '\0';
 
-  /**
-   * Returns the key of the session row.
-   */
+  /** Returns the key of the session row. */
   public Bytes bytes() {
     return Bytes.utf8(user + END + clientId);
   }
 
-  /**
-   * Returns the key, or the key prefix, of a row that belongs to this session.
-   */
-  public ByteWriter below(long number) {
+  /** Returns the key, or the key prefix, of a row that belongs to this session. */
+  public ByteWriter childKey(long number) {
     return new ByteWriter().raw(bytes().toArray()).int8(END).int64(number);
   }
 
@@ -35,11 +33,9 @@ public record SessionKey(String user, String clientId) implements Comparable<Ses
     return new SessionKey(parts[0], parts.length > 1 ? parts[1] : "");
   }
 
-  /**
-   * Returns the number that identifies this session in the messages that it publishes; never 0.
-   */
-  public long mark() {
-    return ByteBuffer.wrap(Digests.of(user + END + clientId)).getLong() | 1;
+  /** Returns the number that identifies this session in the messages that it publishes; never 0. */
+  public long publisherId() {
+    return ByteBuffer.wrap(TextDigests.of(user + END + clientId)).getLong() | 1;
   }
 
   @Override

@@ -2,8 +2,8 @@ package io.escrowmq.device.topics.rows;
 
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
-import io.escrowmq.device.topics.messages.Digests;
-import io.escrowmq.device.topics.messages.Filter;
+import io.escrowmq.device.topics.messages.TextDigests;
+import io.escrowmq.device.topics.messages.TopicFilter;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
@@ -17,22 +17,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The complete state of a session, in one row so that it changes atomically.
+ *
  * @param incarnation distinguishes the session from earlier sessions of the same client
- * @param awaySinceMs the time of the disconnect, in milliseconds since the epoch; {@link #CONNECTED} while connected
+ * @param awaySinceMs the time of the disconnect, in milliseconds since the epoch; {@link
+ *     #CONNECTED} while connected
  * @param address the address of the last connection
- * @param level the offsets of the queues in which the session is caught up. The session has been offered all messages below the offset and, while connected, also all below the offset of the {@link ReaderRow}. An unlisted queue has offset 0
- * @param behind the exact offsets of the queues in which the session lags
- * @param flights the unacknowledged messages, oldest first
+ * @param caughtUp the offsets of the queues in which the session is caught up. The session has been
+ *     offered all messages below the offset and, while connected, also all below the offset of the
+ *     {@link ReaderRow}. An unlisted queue has offset 0
+ * @param lagging the exact offsets of the queues in which the session lags
+ * @param inFlight the unacknowledged messages, oldest first
  */
 public record SessionRow(
     long incarnation,
     long expirySeconds,
     long awaySinceMs,
     String address,
-    List<Wanted> filters,
-    Map<QueueId, Long> level,
-    Map<QueueId, Long> behind,
-    List<Unfinished> flights) {
+    List<StoredSubscription> filters,
+    Map<QueueId, Long> caughtUp,
+    Map<QueueId, Long> lagging,
+    List<StoredDelivery> inFlight) {
 
   /** See {@link #awaySinceMs}. */
   public static final long CONNECTED = 0;
@@ -44,22 +48,30 @@ public record SessionRow(
   private static final int SCANNING = 0x10;
   private static final int RETAIN = 0x04;
   private static final int RELEASED = 0x08;
-  private static final int OF_A_PATH = 0x10;
+  private static final int FROM_RETAINED = 0x10;
 
   /**
    * A subscription.
+   *
    * @param from the start offsets, for the queues in which the session had not reached them yet
-   * @param retainedAfter the last path whose retained message was sent; empty before the first, null after the last
-   * @param sinceMs when the retained messages were requested, in milliseconds since the epoch; 0 after the last
+   * @param retainedAfter the last path whose retained message was sent; empty before the first,
+   *     null after the last
+   * @param sinceMs when the retained messages were requested, in milliseconds since the epoch; 0
+   *     after the last
    */
-  public record Wanted(
-      Filter filter, Map<QueueId, Long> from, @Nullable String retainedAfter, long sinceMs) {}
+  public record StoredSubscription(
+      TopicFilter topicFilter,
+      Map<QueueId, Long> from,
+      @Nullable String retainedAfter,
+      long sinceMs) {}
 
   /**
    * A message that was sent and is not fully acknowledged.
-   * @param released whether the client has received the message and is being sent the release of its packet id
+   *
+   * @param released whether the client has received the message and is being sent the release of
+   *     its packet id
    */
-  public record Unfinished(
+  public record StoredDelivery(
       int packetId,
       int qos,
       boolean retain,
@@ -67,115 +79,108 @@ public record SessionRow(
       List<Integer> filterIds,
       Source source) {}
 
-  /**
-   * The location from which a message is read for redelivery.
-   */
+  /** The location from which a message is read for redelivery. */
   public sealed interface Source {
 
-    /**
-     * Returns the topic of the message.
-     */
+    /** Returns the topic of the message. */
     default String topic() {
       return switch (this) {
         case InQueue it -> it.queue().topic();
-        case OfPath it -> DevicePaths.topicOf(it.path());
+        case RetainedAt it -> DevicePaths.topicOf(it.path());
       };
     }
   }
 
-  /**
-   * A location in a queue.
-   */
+  /** A location in a queue. */
   public record InQueue(QueueId queue, long offset) implements Source {}
 
   /**
    * The retained message of a path.
+   *
    * @param version distinguishes the message from earlier and later retained messages of the path
    */
-  public record OfPath(String path, long version) implements Source {
+  public record RetainedAt(String path, long version) implements Source {
 
     /**
-     * Returns the location of a retained message. The version is a digest of the properties, which include the unique key.
+     * Returns the location of a retained message. The version is a digest of the properties, which
+     * include the unique key.
      */
-    public static OfPath of(String path, Message retained) {
-      return new OfPath(path, ByteBuffer.wrap(Digests.of(retained.propertiesText())).getLong());
+    public static RetainedAt of(String path, Message retained) {
+      return new RetainedAt(
+          path, ByteBuffer.wrap(TextDigests.of(retained.propertiesText())).getLong());
     }
   }
 
-  /**
-   * Returns the row of a new session.
-   */
+  /** Returns the row of a new session. */
   public static SessionRow empty(long incarnation) {
     return new SessionRow(incarnation, 0, CONNECTED, "", List.of(), Map.of(), Map.of(), List.of());
   }
 
-  /**
-   * Returns the first offset of a queue that a disconnected session has not been offered.
-   */
+  /** Returns the first offset of a queue that a disconnected session has not been offered. */
   public long cursor(QueueId queue) {
-    Long exact = behind.get(queue);
-    return exact != null ? exact : level.getOrDefault(queue, 0L);
+    Long exact = lagging.get(queue);
+    return exact != null ? exact : caughtUp.getOrDefault(queue, 0L);
   }
 
   /**
-   * Like {@link #cursor}, but also valid for a connected session, given the stored offset of the queue's reader.
+   * Like {@link #cursor}, but also valid for a connected session, given the stored offset of the
+   * queue's reader.
    */
   public long cursorAfterCrash(QueueId queue, long reader) {
-    boolean follows = awaySinceMs == CONNECTED && !behind.containsKey(queue);
+    boolean follows = awaySinceMs == CONNECTED && !lagging.containsKey(queue);
     return follows ? Math.max(cursor(queue), reader) : cursor(queue);
   }
 
   /**
    * Returns this row as it is after a crash has ended the connection.
+   *
    * @param readers the stored reader offsets of the subscribed queues
    */
-  public SessionRow left(long nowMs, Map<QueueId, Long> readers) {
-    Map<QueueId, Long> reached = new HashMap<>(level);
+  public SessionRow afterCrash(long nowMs, Map<QueueId, Long> readers) {
+    Map<QueueId, Long> reached = new HashMap<>(caughtUp);
     readers.forEach((queue, offset) -> reached.put(queue, cursorAfterCrash(queue, offset)));
-    reached.keySet().removeAll(behind.keySet());
+    reached.keySet().removeAll(lagging.keySet());
     return new SessionRow(
-        incarnation, expirySeconds, nowMs, address, filters, reached, behind, flights);
+        incarnation, expirySeconds, nowMs, address, filters, reached, lagging, inFlight);
   }
 
-  /**
-   * Returns the row value.
-   */
+  /** Returns the row value. */
   public Bytes value() {
     ByteWriter out = new ByteWriter().int8(FORMAT).int64(incarnation);
     out.int32(expirySeconds).int64(awaySinceMs).text16(address).int16(filters.size());
-    filters.forEach(wanted -> write(wanted, out));
-    write(level, out);
-    write(behind, out);
-    out.int16(flights.size());
-    flights.forEach(flight -> write(flight, out));
+    filters.forEach(subscription -> write(subscription, out));
+    write(caughtUp, out);
+    write(lagging, out);
+    out.int16(inFlight.size());
+    inFlight.forEach(flight -> write(flight, out));
     return Bytes.wrap(out.toArray());
   }
 
-  private static void write(Wanted wanted, ByteWriter out) {
-    Filter filter = wanted.filter();
-    String after = wanted.retainedAfter();
+  private static void write(StoredSubscription subscription, ByteWriter out) {
+    TopicFilter topicFilter = subscription.topicFilter();
+    String after = subscription.retainedAfter();
     int flags =
-        filter.qos()
-            | bit(filter.noLocal(), NO_LOCAL)
-            | bit(filter.retainAsPublished(), AS_PUBLISHED)
+        topicFilter.qos()
+            | bit(topicFilter.noLocal(), NO_LOCAL)
+            | bit(topicFilter.retainAsPublished(), AS_PUBLISHED)
             | bit(after != null, SCANNING);
-    out.text16(filter.text()).int8(flags).int32(filter.id());
+    out.text16(topicFilter.text()).int8(flags).int32(topicFilter.id());
     if (after != null) {
-      out.text16(after).int64(wanted.sinceMs());
+      out.text16(after).int64(subscription.sinceMs());
     }
-    write(wanted.from(), out);
+    write(subscription.from(), out);
   }
 
-  private static void write(Unfinished flight, ByteWriter out) {
+  private static void write(StoredDelivery flight, ByteWriter out) {
     int flags =
         flight.qos()
             | bit(flight.retain(), RETAIN)
             | bit(flight.released(), RELEASED)
-            | bit(flight.source() instanceof OfPath, OF_A_PATH);
+            | bit(flight.source() instanceof RetainedAt, FROM_RETAINED);
     out.int16(flight.packetId()).int8(flags).int16(flight.filterIds().size());
     flight.filterIds().forEach(id -> out.int32(id));
     switch (flight.source()) {
-      case OfPath it -> out.text16(it.path()).int64(it.version());
+      case RetainedAt it -> out.text16(it.path()).int64(it.version());
       case InQueue it ->
           out.text16(it.queue().topic()).int32(it.queue().queue()).int64(it.offset());
     }
@@ -196,9 +201,7 @@ public record SessionRow(
     return set ? bit : 0;
   }
 
-  /**
-   * Decodes a row.
-   */
+  /** Decodes a row. */
   public static SessionRow of(Bytes value) {
     ByteReader in = ByteReader.ofRow("a device session", value.toArray());
     DeviceTable.SESSIONS.requireFormat(in.uint8(), FORMAT);
@@ -207,32 +210,32 @@ public record SessionRow(
         in.uint32(),
         in.int64(),
         in.text16(),
-        in.list(in.uint16(), SessionRow::wanted),
+        in.list(in.uint16(), SessionRow::readSubscription),
         offsets(in),
         offsets(in),
-        in.list(in.uint16(), SessionRow::unfinished));
+        in.list(in.uint16(), SessionRow::readDelivery));
   }
 
-  private static Wanted wanted(ByteReader in) {
+  private static StoredSubscription readSubscription(ByteReader in) {
     String text = in.text16();
     int flags = in.uint8();
-    Filter filter =
-        new Filter(
+    TopicFilter topicFilter =
+        new TopicFilter(
             text, flags & QOS, (flags & NO_LOCAL) != 0, (flags & AS_PUBLISHED) != 0, in.int32());
     String after = (flags & SCANNING) == 0 ? null : in.text16();
     long sinceMs = after == null ? 0 : in.int64();
-    return new Wanted(filter, offsets(in), after, sinceMs);
+    return new StoredSubscription(topicFilter, offsets(in), after, sinceMs);
   }
 
-  private static Unfinished unfinished(ByteReader in) {
+  private static StoredDelivery readDelivery(ByteReader in) {
     int packetId = in.uint16();
     int flags = in.uint8();
     List<Integer> ids = in.list(in.uint16(), ByteReader::int32);
     Source source =
-        (flags & OF_A_PATH) != 0
-            ? new OfPath(in.text16(), in.int64())
+        (flags & FROM_RETAINED) != 0
+            ? new RetainedAt(in.text16(), in.int64())
             : new InQueue(new QueueId(in.text16(), in.int32()), in.int64());
-    return new Unfinished(
+    return new StoredDelivery(
         packetId, flags & QOS, (flags & RETAIN) != 0, (flags & RELEASED) != 0, ids, source);
   }
 

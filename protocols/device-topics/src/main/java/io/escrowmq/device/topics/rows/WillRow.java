@@ -2,8 +2,8 @@ package io.escrowmq.device.topics.rows;
 
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
-import io.escrowmq.device.topics.messages.Envelope;
-import io.escrowmq.device.topics.messages.Publication;
+import io.escrowmq.device.topics.messages.DeviceEnvelope;
+import io.escrowmq.device.topics.messages.DeviceMessage;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.storage.Bytes;
 import java.net.InetAddress;
@@ -12,36 +12,35 @@ import java.nio.ByteBuffer;
 
 /**
  * The stored will of a client.
+ *
  * @param from the client's address, for permission checks
- * @param login a fingerprint of the secret with which the client logged in; 0 if there was none
+ * @param credentialHash a fingerprint of the secret with which the client logged in; 0 if there was
+ *     none
  * @param delaySeconds the delay after the disconnect
  */
-public record WillRow(InetAddress from, long login, long delaySeconds, Publication message) {
+public record WillRow(
+    InetAddress from, long credentialHash, long delaySeconds, DeviceMessage message) {
 
   private static final int FORMAT = 1;
 
-  /**
-   * Computes the {@link #login} of a user for the row with the given key.
-   */
-  public static long loginOf(Principal user, Bytes key) {
+  /** Computes the {@link #credentialHash} of a user for the row with the given key. */
+  public static long credentialHashOf(Principal user, Bytes key) {
     return ByteBuffer.wrap(user.keyed("HmacSHA256").doFinal(key.toArray())).getLong();
   }
 
-  /**
-   * Returns the row value.
-   */
+  /** Returns the row value. */
   public Bytes value() {
     byte[] payload = new byte[message.payload().remaining()];
     message.payload().duplicate().get(payload);
     ByteWriter out = new ByteWriter().int8(FORMAT).bytes16(from.getAddress());
-    out.int64(login).int32(delaySeconds).text16(message.path()).bytes16(payload);
+    out.int64(credentialHash).int32(delaySeconds).text16(message.path()).bytes16(payload);
     return Bytes.wrap(
-        new Envelope(message.qos(), message.retain(), 0, message.extras()).write(out).toArray());
+        new DeviceEnvelope(message.qos(), message.retain(), 0, message.publishProperties())
+            .write(out)
+            .toArray());
   }
 
-  /**
-   * Decodes a row.
-   */
+  /** Decodes a row. */
   public static WillRow of(Bytes value) {
     ByteReader in = ByteReader.ofRow("a will", value.toArray());
     DeviceTable.WILLS.requireFormat(in.uint8(), FORMAT);
@@ -50,12 +49,12 @@ public record WillRow(InetAddress from, long login, long delaySeconds, Publicati
     long delaySeconds = in.uint32();
     String path = in.text16();
     ByteBuffer payload = ByteBuffer.wrap(in.bytes16());
-    Envelope rest = Envelope.read(in);
+    DeviceEnvelope rest = DeviceEnvelope.read(in);
     return new WillRow(
         from,
         login,
         delaySeconds,
-        new Publication(path, payload, rest.qos(), rest.retain(), rest.extras()));
+        new DeviceMessage(path, payload, rest.qos(), rest.retain(), rest.publishProperties()));
   }
 
   private static InetAddress address(byte[] bytes) {

@@ -11,6 +11,7 @@ import java.util.Optional;
 
 /**
  * The settings of a listener, which {@link GrpcOptions} describes.
+ *
  * @param port 0 picks a free port
  * @param certificate empty for a self-signed certificate
  */
@@ -23,16 +24,12 @@ public record GrpcSettings(
     Limits limits,
     int eventLoops) {
 
-  /**
-   * The prefix of every key, without the trailing dot.
-   */
+  /** The prefix of every key, without the trailing dot. */
   public static final String PREFIX = "escrowmq.grpc";
 
-  private static final int MOST = 1_000_000;
+  private static final int MAX_COUNT = 1_000_000;
 
-  /**
-   * The limits per server and per connection.
-   */
+  /** The limits per server and per connection. */
   public record Limits(
       int connections,
       int connectionsPerAddress,
@@ -44,6 +41,7 @@ public record GrpcSettings(
 
   /**
    * Parses the options of a listener.
+   *
    * @throws io.escrowmq.spi.protocol.BrokerException if an option is invalid
    */
   public static GrpcSettings parse(ProtocolSettings settings) {
@@ -58,10 +56,10 @@ public record GrpcSettings(
             ? Optional.of(options.certificate("the certificate for gRPC"))
             : Optional.empty(),
         new Limits(
-            options.number(ListenerOptions.MAX_CONNECTIONS, 1, MOST),
-            options.number(ListenerOptions.MAX_CONNECTIONS_PER_ADDRESS, 1, MOST),
-            options.number(GrpcOptions.MAX_CALLS, 1, MOST),
-            options.number(GrpcOptions.MAX_SUBSCRIPTIONS, 1, MOST),
+            options.number(ListenerOptions.MAX_CONNECTIONS, 1, MAX_COUNT),
+            options.number(ListenerOptions.MAX_CONNECTIONS_PER_ADDRESS, 1, MAX_COUNT),
+            options.number(GrpcOptions.MAX_CALLS, 1, MAX_COUNT),
+            options.number(GrpcOptions.MAX_SUBSCRIPTIONS, 1, MAX_COUNT),
             options.size(ListenerOptions.MAX_FRAME_SIZE),
             options.size(
                 GrpcOptions.MAX_UNFINISHED_SIZE.key(),

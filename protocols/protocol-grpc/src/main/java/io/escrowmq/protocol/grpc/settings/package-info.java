@@ -1,5 +1,7 @@
 /**
- * The settings of the gRPC protocol. {@code GrpcOptions} defines and describes them, {@link GrpcListeners} derives the defaults, and {@code GrpcSettings} holds the values for one listener.
+ * The settings of the gRPC protocol. {@code GrpcOptions} defines and describes them, {@link
+ * GrpcListenerRules} derives the defaults, and {@code GrpcSettings} holds the values for one
+ * listener.
  */
 @NullMarked
 package io.escrowmq.protocol.grpc.settings;

@@ -10,24 +10,24 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message body in a form that XML can carry. A body that is not text, or has characters that XML forbids, is Base64-encoded; the property {@link #ENCODING} indicates that in both directions.
+ * A message body in a form that XML can carry. A body that is not text, or has characters that XML
+ * forbids, is Base64-encoded; the property {@link #ENCODING} indicates that in both directions.
  */
 public record BodyText(String text, boolean base64) {
 
   static final String ENCODING = "EMQ_BODY";
   static final String BASE64 = "base64";
 
-  /**
-   * Wraps a text body.
-   */
+  /** Wraps a text body. */
   public static BodyText of(String text) {
-    return XmlWriting.canHave(text)
+    return XmlDocumentWriter.canRepresent(text)
         ? new BodyText(text, false)
         : new BodyText(Base64.getEncoder().encodeToString(text.getBytes(UTF_8)), true);
   }
 
   /**
    * Decodes the body of a send request.
+   *
    * @param encoding the value of the encoding property; null if it is absent
    */
   static ByteBuffer bytes(String text, @Nullable String encoding) {
@@ -44,9 +44,7 @@ public record BodyText(String text, boolean base64) {
     }
   }
 
-  /**
-   * Returns the body MD5 as the SDKs define it: the digest of the body's text.
-   */
+  /** Returns the body MD5 as the SDKs define it: the digest of the body's text. */
   static String md5(String text) {
     try {
       byte[] digest = MessageDigest.getInstance("MD5").digest(text.getBytes(UTF_8));

@@ -25,11 +25,13 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
 /**
- * An XML document in the only form that the SDKs send: a root element whose children contain only text. A document with a DTD is rejected, so that it can neither expand entities nor load external content. Immutable.
+ * An XML document in the only form that the SDKs send: a root element whose children contain only
+ * text. A document with a DTD is rejected, so that it can neither expand entities nor load external
+ * content. Immutable.
  */
 final class FlatXml {
 
-  private static final int MOST_ELEMENTS = 1_000;
+  private static final int MAX_ELEMENTS = 1_000;
 
   private static final int DECLARATION_BYTES = 200;
   private static final Pattern DECLARED_ENCODING =
@@ -49,6 +51,7 @@ final class FlatXml {
 
   /**
    * Parses a document.
+   *
    * @param root the name of the root element
    * @throws BrokerException if the document has another form
    */
@@ -63,7 +66,8 @@ final class FlatXml {
   }
 
   /**
-   * The parser must not decode the bytes itself: it prints a line to standard error for each document with an invalid byte, which would let clients flood the server's output.
+   * The parser must not decode the bytes itself: it prints a line to standard error for each
+   * document with an invalid byte, which would let clients flood the server's output.
    */
   private static Reader characters(byte[] bytes) {
     String start = new String(bytes, 0, Math.min(bytes.length, DECLARATION_BYTES), ISO_8859_1);
@@ -73,7 +77,8 @@ final class FlatXml {
   }
 
   /**
-   * Detects the encoding from the byte order mark, or else from the declaration (XML 1.0, section 4.3.3).
+   * Detects the encoding from the byte order mark, or else from the declaration (XML 1.0, section
+   * 4.3.3).
    */
   private static Charset encoding(String start) {
     if (UTF_16_MARKS.stream().anyMatch(start::startsWith)) {
@@ -90,9 +95,7 @@ final class FlatXml {
     }
   }
 
-  /**
-   * Creates a new factory each time, because factories are not guaranteed to be thread-safe.
-   */
+  /** Creates a new factory each time, because factories are not guaranteed to be thread-safe. */
   private static XMLInputFactory strict() {
     XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
     factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
@@ -112,8 +115,8 @@ final class FlatXml {
     }
     List<Element> elements = new ArrayList<>();
     while (in.nextTag() == XMLStreamConstants.START_ELEMENT) {
-      if (elements.size() == MOST_ELEMENTS) {
-        throw refused("The body has more than " + MOST_ELEMENTS + " elements");
+      if (elements.size() == MAX_ELEMENTS) {
+        throw refused("The body has more than " + MAX_ELEMENTS + " elements");
       }
       elements.add(new Element(in.getLocalName(), in.getElementText()));
     }
@@ -123,23 +126,19 @@ final class FlatXml {
     return List.copyOf(elements);
   }
 
-  static BrokerException refused(String why) {
+  static BrokerException refused(String reason) {
     return new BrokerException(
         ErrorCode.INVALID_PARAMETER,
-        ForeignText.inOneLine(why),
+        ForeignText.inOneLine(reason),
         "docs/http.md describes what Alibaba's SDKs can do here.");
   }
 
-  /**
-   * Returns the text of every element with this name.
-   */
+  /** Returns the text of every element with this name. */
   List<String> all(String name) {
     return elements.stream().filter(it -> it.name().equals(name)).map(Element::text).toList();
   }
 
-  /**
-   * Returns the text of an element that may occur at most once.
-   */
+  /** Returns the text of an element that may occur at most once. */
   Optional<String> one(String name) {
     List<String> all = all(name);
     if (all.size() > 1) {
@@ -148,9 +147,7 @@ final class FlatXml {
     return all.stream().findFirst();
   }
 
-  /**
-   * Rejects elements with other names, whose requests would otherwise be silently ignored.
-   */
+  /** Rejects elements with other names, whose requests would otherwise be silently ignored. */
   FlatXml only(Set<String> names) {
     for (Element element : elements) {
       if (!names.contains(element.name())) {

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Applies the decisions of producers on their half messages.
+ *
  * @param topic the topic of the half messages
  * @param clientId the deciding client, for the audit record
  */
@@ -36,23 +37,21 @@ public record HalfDecisions(TransactionServices transactions, String topic, Stri
     }
   }
 
-  /**
-   * Applies the same decision to all handles, and completes with those that failed.
-   */
-  public CompletionStage<List<ReceiptFault>> take(Decision decision, List<String> handles) {
+  /** Applies the same decision to all handles, and completes with those that failed. */
+  public CompletionStage<List<ReceiptFault>> decide(Decision decision, List<String> handles) {
     List<CompletableFuture<Optional<ReceiptFault>>> faults =
-        handles.stream().map(handle -> take(decision, handle).toCompletableFuture()).toList();
+        handles.stream().map(handle -> decide(decision, handle).toCompletableFuture()).toList();
     return CompletableFuture.allOf(faults.toArray(CompletableFuture[]::new))
         .thenApply(
             _ -> faults.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList());
   }
 
-  private CompletionStage<Optional<ReceiptFault>> take(Decision decision, String handle) {
+  private CompletionStage<Optional<ReceiptFault>> decide(Decision decision, String handle) {
     Optional<TransactionHandle> transaction = parsed(handle);
     if (transaction.isEmpty()) {
       return CompletableFuture.completedFuture(Optional.of(ReceiptFault.unknown(handle)));
     }
-    String group = SentMessage.producerGroup(topic);
+    String group = AlibabaSendRequest.producerGroup(topic);
     return transactions
         .end(new EndRequest(transaction.get(), group, clientId, "", decision, false, true))
         .thenApply(ended -> fault(handle, ended));

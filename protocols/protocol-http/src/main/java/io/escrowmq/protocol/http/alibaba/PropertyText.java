@@ -6,37 +6,28 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Encodes properties as {@code name:value|name:value|}. The SDKs send and receive only user properties and those defined here. Stateless.
+ * Encodes properties as {@code name:value|name:value|}. The SDKs send and receive only user
+ * properties and those defined here. Stateless.
  */
 public final class PropertyText {
 
-  /**
-   * The keys by which operators find the message.
-   */
+  /** The keys by which operators find the message. */
   public static final String KEYS = "KEYS";
 
-  /**
-   * Messages with the same ordering key are delivered in order.
-   */
+  /** Messages with the same ordering key are delivered in order. */
   public static final String ORDERING_KEY = "__SHARDINGKEY";
 
-  /**
-   * The earliest delivery time, in milliseconds since the epoch.
-   */
+  /** The earliest delivery time, in milliseconds since the epoch. */
   public static final String DELIVER_AT = "__STARTDELIVERTIME";
 
-  /**
-   * Marks a half message, and gives the seconds until its first check-back.
-   */
+  /** Marks a half message, and gives the seconds until its first check-back. */
   static final String CHECK_AFTER = "__TransCheckT";
 
   private static final Pattern SEPARATOR = Pattern.compile("[:|]");
 
   private PropertyText() {}
 
-  /**
-   * Parses the properties into a new mutable map.
-   */
+  /** Parses the properties into a new mutable map. */
   static Map<String, String> read(String text) {
     Map<String, String> properties = new TreeMap<>();
     for (String part : text.split("\\|", -1)) {
@@ -51,7 +42,8 @@ public final class PropertyText {
   }
 
   /**
-   * Formats the properties. Entries that a reader would misparse are omitted: those with an empty name or value, or with a separator.
+   * Formats the properties. Entries that a reader would misparse are omitted: those with an empty
+   * name or value, or with a separator.
    */
   static String write(Map<String, String> properties) {
     return properties.entrySet().stream()
@@ -61,6 +53,8 @@ public final class PropertyText {
   }
 
   private static boolean fits(String text) {
-    return !text.isEmpty() && !SEPARATOR.matcher(text).find() && XmlWriting.canHave(text);
+    return !text.isEmpty()
+        && !SEPARATOR.matcher(text).find()
+        && XmlDocumentWriter.canRepresent(text);
   }
 }

@@ -6,22 +6,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/**
- * The reason why the acknowledgement or decision for one receipt failed.
- */
+/** The reason why the acknowledgement or decision for one receipt failed. */
 public record ReceiptFault(String receipt, String code, String message) {
 
   static final String RECEIPT = "ReceiptHandle";
 
-  /**
-   * The lease has expired, or the message no longer exists.
-   */
+  /** The lease has expired, or the message no longer exists. */
   static final String GONE = "MessageNotExist";
 
-  private static final String MADE_UP = "ReceiptHandleError";
+  private static final String INVALID_RECEIPT = "ReceiptHandleError";
 
   /**
    * Returns the faults among the outcomes.
+   *
    * @param outcomes one for each receipt, in the same order
    */
   public static List<ReceiptFault> of(List<String> receipts, List<Outcome> outcomes) {
@@ -42,16 +39,13 @@ public record ReceiptFault(String receipt, String code, String message) {
     return faults;
   }
 
-  /**
-   * Returns the fault for a receipt that was never issued for such a message.
-   */
+  /** Returns the fault for a receipt that was never issued for such a message. */
   static ReceiptFault unknown(String receipt) {
-    return new ReceiptFault(receipt, MADE_UP, "No message was delivered here with this receipt.");
+    return new ReceiptFault(
+        receipt, INVALID_RECEIPT, "No message was delivered here with this receipt.");
   }
 
-  /**
-   * Parses the receipts in a request.
-   */
+  /** Parses the receipts in a request. */
   public static List<String> receipts(ByteBuffer xml) {
     List<String> receipts = FlatXml.read("ReceiptHandles", xml).only(Set.of(RECEIPT)).all(RECEIPT);
     if (receipts.isEmpty()) {
@@ -60,17 +54,15 @@ public record ReceiptFault(String receipt, String code, String message) {
     return receipts;
   }
 
-  /**
-   * Serializes the faults; all other receipts succeeded.
-   */
+  /** Serializes the faults; all other receipts succeeded. */
   public static byte[] answer(List<ReceiptFault> faults) {
-    XmlWriting xml = new XmlWriting("Errors");
+    XmlDocumentWriter xml = new XmlDocumentWriter("Errors");
     for (ReceiptFault fault : faults) {
-      xml.begin(ErrorAnswer.ERROR);
+      xml.begin(AlibabaError.ERROR);
       xml.text("ErrorCode", fault.code());
       xml.text("ErrorMessage", fault.message());
       xml.text(RECEIPT, fault.receipt());
-      xml.end(ErrorAnswer.ERROR);
+      xml.end(AlibabaError.ERROR);
     }
     return xml.done();
   }

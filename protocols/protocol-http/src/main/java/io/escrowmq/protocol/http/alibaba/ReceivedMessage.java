@@ -6,6 +6,7 @@ import java.util.Map;
 
 /**
  * A message for a consumer, or a half message for its producer.
+ *
  * @param id the message id that the producer received
  * @param receipt the receipt with which the message is acknowledged or decided
  * @param properties keyed by the names in {@link PropertyText}; empty values are omitted
@@ -16,53 +17,51 @@ public record ReceivedMessage(
     String tag,
     Map<String, String> properties,
     BodyText body,
-    Turn turn) {
+    DeliveryTimes deliveryTimes) {
 
   /**
    * The delivery history of a message. Times are in milliseconds since the epoch.
+   *
    * @param bornMs the send time
    * @param firstMs the time of the first delivery
    * @param nextMs the time of the next delivery, unless the message is settled
    * @param times the number of deliveries, including this one
    */
-  public record Turn(long bornMs, long firstMs, long nextMs, int times) {}
+  public record DeliveryTimes(long bornMs, long firstMs, long nextMs, int times) {}
 
-  /**
-   * Returns a copy for the producer that must decide the message.
-   */
+  /** Returns a copy for the producer that must decide the message. */
   public ReceivedMessage asHalf(String handle, long firstMs, int times) {
-    Turn asked = new Turn(turn.bornMs(), firstMs, turn.nextMs(), times);
+    DeliveryTimes asked =
+        new DeliveryTimes(deliveryTimes.bornMs(), firstMs, deliveryTimes.nextMs(), times);
     return new ReceivedMessage(id, handle, tag, properties, body, asked);
   }
 
-  /**
-   * Serializes the response to a poll.
-   */
+  /** Serializes the response to a poll. */
   public static byte[] answer(List<ReceivedMessage> messages) {
-    XmlWriting xml = new XmlWriting("Messages");
+    XmlDocumentWriter xml = new XmlDocumentWriter("Messages");
     messages.forEach(message -> message.write(xml));
     return xml.done();
   }
 
-  private void write(XmlWriting xml) {
-    xml.begin(SentMessage.MESSAGE);
+  private void write(XmlDocumentWriter xml) {
+    xml.begin(AlibabaSendRequest.MESSAGE);
     xml.text("MessageId", id);
     xml.text(ReceiptFault.RECEIPT, receipt);
     xml.text("MessageBodyMD5", BodyText.md5(body.text()));
-    xml.text(SentMessage.BODY, body.text());
-    xml.text("PublishTime", Long.toString(turn.bornMs()));
-    xml.text("NextConsumeTime", Long.toString(turn.nextMs()));
-    xml.text("FirstConsumeTime", Long.toString(turn.firstMs()));
-    xml.text("ConsumedTimes", Integer.toString(turn.times()));
+    xml.text(AlibabaSendRequest.BODY, body.text());
+    xml.text("PublishTime", Long.toString(deliveryTimes.bornMs()));
+    xml.text("NextConsumeTime", Long.toString(deliveryTimes.nextMs()));
+    xml.text("FirstConsumeTime", Long.toString(deliveryTimes.firstMs()));
+    xml.text("ConsumedTimes", Integer.toString(deliveryTimes.times()));
     if (!tag.isEmpty()) {
-      xml.text(SentMessage.TAG, tag);
+      xml.text(AlibabaSendRequest.TAG, tag);
     }
     Map<String, String> all = new LinkedHashMap<>(properties);
     all.put(BodyText.ENCODING, body.base64() ? BodyText.BASE64 : "");
     String text = PropertyText.write(all);
     if (!text.isEmpty()) {
-      xml.text(SentMessage.PROPERTIES, text);
+      xml.text(AlibabaSendRequest.PROPERTIES, text);
     }
-    xml.end(SentMessage.MESSAGE);
+    xml.end(AlibabaSendRequest.MESSAGE);
   }
 }

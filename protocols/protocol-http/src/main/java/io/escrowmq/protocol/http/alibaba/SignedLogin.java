@@ -21,24 +21,28 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Authenticates a request by a signature over its URL and some headers: {@code Authorization: MQ user:signature}. The signature does not cover the body, and is valid for that one request only.
+ * Authenticates a request by a signature over its URL and some headers: {@code Authorization: MQ
+ * user:signature}. The signature does not cover the body, and is valid for that one request only.
+ *
  * @param signature in Base64
  * @param signed the signed text, with one character per byte
  */
 public record SignedLogin(String name, String signature, String signed) {
 
   /**
-   * A value that no request header can have, so that a signature never authenticates a later request on the connection.
+   * A value that no request header can have, so that a signature never authenticates a later
+   * request on the connection.
    */
   public static final String NO_HEADER = "\n";
 
   private static final String SCHEME = "MQ ";
   private static final String ALGORITHM = "HmacSHA1";
   private static final String OWN_HEADERS = "x-mq-";
-  private static final Duration LONGEST = Duration.ofMinutes(15);
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(15);
 
   /**
    * Parses the signature of a request; empty if the request is unsigned.
+   *
    * @param nowMs milliseconds since the epoch
    * @throws BrokerException if the request's date is invalid or too far from the current time
    */
@@ -54,27 +58,26 @@ public record SignedLogin(String name, String signature, String signed) {
             header.substring(SCHEME.length(), colon), header.substring(colon + 1), signed(head)));
   }
 
-  /**
-   * Limits the time in which an intercepted request can be replayed.
-   */
+  /** Limits the time in which an intercepted request can be replayed. */
   private static void checkDate(String date, long nowMs) {
     try {
       Instant signedAt = Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(date));
-      if (Math.abs(nowMs - signedAt.toEpochMilli()) <= LONGEST.toMillis()) {
+      if (Math.abs(nowMs - signedAt.toEpochMilli()) <= MAX_CLOCK_SKEW.toMillis()) {
         return;
       }
     } catch (DateTimeException e) {
-      throw otherTime("its Date header is not a valid date");
+      throw invalidDate("its Date header is not a valid date");
     }
-    throw otherTime("it was signed at " + date + ", and here it is " + Instant.ofEpochMilli(nowMs));
+    throw invalidDate(
+        "it was signed at " + date + ", and here it is " + Instant.ofEpochMilli(nowMs));
   }
 
-  private static BrokerException otherTime(String why) {
+  private static BrokerException invalidDate(String reason) {
     return new BrokerException(
         ErrorCode.NO_PERMISSION,
-        "The request's signature is not accepted: " + why,
+        "The request's signature is not accepted: " + reason,
         "Set the clocks of client and server; they may differ by up to "
-            + LONGEST.toMinutes()
+            + MAX_CLOCK_SKEW.toMinutes()
             + " minutes.");
   }
 
@@ -96,15 +99,14 @@ public record SignedLogin(String name, String signature, String signed) {
     return text.append(head.uri()).toString();
   }
 
-  /**
-   * Returns the named user, if the signature is that user's.
-   */
+  /** Returns the named user, if the signature is that user's. */
   public Optional<Principal> user(Authority authority) {
-    return authority.principal(name).filter(this::isBy);
+    return authority.principal(name).filter(this::isSignedBy);
   }
 
-  boolean isBy(Principal user) {
-    byte[] right = user.keyed(ALGORITHM).doFinal(signed.getBytes(ISO_8859_1));
-    return MessageDigest.isEqual(Base64.getEncoder().encode(right), signature.getBytes(ISO_8859_1));
+  boolean isSignedBy(Principal user) {
+    byte[] expected = user.keyed(ALGORITHM).doFinal(signed.getBytes(ISO_8859_1));
+    return MessageDigest.isEqual(
+        Base64.getEncoder().encode(expected), signature.getBytes(ISO_8859_1));
   }
 }

@@ -28,15 +28,15 @@ final class SentMessageTest {
 
   private static final String HEAD = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>";
 
-  private static SentMessage read(String xml) {
-    return SentMessage.read("t", ByteBuffer.wrap(xml.getBytes(UTF_8)));
+  private static AlibabaSendRequest read(String xml) {
+    return AlibabaSendRequest.read("t", ByteBuffer.wrap(xml.getBytes(UTF_8)));
   }
 
   /** As messages are written for consumers. */
   private static ByteBuffer written(BodyText body, String tag, Map<String, String> properties) {
     Map<String, String> all = new TreeMap<>(properties);
     all.put(BodyText.ENCODING, body.base64() ? BodyText.BASE64 : "");
-    XmlWriting xml = new XmlWriting("Message");
+    XmlDocumentWriter xml = new XmlDocumentWriter("Message");
     xml.text("MessageBody", body.text());
     xml.text("MessageTag", tag);
     xml.text("Properties", PropertyText.write(all));
@@ -80,7 +80,7 @@ final class SentMessageTest {
 
   @Test
   void aHalfMessageSaysWhenItsProducerIsAsked() {
-    SentMessage half =
+    AlibabaSendRequest half =
         read(
             "<Message><MessageBody>hello</MessageBody>"
                 + "<Properties>__TransCheckT:10|__STARTDELIVERTIME:4000000000000</Properties>"
@@ -101,7 +101,8 @@ final class SentMessageTest {
     for (int i = 0; i < 1_000; i++) {
       String text = text(random);
       Map<String, String> properties = Map.of("p" + i, "größe " + random.nextInt(9));
-      SentMessage sent = SentMessage.read("t", written(BodyText.of(text), "a&b", properties));
+      AlibabaSendRequest sent =
+          AlibabaSendRequest.read("t", written(BodyText.of(text), "a&b", properties));
       assertThat(sent.message())
           .isEqualTo(
               PlainMessage.of("t", text.getBytes(UTF_8)).withTag("a&b").withProperties(properties));
@@ -112,7 +113,7 @@ final class SentMessageTest {
   @Test
   void aTextMayBeFullOfMarkup() {
     String text = "<".repeat(200_000);
-    assertThat(SentMessage.read("t", written(BodyText.of(text), "", Map.of())).message())
+    assertThat(AlibabaSendRequest.read("t", written(BodyText.of(text), "", Map.of())).message())
         .isEqualTo(PlainMessage.of("t", text.getBytes(UTF_8)));
   }
 
@@ -158,9 +159,10 @@ final class SentMessageTest {
   @FuzzTest(maxDuration = "60s")
   void requests(byte[] bytes) {
     try {
-      ByteBuffer body = SentMessage.read("t", ByteBuffer.wrap(bytes)).message().body();
+      ByteBuffer body = AlibabaSendRequest.read("t", ByteBuffer.wrap(bytes)).message().body();
       String base64 = UTF_8.decode(Base64.getEncoder().encode(body.duplicate())).toString();
-      SentMessage again = SentMessage.read("t", written(new BodyText(base64, true), "", Map.of()));
+      AlibabaSendRequest again =
+          AlibabaSendRequest.read("t", written(new BodyText(base64, true), "", Map.of()));
       Assertions.assertEquals(body, again.message().body());
     } catch (BrokerException expected) {
       Assertions.assertNotNull(expected.getMessage());

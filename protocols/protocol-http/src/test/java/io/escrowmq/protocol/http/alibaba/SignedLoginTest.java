@@ -44,10 +44,10 @@ final class SignedLoginTest {
   void aSignatureIsOneUsersUnderOneRequest() {
     SignedLogin login = SignedLogin.of(request("/"), SIGNED_MS).orElseThrow();
     assertThat(login.name()).isEqualTo("ann");
-    assertThat(login.isBy(ann("ACCESS_KEY_SECRET"))).isTrue();
-    assertThat(login.isBy(ann("another"))).isFalse();
+    assertThat(login.isSignedBy(ann("ACCESS_KEY_SECRET"))).isTrue();
+    assertThat(login.isSignedBy(ann("another"))).isFalse();
     SignedLogin elsewhere = SignedLogin.of(request("/topics"), SIGNED_MS).orElseThrow();
-    assertThat(elsewhere.isBy(ann("ACCESS_KEY_SECRET"))).isFalse();
+    assertThat(elsewhere.isSignedBy(ann("ACCESS_KEY_SECRET"))).isFalse();
   }
 
   @Test

@@ -13,13 +13,13 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The challenge-response proof with which a server identifies the client whose connection it relays ({@code docs/formats/devices.md}). The device broker sends a nonce, and receives the client's address with an HMAC of both, under a key that only the servers of this cluster have. Stateless.
+ * The challenge-response proof with which a server identifies the client whose connection it relays
+ * ({@code docs/formats/devices.md}). The device broker sends a nonce, and receives the client's
+ * address with an HMAC of both, under a key that only the servers of this cluster have. Stateless.
  */
 public final class RelayProof {
 
-  /**
-   * The purpose under which the cluster key is requested.
-   */
+  /** The purpose under which the cluster key is requested. */
   public static final String PURPOSE = "mqtt-relay";
 
   static final int CHALLENGE_BYTES = 16;
@@ -27,8 +27,8 @@ public final class RelayProof {
   private static final int FORMAT = 1;
   private static final int ADDRESS_BYTES = 16;
   private static final int CLAIM_BYTES = 1 + 1 + ADDRESS_BYTES + 2;
-  private static final int CODE_BYTES = 32;
-  static final int BYTES = CLAIM_BYTES + CODE_BYTES;
+  private static final int MAC_BYTES = 32;
+  static final int BYTES = CLAIM_BYTES + MAC_BYTES;
   private static final String ALGORITHM = "HmacSHA256";
 
   private RelayProof() {}
@@ -45,15 +45,14 @@ public final class RelayProof {
     return new ByteWriter().raw(claim).raw(code(key, challenge, claim)).toArray();
   }
 
-  /**
-   * Returns whether a proof can begin with this byte.
-   */
-  static boolean begins(int firstByte) {
+  /** Returns whether a proof can begin with this byte. */
+  static boolean isValidFirstByte(int firstByte) {
     return firstByte == FORMAT;
   }
 
   /**
-   * Returns the client's address, or empty if no server of the cluster created this proof for this challenge.
+   * Returns the client's address, or empty if no server of the cluster created this proof for this
+   * challenge.
    */
   static Optional<InetSocketAddress> check(byte[] key, byte[] challenge, byte[] proof) {
     byte[] code = code(key, challenge, Arrays.copyOf(proof, CLAIM_BYTES));

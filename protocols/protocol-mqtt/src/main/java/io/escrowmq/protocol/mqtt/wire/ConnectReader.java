@@ -2,14 +2,12 @@ package io.escrowmq.protocol.mqtt.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.escrowmq.device.topics.Hello;
-import io.escrowmq.device.topics.messages.Publication;
+import io.escrowmq.device.topics.ConnectRequest;
+import io.escrowmq.device.topics.messages.DeviceMessage;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/**
- * Decodes a CONNECT packet. Stateless.
- */
+/** Decodes a CONNECT packet. Stateless. */
 final class ConnectReader {
 
   private static final int RESERVED = 0x01;
@@ -19,100 +17,103 @@ final class ConnectReader {
   private static final int WILL_RETAIN = 0x20;
   private static final int PASSWORD = 0x40;
   private static final int USER = 0x80;
-  private static final long FOR_EVER = 0xFFFF_FFFFL;
-  private static final int LARGEST_WINDOW = 0xFFFF;
+  private static final long NO_EXPIRY = 0xFFFF_FFFFL;
+  private static final int DEFAULT_RECEIVE_MAXIMUM = 0xFFFF;
 
   private ConnectReader() {}
 
-  /**
-   * Reads the protocol name and level, with which the packet begins.
-   */
-  static Version version(Fields in) {
+  /** Reads the protocol name and level, with which the packet begins. */
+  static MqttVersion version(PacketFieldReader in) {
     String name = in.text();
     int level = in.oneByte();
     if (!name.equals("MQTT") && !name.equals("MQIsdp")) {
-      throw Violation.malformed("the client does not speak MQTT");
+      throw MqttException.malformed("the client does not speak MQTT");
     }
     if (!name.equals("MQTT") || (level != 4 && level != 5)) {
-      throw new Violation(
-          Reason.UNSUPPORTED_VERSION,
+      throw new MqttException(
+          ReasonCode.UNSUPPORTED_VERSION,
           "the client speaks level " + level + " of MQTT; use 3.1.1 or 5.0");
     }
-    return level == 5 ? Version.V5 : Version.V3_1_1;
+    return level == 5 ? MqttVersion.V5 : MqttVersion.V3_1_1;
   }
 
-  /**
-   * Reads the fields after the protocol level.
-   */
-  static Packet.Connect read(Version version, Fields in) {
+  /** Reads the fields after the protocol level. */
+  static MqttPacket.Connect read(MqttVersion mqttVersion, PacketFieldReader in) {
     int flags = in.oneByte();
-    check(version, flags);
+    check(mqttVersion, flags);
     int keepAlive = in.twoBytes();
     boolean clean = (flags & CLEAN) != 0;
-    Packet.Terms terms = terms(version, in, clean);
+    MqttPacket.ConnectProperties connectProperties = terms(mqttVersion, in, clean);
     String clientId = in.text();
-    Optional<Hello.Will> will =
-        (flags & WILL) == 0 ? Optional.empty() : Optional.of(will(version, in, flags));
+    Optional<ConnectRequest.Will> will =
+        (flags & WILL) == 0 ? Optional.empty() : Optional.of(will(mqttVersion, in, flags));
     String user = (flags & USER) == 0 ? "" : in.text();
     String password = (flags & PASSWORD) == 0 ? "" : new String(in.binary(), UTF_8);
     in.end();
-    return new Packet.Connect(version, clientId, clean, keepAlive, terms, will, user, password);
+    return new MqttPacket.Connect(
+        mqttVersion, clientId, clean, keepAlive, connectProperties, will, user, password);
   }
 
-  private static void check(Version version, int flags) {
+  private static void check(MqttVersion mqttVersion, int flags) {
     boolean strayWill = (flags & WILL) == 0 && (flags & (WILL_QOS | WILL_RETAIN)) != 0;
-    boolean strayPassword = version == Version.V3_1_1 && (flags & (USER | PASSWORD)) == PASSWORD;
+    boolean strayPassword =
+        mqttVersion == MqttVersion.V3_1_1 && (flags & (USER | PASSWORD)) == PASSWORD;
     if ((flags & RESERVED) != 0 || (flags & WILL_QOS) == WILL_QOS || strayWill || strayPassword) {
-      throw Violation.malformed("the flags of a CONNECT contradict each other");
+      throw MqttException.malformed("the flags of a CONNECT contradict each other");
     }
   }
 
-  private static Packet.Terms terms(Version version, Fields in, boolean clean) {
+  private static MqttPacket.ConnectProperties terms(
+      MqttVersion mqttVersion, PacketFieldReader in, boolean clean) {
     PacketProperties properties =
         PacketProperties.read(
-            version,
+            mqttVersion,
             in,
-            Property.SESSION_EXPIRY,
-            Property.RECEIVE_MAXIMUM,
-            Property.MAXIMUM_PACKET_SIZE,
-            Property.TOPIC_ALIAS_MAXIMUM,
-            Property.REQUEST_RESPONSE_INFORMATION,
-            Property.REQUEST_PROBLEM_INFORMATION,
-            Property.AUTHENTICATION_METHOD,
-            Property.AUTHENTICATION_DATA);
-    if (properties.has(Property.AUTHENTICATION_METHOD)) {
-      throw new Violation(
-          Reason.BAD_AUTHENTICATION_METHOD,
-          "this server does not support enhanced authentication; send a user name and a" + " password");
+            MqttProperty.SESSION_EXPIRY,
+            MqttProperty.RECEIVE_MAXIMUM,
+            MqttProperty.MAXIMUM_PACKET_SIZE,
+            MqttProperty.TOPIC_ALIAS_MAXIMUM,
+            MqttProperty.REQUEST_RESPONSE_INFORMATION,
+            MqttProperty.REQUEST_PROBLEM_INFORMATION,
+            MqttProperty.AUTHENTICATION_METHOD,
+            MqttProperty.AUTHENTICATION_DATA);
+    if (properties.has(MqttProperty.AUTHENTICATION_METHOD)) {
+      throw new MqttException(
+          ReasonCode.BAD_AUTHENTICATION_METHOD,
+          "this server does not support enhanced authentication; send a user name and a"
+              + " password");
     }
-    if (properties.has(Property.AUTHENTICATION_DATA)) {
-      throw Violation.protocol("a CONNECT has authentication data but no authentication method");
+    if (properties.has(MqttProperty.AUTHENTICATION_DATA)) {
+      throw MqttException.protocol(
+          "a CONNECT has authentication data but no authentication method");
     }
-    return new Packet.Terms(
-        properties.number(Property.SESSION_EXPIRY, version == Version.V5 || clean ? 0 : FOR_EVER),
-        (int) properties.aboveZero(Property.RECEIVE_MAXIMUM, LARGEST_WINDOW),
-        properties.aboveZero(Property.MAXIMUM_PACKET_SIZE, Long.MAX_VALUE),
-        properties.number(Property.REQUEST_PROBLEM_INFORMATION, 1) == 1);
+    return new MqttPacket.ConnectProperties(
+        properties.number(
+            MqttProperty.SESSION_EXPIRY, mqttVersion == MqttVersion.V5 || clean ? 0 : NO_EXPIRY),
+        (int) properties.aboveZero(MqttProperty.RECEIVE_MAXIMUM, DEFAULT_RECEIVE_MAXIMUM),
+        properties.aboveZero(MqttProperty.MAXIMUM_PACKET_SIZE, Long.MAX_VALUE),
+        properties.number(MqttProperty.REQUEST_PROBLEM_INFORMATION, 1) == 1);
   }
 
-  private static Hello.Will will(Version version, Fields in, int flags) {
+  private static ConnectRequest.Will will(
+      MqttVersion mqttVersion, PacketFieldReader in, int flags) {
     PacketProperties properties =
         PacketProperties.read(
-            version,
+            mqttVersion,
             in,
-            Property.WILL_DELAY,
-            Property.PAYLOAD_FORMAT,
-            Property.MESSAGE_EXPIRY,
-            Property.CONTENT_TYPE,
-            Property.RESPONSE_TOPIC,
-            Property.CORRELATION_DATA);
-    Publication message =
-        new Publication(
+            MqttProperty.WILL_DELAY,
+            MqttProperty.PAYLOAD_FORMAT,
+            MqttProperty.MESSAGE_EXPIRY,
+            MqttProperty.CONTENT_TYPE,
+            MqttProperty.RESPONSE_TOPIC,
+            MqttProperty.CORRELATION_DATA);
+    DeviceMessage message =
+        new DeviceMessage(
             in.text(),
             ByteBuffer.wrap(in.binary()),
             (flags & WILL_QOS) >> 3,
             (flags & WILL_RETAIN) != 0,
-            properties.extras());
-    return new Hello.Will(message, properties.number(Property.WILL_DELAY, 0));
+            properties.publishProperties());
+    return new ConnectRequest.Will(message, properties.number(MqttProperty.WILL_DELAY, 0));
   }
 }

@@ -7,40 +7,33 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decodes one client's bytes into packets. A packet's length is checked before its bytes are buffered.
+ * Decodes one client's bytes into packets. A packet's length is checked before its bytes are
+ * buffered.
  */
 public final class PacketDecoder extends ByteToMessageDecoder {
 
-  /**
-   * The maximum size of a CONNECT, which arrives before authentication.
-   */
-  public static final int MOST_CONNECT_BYTES = 64 * 1024;
+  /** The maximum size of a CONNECT, which arrives before authentication. */
+  public static final int MAX_CONNECT_BYTES = 64 * 1024;
 
   private static final int CONNECT = 0x10;
 
-  private final int mostBytes;
-  private Version version = Version.V3_1_1;
+  private final int maxBytes;
+  private MqttVersion mqttVersion = MqttVersion.V3_1_1;
   private boolean connected;
   private boolean broken;
   private long packets;
 
-  /**
-   * Creates a decoder with the given maximum packet size.
-   */
-  public PacketDecoder(int mostBytes) {
-    this.mostBytes = mostBytes;
+  /** Creates a decoder with the given maximum packet size. */
+  public PacketDecoder(int maxBytes) {
+    this.maxBytes = maxBytes;
   }
 
-  /**
-   * Returns the number of packets decoded so far.
-   */
+  /** Returns the number of packets decoded so far. */
   public long packets() {
     return packets;
   }
 
-  /**
-   * Returns the number of buffered bytes of the next packet.
-   */
+  /** Returns the number of buffered bytes of the next packet. */
   public int unfinishedBytes() {
     return actualReadableBytes();
   }
@@ -51,39 +44,39 @@ public final class PacketDecoder extends ByteToMessageDecoder {
       if (!broken) {
         next(in).ifPresent(out::add);
       }
-    } catch (Violation e) {
+    } catch (MqttException e) {
       broken = true;
-      out.add(new Packet.Broken(version, e));
+      out.add(new MqttPacket.Malformed(mqttVersion, e));
     }
     if (broken) {
       in.skipBytes(in.readableBytes());
     }
   }
 
-  private Optional<Packet> next(ByteBuf in) {
+  private Optional<MqttPacket> next(ByteBuf in) {
     int start = in.readerIndex();
     int first = in.readUnsignedByte();
     if (!connected && first != CONNECT) {
-      throw Violation.protocol("the first packet is not a CONNECT");
+      throw MqttException.protocol("the first packet is not a CONNECT");
     }
-    int length = Fields.variable(in);
-    int most = connected ? mostBytes : MOST_CONNECT_BYTES;
+    int length = PacketFieldReader.varInt(in);
+    int limit = connected ? maxBytes : MAX_CONNECT_BYTES;
     int whole = in.readerIndex() - start + length;
-    if (whole > most) {
-      throw new Violation(
-          Reason.PACKET_TOO_LARGE, "a packet has " + whole + " bytes, the limit is " + most);
+    if (whole > limit) {
+      throw new MqttException(
+          ReasonCode.PACKET_TOO_LARGE, "a packet has " + whole + " bytes, the limit is " + limit);
     }
     if (length < 0 || in.readableBytes() < length) {
       in.readerIndex(start);
       return Optional.empty();
     }
-    Fields fields = new Fields(in.readSlice(length));
+    PacketFieldReader packetFieldReader = new PacketFieldReader(in.readSlice(length));
     packets++;
     if (connected) {
-      return Optional.of(new PacketReader(version).read(first, fields));
+      return Optional.of(new PacketReader(mqttVersion).read(first, packetFieldReader));
     }
     connected = true;
-    version = ConnectReader.version(fields);
-    return Optional.of(ConnectReader.read(version, fields));
+    mqttVersion = ConnectReader.version(packetFieldReader);
+    return Optional.of(ConnectReader.read(mqttVersion, packetFieldReader));
   }
 }

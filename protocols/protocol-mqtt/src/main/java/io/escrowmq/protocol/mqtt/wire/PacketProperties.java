@@ -1,6 +1,6 @@
 package io.escrowmq.protocol.mqtt.wire;
 
-import io.escrowmq.device.topics.messages.Extras;
+import io.escrowmq.device.topics.messages.PublishProperties;
 import io.escrowmq.spi.storage.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -8,99 +8,96 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The properties of one packet. MQTT 3.1.1 packets have none.
- */
+/** The properties of one packet. MQTT 3.1.1 packets have none. */
 final class PacketProperties {
 
-  /**
-   * The maximum size of the properties, which is more than a message can store.
-   */
-  private static final int MOST_BYTES = 128 * 1024;
+  /** The maximum size of the properties, which is more than a message can store. */
+  private static final int MAX_BYTES = 128 * 1024;
 
-  private final Map<Property, Object> single = new EnumMap<>(Property.class);
-  private final List<Extras.Property> ofUser = new ArrayList<>(0);
+  private final Map<MqttProperty, Object> single = new EnumMap<>(MqttProperty.class);
+  private final List<PublishProperties.Property> userProperties = new ArrayList<>(0);
 
   private PacketProperties() {}
 
   /**
    * Reads the properties.
+   *
    * @param allowed the properties that this packet may have, in addition to user properties
    */
-  static PacketProperties read(Version version, Fields packet, Property... allowed) {
+  static PacketProperties read(
+      MqttVersion mqttVersion, PacketFieldReader packet, MqttProperty... allowed) {
     PacketProperties properties = new PacketProperties();
-    int length = version == Version.V5 ? packet.variable() : 0;
-    Fields in = packet.next(length);
-    if (length > MOST_BYTES) {
-      throw new Violation(
-          Reason.PACKET_TOO_LARGE,
-          "a packet has " + length + " bytes of properties, the limit is " + MOST_BYTES);
+    int length = mqttVersion == MqttVersion.V5 ? packet.varInt() : 0;
+    PacketFieldReader in = packet.next(length);
+    if (length > MAX_BYTES) {
+      throw new MqttException(
+          ReasonCode.PACKET_TOO_LARGE,
+          "a packet has " + length + " bytes of properties, the limit is " + MAX_BYTES);
     }
     while (in.hasMore()) {
-      int id = in.variable();
-      if (id == Property.USER_PROPERTY.id) {
-        properties.ofUser.add(new Extras.Property(in.text(), in.text()));
+      int id = in.varInt();
+      if (id == MqttProperty.USER_PROPERTY.id) {
+        properties.userProperties.add(new PublishProperties.Property(in.text(), in.text()));
         continue;
       }
-      Property property =
+      MqttProperty mqttProperty =
           Arrays.stream(allowed)
               .filter(it -> it.id == id)
               .findFirst()
-              .orElseThrow(() -> Violation.malformed("this packet cannot have the property " + id));
-      if (properties.single.put(property, value(property, in)) != null) {
-        throw Violation.protocol("a packet has the property " + property + " twice");
+              .orElseThrow(
+                  () -> MqttException.malformed("this packet cannot have the property " + id));
+      if (properties.single.put(mqttProperty, value(mqttProperty, in)) != null) {
+        throw MqttException.protocol("a packet has the property " + mqttProperty + " twice");
       }
     }
     return properties;
   }
 
-  private static Object value(Property property, Fields in) {
-    return switch (property.kind) {
+  private static Object value(MqttProperty mqttProperty, PacketFieldReader in) {
+    return switch (mqttProperty.kind) {
       case FLAG -> {
         long flag = in.oneByte();
         if (flag > 1) {
-          throw Violation.protocol("the property " + property + " is neither 0 nor 1");
+          throw MqttException.protocol("the property " + mqttProperty + " is neither 0 nor 1");
         }
         yield flag;
       }
       case TWO_BYTES -> (long) in.twoBytes();
       case FOUR_BYTES -> in.fourBytes();
-      case VARIABLE -> (long) in.variable();
+      case VARIABLE -> (long) in.varInt();
       case TEXT -> in.text();
       case BINARY -> Bytes.wrap(in.binary());
       case PAIR -> throw new IllegalArgumentException("user properties may repeat");
     };
   }
 
-  boolean has(Property property) {
-    return single.containsKey(property);
+  boolean has(MqttProperty mqttProperty) {
+    return single.containsKey(mqttProperty);
   }
 
-  long number(Property property, long absent) {
-    return (Long) single.getOrDefault(property, absent);
+  long number(MqttProperty mqttProperty, long absent) {
+    return (Long) single.getOrDefault(mqttProperty, absent);
   }
 
-  long aboveZero(Property property, long absent) {
-    if (number(property, 1) == 0) {
-      throw Violation.protocol("the property " + property + " is 0");
+  long aboveZero(MqttProperty mqttProperty, long absent) {
+    if (number(mqttProperty, 1) == 0) {
+      throw MqttException.protocol("the property " + mqttProperty + " is 0");
     }
-    return number(property, absent);
+    return number(mqttProperty, absent);
   }
 
-  /**
-   * Returns the properties of a message or a will.
-   */
-  Extras extras() {
-    String response = (String) single.get(Property.RESPONSE_TOPIC);
+  /** Returns the properties of a message or a will. */
+  PublishProperties publishProperties() {
+    String response = (String) single.get(MqttProperty.RESPONSE_TOPIC);
     if (response != null && (response.isEmpty() || PacketReader.hasWildcard(response))) {
-      throw Violation.protocol("a response topic is empty, or has a wildcard");
+      throw MqttException.protocol("a response topic is empty, or has a wildcard");
     }
-    return new Extras(
-        number(Property.MESSAGE_EXPIRY, Extras.FOR_EVER),
-        number(Property.PAYLOAD_FORMAT, 0) == 1,
-        (String) single.get(Property.CONTENT_TYPE),
+    return new PublishProperties(
+        number(MqttProperty.MESSAGE_EXPIRY, PublishProperties.NO_EXPIRY),
+        number(MqttProperty.PAYLOAD_FORMAT, 0) == 1,
+        (String) single.get(MqttProperty.CONTENT_TYPE),
         response,
-        (Bytes) single.get(Property.CORRELATION_DATA),
-        ofUser);
+        (Bytes) single.get(MqttProperty.CORRELATION_DATA),
+        userProperties);
   }
 }

@@ -9,12 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decodes the body of request 320 (Apache RocketMQ remoting protocol). Each message consists of {@code int32} size, {@code int32} magic, {@code int32} CRC (both ignored), {@code int32} flag, {@code int32} body length and body, {@code int16} properties length and properties. There is no topic or queue.
+ * Decodes the body of request 320 (Apache RocketMQ remoting protocol). Each message consists of
+ * {@code int32} size, {@code int32} magic, {@code int32} CRC (both ignored), {@code int32} flag,
+ * {@code int32} body length and body, {@code int16} properties length and properties. There is no
+ * topic or queue.
  */
 public final class BatchBody {
-  /**
-   * The maximum number of messages in one batch.
-   */
+  /** The maximum number of messages in one batch. */
   public static final int MAX_MESSAGES = 65_536;
 
   private static final int FIXED_BYTES = 4 + 4 + 4 + 4 + 4 + 2;
@@ -23,6 +24,7 @@ public final class BatchBody {
 
   /**
    * One message of a batch.
+   *
    * @param flag the application's flag
    * @param body a view of the batch buffer
    * @param properties the properties in text form
@@ -31,6 +33,7 @@ public final class BatchBody {
 
   /**
    * Splits a batch into its messages.
+   *
    * @throws ProtocolException if the lengths are inconsistent
    */
   public static List<Entry> decode(ByteBuffer batch) {
@@ -38,12 +41,14 @@ public final class BatchBody {
     List<Entry> entries = new ArrayList<>();
     while (in.hasRemaining()) {
       if (entries.size() == MAX_MESSAGES) {
-        throw bad(entries, "the batch holds more than " + MAX_MESSAGES + " messages; send smaller batches");
+        throw invalidBatch(
+            entries,
+            "the batch holds more than " + MAX_MESSAGES + " messages; send smaller batches");
       }
       entries.add(next(in, entries));
     }
     if (entries.isEmpty()) {
-      throw bad(entries, "the batch is empty");
+      throw invalidBatch(entries, "the batch is empty");
     }
     return entries;
   }
@@ -51,24 +56,26 @@ public final class BatchBody {
   private static Entry next(ByteBuffer in, List<Entry> before) {
     int available = in.remaining();
     if (available < FIXED_BYTES) {
-      throw bad(before, available + " bytes are left, a message takes at least " + FIXED_BYTES);
+      throw invalidBatch(
+          before, available + " bytes are left, a message takes at least " + FIXED_BYTES);
     }
     int start = in.position();
     int size = in.getInt(start);
     if (size < FIXED_BYTES || size > available) {
-      throw bad(before, "its size is " + size + " with " + available + " bytes left");
+      throw invalidBatch(before, "its size is " + size + " with " + available + " bytes left");
     }
     ByteBuffer record = in.slice(start, size);
     in.position(start + size);
     int flag = record.getInt(12);
     int bodyBytes = record.getInt(16);
     if (bodyBytes < 0 || bodyBytes > size - FIXED_BYTES) {
-      throw bad(before, "its body length is " + bodyBytes + " in a record of " + size);
+      throw invalidBatch(before, "its body length is " + bodyBytes + " in a record of " + size);
     }
     int propertiesAt = 20 + bodyBytes;
     int propertiesBytes = record.getShort(propertiesAt);
     if (propertiesBytes < 0 || propertiesAt + 2 + propertiesBytes != size) {
-      throw bad(before, "its properties length is " + propertiesBytes + " in a record of " + size);
+      throw invalidBatch(
+          before, "its properties length is " + propertiesBytes + " in a record of " + size);
     }
     ByteBuffer properties = record.slice(propertiesAt + 2, propertiesBytes);
     return new Entry(flag, record.slice(20, bodyBytes), text(properties, before));
@@ -85,8 +92,8 @@ public final class BatchBody {
     }
   }
 
-  private static ProtocolException bad(List<Entry> before, String why) {
+  private static ProtocolException invalidBatch(List<Entry> before, String reason) {
     return new ProtocolException(
-        Fault.BAD_BODY, "message " + before.size() + " of the batch: " + why);
+        Fault.BAD_BODY, "message " + before.size() + " of the batch: " + reason);
   }
 }

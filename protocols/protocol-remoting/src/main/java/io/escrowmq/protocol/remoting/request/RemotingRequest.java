@@ -9,20 +9,26 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that an official producer or consumer sends to a server (the "client core" of the Apache RocketMQ 4.x and 5.x remoting protocol). Byte buffers in a request are views of its frame and are valid only until the frame is released.
+ * The requests that an official producer or consumer sends to a server (the "client core" of the
+ * Apache RocketMQ 4.x and 5.x remoting protocol). Byte buffers in a request are views of its frame
+ * and are valid only until the frame is released.
  */
 public sealed interface RemotingRequest {
 
   /**
    * Request 105: looks up the route of a topic.
+   *
    * @param topic the topic name
-   * @param quotedKeys whether the response must be standard JSON, because the client is 4.9.4 or newer or has requested it
+   * @param quotedKeys whether the response must be standard JSON, because the client is 4.9.4 or
+   *     newer or has requested it
    */
   record Route(String topic, boolean quotedKeys) implements RemotingRequest {}
 
   /**
    * Request 34: a heartbeat with the client's groups and subscriptions.
-   * @param withoutSubscriptions whether this is the short form, in which the previously sent subscriptions remain valid
+   *
+   * @param withoutSubscriptions whether this is the short form, in which the previously sent
+   *     subscriptions remain valid
    */
   record HeartBeat(Heartbeat heartbeat, boolean withoutSubscriptions) implements RemotingRequest {}
 
@@ -30,17 +36,18 @@ public sealed interface RemotingRequest {
   record Unregister(String clientId, @Nullable String producerGroup, @Nullable String consumerGroup)
       implements RemotingRequest {}
 
-  /**
-   * Request 46: checks whether the server would accept a subscription.
-   */
+  /** Request 46: checks whether the server would accept a subscription. */
   record CheckSubscription(String clientId, String group, Subscription subscription)
       implements RemotingRequest {}
 
   /**
-   * Requests 10, 310, 320, 324 and 325: a single message, several messages in the inner batch encoding, or the reply to a request-reply message.
+   * Requests 10, 310, 320, 324 and 325: a single message, several messages in the inner batch
+   * encoding, or the reply to a request-reply message.
+   *
    * @param queue the target queue, or negative to let the server choose
    * @param bornTimeMs the producer's clock, in milliseconds since the epoch
-   * @param maxReconsumeTimes the consumer's own limit when it sends to a retry topic, or -1 if not given
+   * @param maxReconsumeTimes the consumer's own limit when it sends to a retry topic, or -1 if not
+   *     given
    */
   record Send(
       Kind kind,
@@ -55,62 +62,46 @@ public sealed interface RemotingRequest {
       String properties,
       int reconsumeTimes,
       int maxReconsumeTimes,
-      Try which,
+      Attempt attempt,
       ByteBuffer body)
       implements RemotingRequest {
 
-    /**
-     * Whether a send is a retry, according to the header field {@code repeated}.
-     */
-    public enum Try {
-      /**
-       * The field is absent, as with official clients.
-       */
+    /** Whether a send is a retry, according to the header field {@code repeated}. */
+    public enum Attempt {
+      /** The field is absent, as with official clients. */
       UNTOLD,
-      /**
-       * The first attempt of a producer that marks its retries.
-       */
+      /** The first attempt of a producer that marks its retries. */
       FIRST,
-      /**
-       * A retry; an earlier attempt may have arrived.
-       */
+      /** A retry; an earlier attempt may have arrived. */
       LATER
     }
 
-    /**
-     * The content of the body.
-     */
+    /** The content of the body. */
     public enum Kind {
       /** One message. */
       SINGLE,
       /** Several messages, see {@link BatchBody}. */
       BATCH,
-      /**
-       * The reply of a request-reply exchange.
-       */
+      /** The reply of a request-reply exchange. */
       REPLY
     }
   }
 
-  /**
-   * Request 38: lists the members of a consumer group.
-   */
+  /** Request 38: lists the members of a consumer group. */
   record ConsumerList(String group) implements RemotingRequest {}
 
-  /**
-   * Request 41: locks queues for this client.
-   */
+  /** Request 41: locks queues for this client. */
   record LockQueues(QueueLocks locks) implements RemotingRequest {}
 
-  /**
-   * Request 42: releases this client's queue locks.
-   */
+  /** Request 42: releases this client's queue locks. */
   record UnlockQueues(QueueLocks locks) implements RemotingRequest {}
 
   /**
    * Request 17: creates or updates a topic.
+   *
    * @param permission a bit mask: 2 for write, 4 for read
-   * @param attributes the changes: {@code +name} maps to the new value, {@code -name} to an empty string
+   * @param attributes the changes: {@code +name} maps to the new value, {@code -name} to an empty
+   *     string
    */
   record CreateTopic(
       String topic,
@@ -121,53 +112,36 @@ public sealed interface RemotingRequest {
       Map<String, String> attributes)
       implements RemotingRequest {}
 
-  /**
-   * A request whose fields are parsed by its handler.
-   */
-  sealed interface Unread extends RemotingRequest {}
+  /** A request whose fields are parsed by its handler. */
+  sealed interface Unparsed extends RemotingRequest {}
+
+  /** Requests 11 and 361: pulls messages from one queue, optionally with long polling. */
+  record Pull(RequestFields requestFields) implements Unparsed {}
 
   /**
-   * Requests 11 and 361: pulls messages from one queue, optionally with long polling.
+   * Requests 36, 37 and 370: send-back, transaction decision or recall of a previously sent
+   * message.
    */
-  record Pull(Fields fields) implements Unread {}
+  record FollowUp(RequestFields requestFields) implements Unparsed {}
 
-  /**
-   * Requests 36, 37 and 370: send-back, transaction decision or recall of a previously sent message.
-   */
-  record Later(Fields fields) implements Unread {}
+  /** A request for a consumer offset or a queue offset, or a message lookup by position or key. */
+  record LookUp(RequestFields requestFields) implements Unparsed {}
 
-  /**
-   * A request for a consumer offset or a queue offset, or a message lookup by position or key.
-   */
-  record LookUp(Fields fields) implements Unread {}
+  /** Any request of a POP consumer. */
+  record Pop(RequestFields requestFields) implements Unparsed {}
 
-  /**
-   * Any request of a POP consumer.
-   */
-  record Popping(Fields fields) implements Unread {}
+  /** Any request about a multi-message transaction. */
+  record MultiMessage(RequestFields requestFields, ByteBuffer body) implements Unparsed {}
 
-  /**
-   * Any request about a multi-message transaction.
-   */
-  record Joint(Fields fields, ByteBuffer body) implements Unread {}
+  /** Any request of a stream application instance. */
+  record Streaming(int code, ByteBuffer body) implements Unparsed {}
 
-  /**
-   * Any request of a stream application instance.
-   */
-  record Streaming(int code, ByteBuffer body) implements Unread {}
+  /** Any other request, which may be an admin request. */
+  record Admin(RequestFields requestFields) implements Unparsed {}
 
-  /**
-   * Any other request, which may be an admin request.
-   */
-  record Administer(Fields fields) implements Unread {}
-
-  /**
-   * A queue as clients identify it.
-   */
+  /** A queue as clients identify it. */
   record QueueRef(String topic, String brokerName, int queue) {
-    /**
-     * Returns the form used in bodies, where a queue may also be the key of an object member.
-     */
+    /** Returns the form used in bodies, where a queue may also be the key of an object member. */
     public Map<Object, Object> json() {
       return JsonWriter.object("brokerName", brokerName, "queueId", queue, "topic", topic);
     }

@@ -5,7 +5,7 @@ import io.escrowmq.protocol.remoting.request.RemotingRequest.QueueLocks;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.QueueRef;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.Send;
 import io.escrowmq.protocol.remoting.wire.FrameLimits;
-import io.escrowmq.protocol.remoting.wire.JsonText;
+import io.escrowmq.protocol.remoting.wire.LenientJsonParser;
 import io.escrowmq.protocol.remoting.wire.ProtocolException;
 import io.escrowmq.protocol.remoting.wire.ProtocolException.Fault;
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;
@@ -15,59 +15,57 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Parses a header and a body into a typed request. Stateless and thread-safe.
- */
+/** Parses a header and a body into a typed request. Stateless and thread-safe. */
 public final class RequestParser {
 
-  private final JsonBodies bodies;
+  private final JsonBodyParser bodies;
 
-  /**
-   * Creates a parser that rejects JSON bodies above the size limit.
-   */
+  /** Creates a parser that rejects JSON bodies above the size limit. */
   public RequestParser(FrameLimits limits) {
-    this.bodies = new JsonBodies(limits);
+    this.bodies = new JsonBodyParser(limits);
   }
 
   /**
    * Returns the typed request. Requests that their handler parses are only classified.
+   *
    * @throws ProtocolException if a field or the body is missing or malformed
    */
   public RemotingRequest parse(RemotingCommand command, ByteBuffer body) {
-    Fields fields = new Fields(command, JsonText.NONE);
+    RequestFields requestFields = new RequestFields(command, LenientJsonParser.NONE);
     return switch (command.code()) {
       case RequestCodes.SEND_MESSAGE,
           RequestCodes.SEND_MESSAGE_V2,
           RequestCodes.SEND_BATCH_MESSAGE,
           RequestCodes.SEND_REPLY_MESSAGE,
           RequestCodes.SEND_REPLY_MESSAGE_V2 ->
-          send(command.code(), fields, body);
+          send(command.code(), requestFields, body);
       case RequestCodes.PULL_MESSAGE, RequestCodes.LITE_PULL_MESSAGE ->
-          new RemotingRequest.Pull(fields);
-      case RequestCodes.UPDATE_AND_CREATE_TOPIC -> createTopic(fields);
+          new RemotingRequest.Pull(requestFields);
+      case RequestCodes.UPDATE_AND_CREATE_TOPIC -> createTopic(requestFields);
       case RequestCodes.GET_ROUTEINFO_BY_TOPIC ->
-          new RemotingRequest.Route(fields.text("topic"), fields.wantsQuotedKeys());
+          new RemotingRequest.Route(requestFields.text("topic"), requestFields.wantsQuotedKeys());
       case RequestCodes.HEART_BEAT -> HeartbeatBody.parse(bodies.object(body, "the heartbeat"));
       case RequestCodes.UNREGISTER_CLIENT ->
           new RemotingRequest.Unregister(
-              fields.text("clientID"),
-              fields.textOrNull("producerGroup"),
-              fields.textOrNull("consumerGroup"));
+              requestFields.text("clientID"),
+              requestFields.textOrNull("producerGroup"),
+              requestFields.textOrNull("consumerGroup"));
       case RequestCodes.CHECK_CLIENT_CONFIG -> checkSubscription(body);
       case RequestCodes.GET_CONSUMER_LIST_BY_GROUP ->
-          new RemotingRequest.ConsumerList(fields.text("consumerGroup"));
+          new RemotingRequest.ConsumerList(requestFields.text("consumerGroup"));
       case RequestCodes.LOCK_BATCH_MQ -> new RemotingRequest.LockQueues(locks(body));
       case RequestCodes.UNLOCK_BATCH_MQ -> new RemotingRequest.UnlockQueues(locks(body));
-      default -> unread(command, fields, body);
+      default -> classify(command, requestFields, body);
     };
   }
 
-  private RemotingRequest unread(RemotingCommand command, Fields fields, ByteBuffer body) {
+  private RemotingRequest classify(
+      RemotingCommand command, RequestFields requestFields, ByteBuffer body) {
     return switch (command.code()) {
       case RequestCodes.END_TRANSACTION,
           RequestCodes.RECALL_MESSAGE,
           RequestCodes.CONSUMER_SEND_MSG_BACK ->
-          new RemotingRequest.Later(fields);
+          new RemotingRequest.FollowUp(requestFields);
       case RequestCodes.QUERY_CONSUMER_OFFSET,
           RequestCodes.UPDATE_CONSUMER_OFFSET,
           RequestCodes.SEARCH_OFFSET_BY_TIMESTAMP,
@@ -76,12 +74,12 @@ public final class RequestParser {
           RequestCodes.GET_EARLIEST_MSG_STORETIME,
           RequestCodes.VIEW_MESSAGE_BY_ID,
           RequestCodes.QUERY_MESSAGE ->
-          new RemotingRequest.LookUp(fields);
+          new RemotingRequest.LookUp(requestFields);
       case RequestCodes.OPEN_TRANSACTION,
           RequestCodes.ADD_TO_TRANSACTION,
           RequestCodes.DECIDE_TRANSACTION,
           RequestCodes.VIEW_TRANSACTION ->
-          new RemotingRequest.Joint(fields, body);
+          new RemotingRequest.MultiMessage(requestFields, body);
       case RequestCodes.TAKE_TASKS,
           RequestCodes.COMMIT_TASKS,
           RequestCodes.READ_STATE,
@@ -98,14 +96,12 @@ public final class RequestParser {
           RequestCodes.QUERY_ASSIGNMENT,
           RequestCodes.SET_MESSAGE_REQUEST_MODE,
           RequestCodes.GET_ALL_MESSAGE_REQUEST_MODE ->
-          new RemotingRequest.Popping(new Fields(command, json(command.code(), body)));
-      default -> new RemotingRequest.Administer(new Fields(command, json(command.code(), body)));
+          new RemotingRequest.Pop(new RequestFields(command, json(command.code(), body)));
+      default -> new RemotingRequest.Admin(new RequestFields(command, json(command.code(), body)));
     };
   }
 
-  /**
-   * Parses the JSON body now, because the frame is released before such a request is handled.
-   */
+  /** Parses the JSON body now, because the frame is released before such a request is handled. */
   private JsonObject json(int code, ByteBuffer body) {
     return switch (code) {
       case RequestCodes.BATCH_ACK_MESSAGE,
@@ -119,65 +115,62 @@ public final class RequestParser {
           RequestCodes.AUTH_CREATE_ACL,
           RequestCodes.AUTH_UPDATE_ACL ->
           bodies.object(body, code);
-      default -> JsonText.NONE;
+      default -> LenientJsonParser.NONE;
     };
   }
 
-  /**
-   * Parses a send request, using the field names of the given request code.
-   */
-  public static Send send(int code, Fields fields, ByteBuffer body) {
+  /** Parses a send request, using the field names of the given request code. */
+  public static Send send(int code, RequestFields requestFields, ByteBuffer body) {
     boolean reply =
         code == RequestCodes.SEND_REPLY_MESSAGE || code == RequestCodes.SEND_REPLY_MESSAGE_V2;
     boolean full = code == RequestCodes.SEND_MESSAGE || code == RequestCodes.SEND_REPLY_MESSAGE;
     boolean batch =
-        code == RequestCodes.SEND_BATCH_MESSAGE || fields.flag(name(full, "batch", "m"), false);
+        code == RequestCodes.SEND_BATCH_MESSAGE
+            || requestFields.flag(fieldName(full, "batch", "m"), false);
     Send.Kind kind = reply ? Send.Kind.REPLY : batch ? Send.Kind.BATCH : Send.Kind.SINGLE;
     return new Send(
         kind,
-        fields.text(name(full, "producerGroup", "a")),
-        fields.text(name(full, "topic", "b")),
-        fields.textOr(name(full, "defaultTopic", "c"), ""),
-        fields.numberOr(name(full, "defaultTopicQueueNums", "d"), 0),
-        fields.number(name(full, "queueId", "e")),
-        fields.number(name(full, "sysFlag", "f")),
-        fields.longNumber(name(full, "bornTimestamp", "g")),
-        fields.numberOr(name(full, "flag", "h"), 0),
-        fields.textOr(name(full, "properties", "i"), ""),
-        fields.numberOr(name(full, "reconsumeTimes", "j"), 0),
-        fields.numberOr(name(full, "maxReconsumeTimes", "l"), -1),
-        tryOf(fields),
+        requestFields.text(fieldName(full, "producerGroup", "a")),
+        requestFields.text(fieldName(full, "topic", "b")),
+        requestFields.textOr(fieldName(full, "defaultTopic", "c"), ""),
+        requestFields.numberOr(fieldName(full, "defaultTopicQueueNums", "d"), 0),
+        requestFields.number(fieldName(full, "queueId", "e")),
+        requestFields.number(fieldName(full, "sysFlag", "f")),
+        requestFields.longNumber(fieldName(full, "bornTimestamp", "g")),
+        requestFields.numberOr(fieldName(full, "flag", "h"), 0),
+        requestFields.textOr(fieldName(full, "properties", "i"), ""),
+        requestFields.numberOr(fieldName(full, "reconsumeTimes", "j"), 0),
+        requestFields.numberOr(fieldName(full, "maxReconsumeTimes", "l"), -1),
+        parseAttempt(requestFields),
         body);
   }
 
-  private static Send.Try tryOf(Fields fields) {
-    return switch (fields.textOr("repeated", "")) {
-      case "" -> Send.Try.UNTOLD;
-      case "false" -> Send.Try.FIRST;
-      case "true" -> Send.Try.LATER;
+  private static Send.Attempt parseAttempt(RequestFields requestFields) {
+    return switch (requestFields.textOr("repeated", "")) {
+      case "" -> Send.Attempt.UNTOLD;
+      case "false" -> Send.Attempt.FIRST;
+      case "true" -> Send.Attempt.LATER;
       default ->
           throw new ProtocolException(
               Fault.BAD_FIELD,
               "request %s refused: the header field 'repeated' must be true or false"
-                  .formatted(fields.code()));
+                  .formatted(requestFields.code()));
     };
   }
 
-  /**
-   * Requests 10 and 324 use full field names; 310, 320 and 325 use single letters.
-   */
-  private static String name(boolean full, String name, String letter) {
+  /** Requests 10 and 324 use full field names; 310, 320 and 325 use single letters. */
+  private static String fieldName(boolean full, String name, String letter) {
     return full ? name : letter;
   }
 
-  private static RemotingRequest createTopic(Fields fields) {
+  private static RemotingRequest createTopic(RequestFields requestFields) {
     return new RemotingRequest.CreateTopic(
-        fields.text("topic"),
-        fields.number("readQueueNums"),
-        fields.number("writeQueueNums"),
-        fields.number("perm"),
-        fields.flag("order", false),
-        attributes(fields.textOr("attributes", "")));
+        requestFields.text("topic"),
+        requestFields.number("readQueueNums"),
+        requestFields.number("writeQueueNums"),
+        requestFields.number("perm"),
+        requestFields.flag("order", false),
+        attributes(requestFields.textOr("attributes", "")));
   }
 
   private static Map<String, String> attributes(String text) {

@@ -13,7 +13,9 @@ import java.util.Optional;
 
 /**
  * The settings of one listener, as documented in {@link RemotingOptions}.
- * @param nameServerPort the name server port; 0 picks a free port, {@link #NO_LISTENER} disables the role
+ *
+ * @param nameServerPort the name server port; 0 picks a free port, {@link #NO_LISTENER} disables
+ *     the role
  * @param port the broker port, with the same special values
  * @param tls empty if TLS is off
  */
@@ -28,27 +30,22 @@ public record RemotingSettings(
     FrameLimits frames,
     int eventLoops) {
 
-  /**
-   * The prefix of all keys, without the trailing dot.
-   */
+  /** The prefix of all keys, without the trailing dot. */
   public static final String PREFIX = "escrowmq.remoting";
 
-  /**
-   * The port value for a role that this listener does not have.
-   */
+  /** The port value for a role that this listener does not have. */
   public static final int NO_LISTENER = -1;
 
-  private static final int MOST = 1_000_000;
+  private static final int MAX_COUNT = 1_000_000;
 
   /**
    * The TLS settings.
+   *
    * @param required whether connections without TLS are rejected
    */
   public record Tls(TlsFiles files, boolean required) {}
 
-  /**
-   * The limits per server and per connection.
-   */
+  /** The limits per server and per connection. */
   public record Limits(
       int connections,
       int connectionsPerAddress,
@@ -61,9 +58,7 @@ public record RemotingSettings(
       long unsentBytes,
       Duration idle) {
 
-    /**
-     * Returns the amounts of unsent responses at which reading pauses and resumes.
-     */
+    /** Returns the amounts of unsent responses at which reading pauses and resumes. */
     public WriteBufferWaterMark outbound() {
       return new WriteBufferWaterMark(outboundBytes / 2, outboundBytes);
     }
@@ -71,6 +66,7 @@ public record RemotingSettings(
 
   /**
    * Parses the options of a listener.
+   *
    * @throws io.escrowmq.spi.protocol.BrokerException if an option is invalid
    */
   public static RemotingSettings parse(ProtocolSettings settings) {
@@ -96,12 +92,12 @@ public record RemotingSettings(
   private static Limits limits(ProtocolOptions options) {
     long memory = PlatformDependent.estimateMaxDirectMemory();
     return new Limits(
-        options.number(ListenerOptions.MAX_CONNECTIONS, 1, MOST),
-        options.number(ListenerOptions.MAX_CONNECTIONS_PER_ADDRESS, 1, MOST),
-        options.number(RemotingOptions.MAX_IN_FLIGHT, 1, MOST),
+        options.number(ListenerOptions.MAX_CONNECTIONS, 1, MAX_COUNT),
+        options.number(ListenerOptions.MAX_CONNECTIONS_PER_ADDRESS, 1, MAX_COUNT),
+        options.number(RemotingOptions.MAX_IN_FLIGHT, 1, MAX_COUNT),
         options.size(RemotingOptions.MAX_IN_FLIGHT_SIZE),
-        options.number(RemotingOptions.MAX_SUBSCRIPTIONS, 1, MOST),
-        options.number(RemotingOptions.MAX_WAITING_PULLS, 1, MOST),
+        options.number(RemotingOptions.MAX_SUBSCRIPTIONS, 1, MAX_COUNT),
+        options.number(RemotingOptions.MAX_WAITING_PULLS, 1, MAX_COUNT),
         options.size(RemotingOptions.MAX_OUTBOUND_SIZE),
         options.size(RemotingOptions.MAX_UNFINISHED_SIZE.key(), memory / 2, 1L << 40),
         options.size(RemotingOptions.MAX_UNSENT_SIZE.key(), memory / 4, 1L << 40),

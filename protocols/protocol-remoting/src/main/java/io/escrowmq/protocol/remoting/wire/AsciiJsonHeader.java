@@ -8,7 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fast encoder for JSON headers whose strings are ASCII and need no escaping, which is true of nearly all headers. Produces the same bytes as {@link JsonHeader#encodeAny}.
+ * A fast encoder for JSON headers whose strings are ASCII and need no escaping, which is true of
+ * nearly all headers. Produces the same bytes as {@link JsonHeader#encodeAny}.
  */
 final class AsciiJsonHeader {
   private static final byte[] CODE = "{\"code\":".getBytes(US_ASCII);
@@ -23,20 +24,19 @@ final class AsciiJsonHeader {
   private byte[] bytes = new byte[FrameEncoder.HEADER_ESTIMATE_BYTES];
   private int size;
 
-  /**
-   * Set when a string is null, is not ASCII or needs escaping.
-   */
-  private boolean odd;
+  /** Set when a string is null, is not ASCII or needs escaping. */
+  private boolean unsupported;
 
   private AsciiJsonHeader() {}
 
   /**
-   * Appends the header and returns true, or appends nothing and returns false if the header has an unsupported string.
+   * Appends the header and returns true, or appends nothing and returns false if the header has an
+   * unsupported string.
    */
   static boolean encode(RemotingCommand command, ByteBuf out) {
     AsciiJsonHeader header = new AsciiJsonHeader();
     header.write(command);
-    if (header.odd) {
+    if (header.unsupported) {
       return false;
     }
     out.writeBytes(header.bytes, 0, header.size);
@@ -50,7 +50,7 @@ final class AsciiJsonHeader {
     raw(FLAG);
     number(command.flag());
     raw(LANGUAGE);
-    text(command.language().name());
+    text(command.clientLanguage().name());
     raw(OPAQUE);
     number(command.opaque());
     String remark = command.remark();
@@ -68,9 +68,9 @@ final class AsciiJsonHeader {
       return;
     }
     raw(FIELDS);
-    int nameless = size;
+    int fieldsStart = size;
     for (Map.Entry<String, String> field : fields.entrySet()) {
-      if (size > nameless) {
+      if (size > fieldsStart) {
         character(',');
       }
       text(field.getKey());
@@ -81,7 +81,7 @@ final class AsciiJsonHeader {
   }
 
   private void raw(byte[] ascii) {
-    makeRoom(ascii.length);
+    ensureCapacity(ascii.length);
     System.arraycopy(ascii, 0, bytes, size, ascii.length);
     size += ascii.length;
   }
@@ -93,7 +93,7 @@ final class AsciiJsonHeader {
   private void text(@Nullable String text) {
     if (text == null) {
       // A null value is omitted together with its name, which only the general encoder does.
-      odd = true;
+      unsupported = true;
       return;
     }
     character('"');
@@ -103,7 +103,7 @@ final class AsciiJsonHeader {
 
   private void plain(String text) {
     int length = text.length();
-    makeRoom(length);
+    ensureCapacity(length);
     byte[] to = bytes;
     int at = size;
     boolean plain = true;
@@ -113,15 +113,15 @@ final class AsciiJsonHeader {
       to[at + i] = (byte) c;
     }
     size = at + length;
-    odd |= !plain;
+    unsupported |= !plain;
   }
 
   private void character(char ascii) {
-    makeRoom(1);
+    ensureCapacity(1);
     bytes[size++] = (byte) ascii;
   }
 
-  private void makeRoom(int more) {
+  private void ensureCapacity(int more) {
     if (size + more > bytes.length) {
       bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, size + more));
     }

@@ -28,12 +28,12 @@ final class BinaryHeader {
 
   static RemotingCommand decode(ByteBuf header, FrameLimits limits) {
     if (header.readableBytes() < FIXED_BYTES) {
-      throw bad(
+      throw invalidHeader(
           "the binary header has %s bytes, but its fixed fields alone take %s"
               .formatted(header.readableBytes(), FIXED_BYTES));
     }
     int code = RequestCodes.restore(header.readUnsignedShort());
-    Language language = Language.ofCode(header.readByte());
+    ClientLanguage clientLanguage = ClientLanguage.ofCode(header.readByte());
     int version = header.readUnsignedShort();
     int opaque = header.readInt();
     int flag = header.readInt();
@@ -42,7 +42,7 @@ final class BinaryHeader {
     Map<String, String> fields = fields(header.readSlice(mapBytes), limits);
     return new RemotingCommand(
         code,
-        language,
+        clientLanguage,
         version,
         opaque,
         flag,
@@ -54,13 +54,13 @@ final class BinaryHeader {
   /**
    * Decodes only the fixed fields of a header of any length, skipping the remark and the field map.
    */
-  static RemotingCommand outline(ByteBuf header) {
+  static RemotingCommand decodeFixedFields(ByteBuf header) {
     if (header.readableBytes() < FIXED_BYTES) {
-      throw bad("the binary header is shorter than its fixed fields");
+      throw invalidHeader("the binary header is shorter than its fixed fields");
     }
     return new RemotingCommand(
         RequestCodes.restore(header.readUnsignedShort()),
-        Language.ofCode(header.readByte()),
+        ClientLanguage.ofCode(header.readByte()),
         header.readUnsignedShort(),
         header.readInt(),
         header.readInt(),
@@ -73,10 +73,10 @@ final class BinaryHeader {
     Map<String, String> fields = HashMap.newHashMap(32);
     while (map.isReadable()) {
       if (fields.size() == limits.maxExtFields()) {
-        throw bad("the header has more than " + limits.maxExtFields() + " fields");
+        throw invalidHeader("the header has more than " + limits.maxExtFields() + " fields");
       }
       if (map.readableBytes() < 2) {
-        throw bad("the field map ends inside the length of a name");
+        throw invalidHeader("the field map ends inside the length of a name");
       }
       String key = text(map, length(map, map.readShort(), "a field name"), "a field name");
       String value = text(map, length(map, readInt(map), "a field value"), "a field value");
@@ -87,14 +87,14 @@ final class BinaryHeader {
 
   private static int readInt(ByteBuf in) {
     if (in.readableBytes() < 4) {
-      throw bad("the binary header ends inside a length");
+      throw invalidHeader("the binary header ends inside a length");
     }
     return in.readInt();
   }
 
   private static int length(ByteBuf in, int length, String what) {
     if (length < 0 || length > in.readableBytes()) {
-      throw bad(
+      throw invalidHeader(
           "the length of %s is %s, but %s bytes are left in the binary header"
               .formatted(what, length, in.readableBytes()));
     }
@@ -125,7 +125,7 @@ final class BinaryHeader {
 
   static void encode(RemotingCommand command, ByteBuf out) {
     out.writeShort(command.code());
-    out.writeByte(command.language().code());
+    out.writeByte(command.clientLanguage().code());
     out.writeShort(command.version());
     out.writeInt(command.opaque());
     out.writeInt(command.flag());
@@ -151,7 +151,7 @@ final class BinaryHeader {
     }
   }
 
-  private static ProtocolException bad(String message) {
+  private static ProtocolException invalidHeader(String message) {
     return new ProtocolException(Fault.BAD_HEADER, message);
   }
 }

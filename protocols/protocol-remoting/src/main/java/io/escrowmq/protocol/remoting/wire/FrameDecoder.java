@@ -13,43 +13,50 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits the byte stream into frames and decodes their headers. Before waiting for a frame, the decoder validates the declared lengths and reserves memory from a budget that all connections share. If a frame is too long or no memory is available, the header is still read so that the sender can get an error response, and the rest is discarded as it arrives; the connection and its other requests are unaffected. A frame that does not arrive completely in time is a protocol error. An error is thrown once as a {@link ProtocolException}. After an error that loses the frame boundaries, the decoder discards all input until the connection is closed. <p>Frame layout (Apache RocketMQ remoting protocol): {@code int32} length of what follows, {@code int32} whose high byte is the header encoding and whose low 24 bits are the header length, header, body.
+ * Splits the byte stream into frames and decodes their headers. Before waiting for a frame, the
+ * decoder validates the declared lengths and reserves memory from a budget that all connections
+ * share. If a frame is too long or no memory is available, the header is still read so that the
+ * sender can get an error response, and the rest is discarded as it arrives; the connection and its
+ * other requests are unaffected. A frame that does not arrive completely in time is a protocol
+ * error. An error is thrown once as a {@link ProtocolException}. After an error that loses the
+ * frame boundaries, the decoder discards all input until the connection is closed.
+ *
+ * <p>Frame layout (Apache RocketMQ remoting protocol): {@code int32} length of what follows, {@code
+ * int32} whose high byte is the header encoding and whose low 24 bits are the header length,
+ * header, body.
  */
 public final class FrameDecoder extends ByteToMessageDecoder {
   private static final int LENGTHS_BYTES = 8;
 
   /**
-   * The maximum size of one Netty read. Up to this much of the next frame may arrive with the end of the current one.
+   * The maximum size of one Netty read. Up to this much of the next frame may arrive with the end
+   * of the current one.
    */
   private static final int READ_BYTES = 64 * 1024;
 
-  /**
-   * The number of checks of an incomplete frame before the frame times out.
-   */
-  private static final int LOOKS = 10;
+  /** The number of checks of an incomplete frame before the frame times out. */
+  private static final int TIMEOUT_CHECKS = 10;
 
   private final FrameLimits limits;
-  private final FrameMemory.Share memory;
+  private final FrameMemory.Reservation memory;
   private boolean broken;
-  private boolean watched;
-  private long framesBefore;
+  private boolean checkScheduled;
+  private long completedFrames;
   private long toDropBytes;
 
-  /**
-   * Creates a decoder for one connection.
-   */
-  public FrameDecoder(FrameLimits limits, FrameMemory.Share memory) {
+  /** Creates a decoder for one connection. */
+  public FrameDecoder(FrameLimits limits, FrameMemory.Reservation memory) {
     this.limits = limits;
     this.memory = memory;
   }
 
-  /**
-   * Creates a decoder for a connection that shares no memory budget with others.
-   */
+  /** Creates a decoder for a connection that shares no memory budget with others. */
   public FrameDecoder(FrameLimits limits) {
     this(
         limits,
-        new FrameMemory().part(Long.MAX_VALUE).share(InetAddress.getLoopbackAddress(), () -> true));
+        new FrameMemory()
+            .viewWithLimit(Long.MAX_VALUE)
+            .newReservation(InetAddress.getLoopbackAddress(), () -> true));
   }
 
   @Override
@@ -64,17 +71,19 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         out.add(frame);
       }
       if (frame == null || toDropBytes > 0) {
-        watch(context);
+        startTimeoutChecks(context);
       }
     } catch (ProtocolException e) {
-      broken = !e.answerable();
+      broken = !e.isRecoverable();
       in.skipBytes(in.readableBytes());
       throw e;
     }
   }
 
   /**
-   * Reads the next complete frame from {@code in}, or returns null if the frame has not fully arrived. The frame's body is a retained slice.
+   * Reads the next complete frame from {@code in}, or returns null if the frame has not fully
+   * arrived. The frame's body is a retained slice.
+   *
    * @throws ProtocolException if the lengths or the header are malformed
    */
   @Nullable RemotingFrame next(ByteBuf in) {
@@ -100,7 +109,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
       return unfinished(in, length, headerBytes, allowed);
     }
     in.skipBytes(4);
-    frameEnds();
+    onFrameEnd();
     return decodeFrame(in.readSlice(length), limits);
   }
 
@@ -117,37 +126,39 @@ public final class FrameDecoder extends ByteToMessageDecoder {
   }
 
   /**
-   * Handles an incomplete or oversized frame. Returns null to wait for more bytes, or a rejected frame if the frame is too long or no memory is available.
+   * Handles an incomplete or oversized frame. Returns null to wait for more bytes, or a rejected
+   * frame if the frame is too long or no memory is available.
    */
   private @Nullable RemotingFrame unfinished(
       ByteBuf in, int length, int headerBytes, boolean allowed) {
-    if (allowed && memory.hold(neededBytes(length))) {
+    if (allowed && memory.reserve(neededBytes(length))) {
       if (length > READ_BYTES) {
-        fit(in, neededBytes(length));
+        presize(in, neededBytes(length));
       }
       return null;
     }
     int untilBody = LENGTHS_BYTES + headerBytes;
     if (in.readableBytes() < untilBody) {
-      if (!memory.hold(untilBody)) {
+      if (!memory.reserve(untilBody)) {
         throw new ProtocolException(
             Fault.BAD_FRAME,
             "no memory for a header of "
                 + headerBytes
-                + " bytes: too many other requests are still being received. Raise" + " escrowmq.remoting.max-unfinished-size if this load is expected");
+                + " bytes: too many other requests are still being received. Raise"
+                + " escrowmq.remoting.max-unfinished-size if this load is expected");
       }
       return null;
     }
     in.skipBytes(4);
     HeaderEncoding encoding = HeaderEncoding.of(in.readInt() >>> 24);
-    RemotingCommand command = outline(encoding, in.readSlice(headerBytes));
+    RemotingCommand command = decodeFixedFields(encoding, in.readSlice(headerBytes));
     memory.free();
     toDropBytes = length - 4L - headerBytes;
     drop(in);
     return new RemotingFrame(
         command,
         Unpooled.EMPTY_BUFFER,
-        allowed ? new Refusal.NoRoom(length) : new Refusal.TooLong(length, headerBytes, limits));
+        allowed ? new Refusal.NoMemory(length) : new Refusal.TooLong(length, headerBytes, limits));
   }
 
   private static int neededBytes(int length) {
@@ -155,9 +166,10 @@ public final class FrameDecoder extends ByteToMessageDecoder {
   }
 
   /**
-   * Grows the buffer to its final size in one step. Automatic growth could allocate up to twice as much.
+   * Grows the buffer to its final size in one step. Automatic growth could allocate up to twice as
+   * much.
    */
-  private static void fit(ByteBuf in, int bytes) {
+  private static void presize(ByteBuf in, int bytes) {
     if (in.capacity() < bytes && in.maxCapacity() >= bytes && in.refCnt() == 1) {
       in.discardReadBytes();
       in.capacity(bytes);
@@ -165,54 +177,54 @@ public final class FrameDecoder extends ByteToMessageDecoder {
   }
 
   private void drop(ByteBuf in) {
-    int here = (int) Math.min(toDropBytes, in.readableBytes());
-    in.skipBytes(here);
-    toDropBytes -= here;
+    int available = (int) Math.min(toDropBytes, in.readableBytes());
+    in.skipBytes(available);
+    toDropBytes -= available;
     if (toDropBytes == 0) {
-      frameEnds();
+      onFrameEnd();
     }
   }
 
-  private void frameEnds() {
-    framesBefore++;
+  private void onFrameEnd() {
+    completedFrames++;
     memory.free();
   }
 
-  private void watch(ChannelHandlerContext context) {
-    if (!watched) {
-      watched = true;
-      lookLater(context, framesBefore, 0);
+  private void startTimeoutChecks(ChannelHandlerContext context) {
+    if (!checkScheduled) {
+      checkScheduled = true;
+      scheduleCheck(context, completedFrames, 0);
     }
   }
 
-  private void lookLater(ChannelHandlerContext context, long frame, int looks) {
+  private void scheduleCheck(ChannelHandlerContext context, long frame, int checks) {
     var _ =
         context
             .executor()
             .schedule(
-                () -> look(context, frame, looks),
-                limits.patience().toNanos() / LOOKS,
+                () -> checkTimeout(context, frame, checks),
+                limits.frameTimeout().toNanos() / TIMEOUT_CHECKS,
                 TimeUnit.NANOSECONDS);
   }
 
-  private void look(ChannelHandlerContext context, long frame, int looksBefore) {
-    watched = context.channel().isActive() && unfinished();
-    if (!watched) {
+  private void checkTimeout(ChannelHandlerContext context, long frame, int previousChecks) {
+    checkScheduled = context.channel().isActive() && unfinished();
+    if (!checkScheduled) {
       return;
     }
     // While the server has paused reading, the peer cannot complete the frame.
     boolean reading = context.channel().config().isAutoRead();
-    int looks = frame == framesBefore ? looksBefore : 0;
-    if (reading && frame == framesBefore) {
-      looks++;
+    int checks = frame == completedFrames ? previousChecks : 0;
+    if (reading && frame == completedFrames) {
+      checks++;
     }
-    if (looks == LOOKS) {
-      fail(context, "a frame was not complete after " + limits.patience().toMillis() + " ms");
-    } else if (reading && !memory.hold(internalBuffer().capacity())) {
+    if (checks == TIMEOUT_CHECKS) {
+      fail(context, "a frame was not complete after " + limits.frameTimeout().toMillis() + " ms");
+    } else if (reading && !memory.reserve(internalBuffer().capacity())) {
       // A few bytes may occupy a large buffer; from now on the whole capacity is counted.
       fail(context, "a frame is arriving slowly and there is no memory for more incomplete frames");
     } else {
-      lookLater(context, framesBefore, looks);
+      scheduleCheck(context, completedFrames, checks);
     }
   }
 
@@ -220,9 +232,9 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     return !broken && (toDropBytes > 0 || internalBuffer().isReadable());
   }
 
-  private void fail(ChannelHandlerContext context, String why) {
+  private void fail(ChannelHandlerContext context, String reason) {
     broken = true;
-    context.fireExceptionCaught(new ProtocolException(Fault.BAD_FRAME, why));
+    context.fireExceptionCaught(new ProtocolException(Fault.BAD_FRAME, reason));
   }
 
   @Override
@@ -236,19 +248,15 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     memory.free();
   }
 
-  /**
-   * Decodes a header without its fields and remark, which may be of any length.
-   */
-  private static RemotingCommand outline(HeaderEncoding encoding, ByteBuf header) {
+  /** Decodes a header without its fields and remark, which may be of any length. */
+  private static RemotingCommand decodeFixedFields(HeaderEncoding encoding, ByteBuf header) {
     return switch (encoding) {
-      case JSON -> JsonHeader.outline(header);
-      case BINARY -> BinaryHeader.outline(header);
+      case JSON -> JsonHeader.decodeFixedFields(header);
+      case BINARY -> BinaryHeader.decodeFixedFields(header);
     };
   }
 
-  /**
-   * Decodes one frame, starting after its length word.
-   */
+  /** Decodes one frame, starting after its length word. */
   static RemotingFrame decodeFrame(ByteBuf frame, FrameLimits limits) {
     int length = frame.readableBytes();
     int word = frame.readInt();

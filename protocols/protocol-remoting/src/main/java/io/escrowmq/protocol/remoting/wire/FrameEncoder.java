@@ -4,30 +4,25 @@ import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/**
- * Encodes frames; the counterpart of {@link FrameDecoder}.
- */
+/** Encodes frames; the counterpart of {@link FrameDecoder}. */
 public final class FrameEncoder {
-  /**
-   * The space to reserve for the length fields and the header of a typical response.
-   */
+  /** The space to reserve for the length fields and the header of a typical response. */
   public static final int HEADER_ESTIMATE_BYTES = 384;
 
   private FrameEncoder() {}
 
-  /**
-   * Returns the total size of a body that consists of several buffers.
-   */
+  /** Returns the total size of a body that consists of several buffers. */
   public static int bodyBytes(List<ByteBuffer> body) {
     int bytes = 0;
-    for (ByteBuffer piece : body) {
-      bytes = Math.addExact(bytes, piece.remaining());
+    for (ByteBuffer buffer : body) {
+      bytes = Math.addExact(bytes, buffer.remaining());
     }
     return bytes;
   }
 
   /**
    * Appends a frame. On failure, nothing is appended.
+   *
    * @param body the buffers of the body, in order; their positions are not changed
    */
   public static void encode(RemotingCommand command, List<ByteBuffer> body, ByteBuf out) {
@@ -41,8 +36,8 @@ public final class FrameEncoder {
       int headerBytes = out.writerIndex() - start - 8;
       out.setInt(start, 4 + headerBytes + bodyBytes(body));
       out.setInt(start + 4, (command.encoding().code() << 24) | headerBytes);
-      for (ByteBuffer piece : body) {
-        out.writeBytes(piece.duplicate());
+      for (ByteBuffer buffer : body) {
+        out.writeBytes(buffer.duplicate());
       }
     } catch (RuntimeException e) {
       out.writerIndex(start);

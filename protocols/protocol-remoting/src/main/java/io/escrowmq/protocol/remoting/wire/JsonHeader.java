@@ -14,37 +14,41 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
- * Encodes and decodes the JSON header (Apache RocketMQ remoting protocol, header encoding 0): an object with {@code code}, {@code language} (a name), {@code version}, {@code opaque}, {@code flag}, {@code remark}, {@code extFields} (a map of strings) and {@code serializeTypeCurrentRPC}. Absent members take the defaults of the official implementation; unknown members are skipped.
+ * Encodes and decodes the JSON header (Apache RocketMQ remoting protocol, header encoding 0): an
+ * object with {@code code}, {@code clientLanguage} (a name), {@code version}, {@code opaque},
+ * {@code flag}, {@code remark}, {@code extFields} (a map of strings) and {@code
+ * serializeTypeCurrentRPC}. Absent members take the defaults of the official implementation;
+ * unknown members are skipped.
  */
 final class JsonHeader {
   private JsonHeader() {}
 
   static RemotingCommand decode(ByteBuf header, FrameLimits limits) {
-    RemotingCommand ordinary = OrdinaryJsonHeader.decode(header, limits);
-    return ordinary == null ? decodeAny(header, limits) : ordinary;
+    RemotingCommand decoded = FastJsonHeaderDecoder.decode(header, limits);
+    return decoded == null ? decodeAny(header, limits) : decoded;
   }
 
-  /**
-   * Decodes any header. The fallback for headers that the fast decoder does not support.
-   */
+  /** Decodes any header. The fallback for headers that the fast decoder does not support. */
   static RemotingCommand decodeAny(ByteBuf header, FrameLimits limits) {
-    try (JsonParser parser = JsonText.parser(ByteBufUtil.getBytes(header))) {
+    try (JsonParser parser = LenientJsonParser.parser(ByteBufUtil.getBytes(header))) {
       return new Reader(parser, limits).read();
     } catch (JacksonException e) {
       throw new ProtocolException(
-          Fault.BAD_HEADER, "the JSON header cannot be read" + JsonText.place(e), e);
+          Fault.BAD_HEADER,
+          "the JSON header cannot be read" + LenientJsonParser.errorLocation(e),
+          e);
     }
   }
 
-  /**
-   * Decodes a header of any length without copying it, skipping the fields and the remark.
-   */
-  static RemotingCommand outline(ByteBuf header) {
-    try (JsonParser parser = JsonText.parser(new ByteBufInputStream(header))) {
+  /** Decodes a header of any length without copying it, skipping the fields and the remark. */
+  static RemotingCommand decodeFixedFields(ByteBuf header) {
+    try (JsonParser parser = LenientJsonParser.parser(new ByteBufInputStream(header))) {
       return new Reader(parser, null).read();
     } catch (JacksonException e) {
       throw new ProtocolException(
-          Fault.BAD_HEADER, "the JSON header cannot be read" + JsonText.place(e), e);
+          Fault.BAD_HEADER,
+          "the JSON header cannot be read" + LenientJsonParser.errorLocation(e),
+          e);
     }
   }
 
@@ -54,9 +58,7 @@ final class JsonHeader {
     }
   }
 
-  /**
-   * Encodes any header. The fallback for headers that the fast ASCII encoder does not support.
-   */
+  /** Encodes any header. The fallback for headers that the fast ASCII encoder does not support. */
   static void encodeAny(RemotingCommand command, ByteBuf out) {
     Map<String, String> fields = new LinkedHashMap<>(command.extFields());
     fields.values().removeIf(Objects::isNull);
@@ -65,7 +67,7 @@ final class JsonHeader {
             "code", command.code(),
             "extFields", command.extFields().isEmpty() ? null : fields,
             "flag", command.flag(),
-            "language", command.language().name(),
+            "language", command.clientLanguage().name(),
             "opaque", command.opaque(),
             "remark", command.remark(),
             "serializeTypeCurrentRPC", "JSON",
@@ -77,13 +79,11 @@ final class JsonHeader {
   private static final class Reader {
     private final JsonParser parser;
 
-    /**
-     * Null if the fields and the remark are to be skipped.
-     */
+    /** Null if the fields and the remark are to be skipped. */
     private final @Nullable FrameLimits limits;
 
     private int code;
-    private Language language = Language.JAVA;
+    private ClientLanguage clientLanguage = ClientLanguage.JAVA;
     private int version;
     private int opaque;
     private int flag;
@@ -97,7 +97,7 @@ final class JsonHeader {
 
     RemotingCommand read() {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
-        throw bad("the JSON header is not an object");
+        throw invalidHeader("the JSON header is not an object");
       }
       boolean codeSeen = false;
       for (String name = parser.nextName(); name != null; name = parser.nextName()) {
@@ -106,13 +106,13 @@ final class JsonHeader {
         member(name);
       }
       if (!parser.hasToken(JsonToken.END_OBJECT)) {
-        throw bad("the JSON header is not closed");
+        throw invalidHeader("the JSON header is not closed");
       }
       if (!codeSeen) {
-        throw bad("the JSON header has no member 'code'");
+        throw invalidHeader("the JSON header has no member 'code'");
       }
       return new RemotingCommand(
-          code, language, version, opaque, flag, remark, fields, HeaderEncoding.JSON);
+          code, clientLanguage, version, opaque, flag, remark, fields, HeaderEncoding.JSON);
     }
 
     private void member(String name) {
@@ -121,7 +121,7 @@ final class JsonHeader {
         case "version" -> version = number(name);
         case "opaque" -> opaque = number(name);
         case "flag" -> flag = number(name);
-        case "language" -> language = language();
+        case "language" -> clientLanguage = clientLanguage();
         default -> {
           if (limits == null || !text(name, limits)) {
             parser.skipChildren();
@@ -146,7 +146,8 @@ final class JsonHeader {
         case VALUE_NUMBER_INT -> parser.getIntValue();
         case VALUE_NULL -> 0;
         case VALUE_STRING -> parse(name, parser.getString());
-        default -> throw bad("the member '" + name + "' of the JSON header is not a number");
+        default ->
+            throw invalidHeader("the member '" + name + "' of the JSON header is not a number");
       };
     }
 
@@ -159,12 +160,12 @@ final class JsonHeader {
       }
     }
 
-    private Language language() {
+    private ClientLanguage clientLanguage() {
       if (parser.hasToken(JsonToken.VALUE_NUMBER_INT)) {
-        return Language.ofCode(parser.getIntValue());
+        return ClientLanguage.ofCode(parser.getIntValue());
       }
       String name = text("language");
-      return name == null ? Language.OTHER : Language.ofName(name);
+      return name == null ? ClientLanguage.OTHER : ClientLanguage.ofName(name);
     }
 
     private @Nullable String text(String name) {
@@ -173,22 +174,22 @@ final class JsonHeader {
         return null;
       }
       if (token == null || !token.isScalarValue()) {
-        throw bad("the member '" + name + "' of the JSON header is not text");
+        throw invalidHeader("the member '" + name + "' of the JSON header is not text");
       }
       return parser.getString();
     }
 
-    private Map<String, String> fields(int most) {
+    private Map<String, String> fields(int maxFields) {
       if (parser.hasToken(JsonToken.VALUE_NULL)) {
         return Map.of();
       }
       if (!parser.hasToken(JsonToken.START_OBJECT)) {
-        throw bad("the member 'extFields' of the JSON header is not an object");
+        throw invalidHeader("the member 'extFields' of the JSON header is not an object");
       }
       Map<String, String> read = HashMap.newHashMap(32);
       for (String name = parser.nextName(); name != null; name = parser.nextName()) {
-        if (read.size() == most) {
-          throw bad("the header has more than " + most + " fields");
+        if (read.size() == maxFields) {
+          throw invalidHeader("the header has more than " + maxFields + " fields");
         }
         parser.nextToken();
         String value = text(name);
@@ -199,7 +200,7 @@ final class JsonHeader {
       return read;
     }
 
-    private static ProtocolException bad(String message) {
+    private static ProtocolException invalidHeader(String message) {
       return new ProtocolException(Fault.BAD_HEADER, message);
     }
   }

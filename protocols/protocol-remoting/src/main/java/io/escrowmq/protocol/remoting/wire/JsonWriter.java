@@ -11,26 +11,24 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.io.JsonStringEncoder;
 
 /**
- * Serializes maps, collections, strings, numbers and booleans to JSON for official clients. Also supports the non-standard keys that this protocol uses: unquoted numbers ({@code {0:"..."}}) and whole objects ({@code {{"topic":"t"}:{...}}}).
+ * Serializes maps, collections, strings, numbers and booleans to JSON for official clients. Also
+ * supports the non-standard keys that this protocol uses: unquoted numbers ({@code {0:"..."}}) and
+ * whole objects ({@code {{"topic":"t"}:{...}}}).
  */
 public final class JsonWriter {
   private final StringBuilder out = new StringBuilder(256);
 
   private JsonWriter() {}
 
-  /**
-   * A value that is already serialized and is written verbatim.
-   */
-  public record Written(String text) {
+  /** A value that is already serialized and is written verbatim. */
+  public record RawJson(String text) {
     @Override
     public String toString() {
       return text;
     }
   }
 
-  /**
-   * Builds an object from alternating names and values. Members with a null value are omitted.
-   */
+  /** Builds an object from alternating names and values. Members with a null value are omitted. */
   public static Map<Object, Object> object(@Nullable Object... namesAndValues) {
     Map<Object, Object> members = new LinkedHashMap<>();
     for (int i = 0; i < namesAndValues.length; i += 2) {
@@ -42,9 +40,7 @@ public final class JsonWriter {
     return members;
   }
 
-  /**
-   * Builds an object with one member for each element of a stream.
-   */
+  /** Builds an object with one member for each element of a stream. */
   public static <T> Map<Object, Object> object(
       Stream<T> each, Function<T, Object> name, Function<T, Object> value) {
     Map<Object, Object> members = new LinkedHashMap<>();
@@ -52,18 +48,14 @@ public final class JsonWriter {
     return members;
   }
 
-  /**
-   * Serializes a value to a string.
-   */
+  /** Serializes a value to a string. */
   public static String text(Object value) {
     JsonWriter writer = new JsonWriter();
     writer.write(value);
     return writer.out.toString();
   }
 
-  /**
-   * Serializes a value to UTF-8.
-   */
+  /** Serializes a value to UTF-8. */
   public static byte[] bytes(Object value) {
     return text(value).getBytes(StandardCharsets.UTF_8);
   }
@@ -72,22 +64,22 @@ public final class JsonWriter {
     switch (value) {
       case String text -> quote(text);
       case Map<?, ?> object -> {
-        String before = "{";
+        String separator = "{";
         for (Map.Entry<?, ?> member : object.entrySet()) {
-          out.append(before);
+          out.append(separator);
           write(member.getKey());
           out.append(':');
           write(member.getValue());
-          before = ",";
+          separator = ",";
         }
         out.append(object.isEmpty() ? "{}" : "}");
       }
       case Collection<?> list -> {
-        String before = "[";
+        String separator = "[";
         for (Object element : list) {
-          out.append(before);
+          out.append(separator);
           write(element);
-          before = ",";
+          separator = ",";
         }
         out.append(list.isEmpty() ? "[]" : "]");
       }

@@ -68,7 +68,7 @@ final class BatchBodyTest {
     try {
       Assertions.assertFalse(BatchBody.decode(ByteBuffer.wrap(bytes)).isEmpty());
     } catch (ProtocolException expected) {
-      Assertions.assertTrue(expected.answerable());
+      Assertions.assertTrue(expected.isRecoverable());
     }
   }
 
@@ -81,7 +81,7 @@ final class BatchBodyTest {
       try {
         Assertions.assertNotNull(parser.parse(command, ByteBuffer.wrap(bytes)));
       } catch (ProtocolException expected) {
-        Assertions.assertTrue(expected.answerable());
+        Assertions.assertTrue(expected.isRecoverable());
       }
     }
   }

@@ -76,7 +76,7 @@ final class RequestParserTest {
   @MethodSource("required")
   void requiredFields(Map.Entry<Integer, Map<String, String>> request) {
     assertThat(parse(request.getKey(), request.getValue()))
-        .isNotInstanceOf(RemotingRequest.Administer.class);
+        .isNotInstanceOf(RemotingRequest.Admin.class);
     for (String name : request.getValue().keySet()) {
       Map<String, String> fields = new HashMap<>(request.getValue());
       fields.remove(name);
@@ -126,7 +126,7 @@ final class RequestParserTest {
             "A\u0001b",
             2,
             16,
-            Send.Try.UNTOLD,
+            Send.Attempt.UNTOLD,
             NOTHING);
     assertThat(parse(10, longNames)).isEqualTo(expected);
     assertThat(parse(310, shortNames)).isEqualTo(expected);
@@ -144,7 +144,7 @@ final class RequestParserTest {
     RemotingCommand old =
         new RemotingCommand(
             105,
-            io.escrowmq.protocol.remoting.wire.Language.JAVA,
+            io.escrowmq.protocol.remoting.wire.ClientLanguage.JAVA,
             400,
             1,
             0,
@@ -233,6 +233,6 @@ final class RequestParserTest {
 
   @Test
   void whatNoClientAsksIsForTools() {
-    assertThat(parse(4711, Map.of())).isInstanceOf(RemotingRequest.Administer.class);
+    assertThat(parse(4711, Map.of())).isInstanceOf(RemotingRequest.Admin.class);
   }
 }

@@ -19,7 +19,7 @@ final class FrameFuzzTest {
         frame.release();
       }
     } catch (ProtocolException expected) {
-      Assertions.assertFalse(expected.answerable());
+      Assertions.assertFalse(expected.isRecoverable());
     }
     in.release();
     Assertions.assertEquals(0, in.refCnt());
@@ -34,7 +34,7 @@ final class FrameFuzzTest {
   void jsonHeader(byte[] bytes) {
     header(HeaderEncoding.JSON, bytes);
     ByteBuf in = Unpooled.wrappedBuffer(bytes);
-    RemotingCommand quick = OrdinaryJsonHeader.decode(in, FrameLimits.DEFAULT);
+    RemotingCommand quick = FastJsonHeaderDecoder.decode(in, FrameLimits.DEFAULT);
     if (quick != null) {
       Assertions.assertEquals(JsonHeader.decodeAny(in, FrameLimits.DEFAULT), quick);
     }

@@ -53,7 +53,14 @@ final class GoldenFrameTest {
     assertThat(decoded.command())
         .isEqualTo(
             new RemotingCommand(
-                105, Language.GO, 401, 7, 0, null, Map.of("topic", "T1"), HeaderEncoding.BINARY));
+                105,
+                ClientLanguage.GO,
+                401,
+                7,
+                0,
+                null,
+                Map.of("topic", "T1"),
+                HeaderEncoding.BINARY));
     assertThat(decoded.body().isReadable()).isFalse();
     assertThat(encode(decoded.command(), new byte[0])).asHexString().isEqualToIgnoringCase(whole);
   }
@@ -64,7 +71,7 @@ final class GoldenFrameTest {
     RemotingFrame frame = decode(Golden.bytes("send" + suffix(encoding)));
     RemotingCommand command = frame.command();
     assertThat(command.code()).isEqualTo(310);
-    assertThat(command.language()).isEqualTo(Language.JAVA);
+    assertThat(command.clientLanguage()).isEqualTo(ClientLanguage.JAVA);
     assertThat(command.version()).isEqualTo(513);
     assertThat(command.opaque()).isEqualTo(41);
     assertThat(command.response()).isFalse();
@@ -98,7 +105,7 @@ final class GoldenFrameTest {
   void writesWhatTheOfficialClassesWrite(HeaderEncoding encoding) {
     byte[] official = Golden.bytes("error" + suffix(encoding));
     RemotingCommand request = RemotingCommand.request(105, 44, false, Map.of(), encoding);
-    RemotingCommand answer = request.answer(17, "no route \"x\"\n", Map.of("a", "b"));
+    RemotingCommand answer = request.createResponse(17, "no route \"x\"\n", Map.of("a", "b"));
     assertThat(encode(answer, new byte[0])).isEqualTo(official);
     assertThat(decode(official).command()).isEqualTo(answer);
   }

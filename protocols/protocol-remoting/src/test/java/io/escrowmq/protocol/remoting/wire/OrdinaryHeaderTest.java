@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class OrdinaryHeaderTest {
   private static final int HEADERS = 20_000;
-  private static final List<Language> LANGUAGES = List.of(Language.values());
+  private static final List<ClientLanguage> LANGUAGES = List.of(ClientLanguage.values());
 
   private static final String[] MEMBERS = {
     "\"code\":310",
@@ -114,7 +114,7 @@ final class OrdinaryHeaderTest {
     ByteBuf frame = Unpooled.wrappedBuffer(Golden.bytes(name));
     ByteBuf header = frame.slice(8, frame.getInt(4) & 0xFFFFFF);
 
-    assertThat(OrdinaryJsonHeader.decode(header, FrameLimits.DEFAULT))
+    assertThat(FastJsonHeaderDecoder.decode(header, FrameLimits.DEFAULT))
         .isNotNull()
         .isEqualTo(JsonHeader.decodeAny(header, FrameLimits.DEFAULT));
   }
@@ -215,7 +215,7 @@ final class OrdinaryHeaderTest {
 
   private static RemotingCommand quick(byte[] header) {
     ByteBuf in = Unpooled.wrappedBuffer(header);
-    RemotingCommand command = OrdinaryJsonHeader.decode(in, FrameLimits.DEFAULT);
+    RemotingCommand command = FastJsonHeaderDecoder.decode(in, FrameLimits.DEFAULT);
     assertThat(in.readableBytes()).isEqualTo(header.length);
     assertThat(ByteBufUtil.getBytes(in)).isEqualTo(header);
     return command;

@@ -21,17 +21,19 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Frames that have begun: how much memory they get, how long they may take, what is dropped. */
 final class UnfinishedFrameTest {
   private static final int MIB = 1 << 20;
-  private static final long PATIENCE_S = FrameLimits.DEFAULT.patience().toSeconds();
+  private static final long PATIENCE_S = FrameLimits.DEFAULT.frameTimeout().toSeconds();
 
   private final FrameMemory memory = new FrameMemory();
-  private final FrameMemory.Part part = memory.part(16 * MIB);
+  private final FrameMemory.ListenerView listenerView = memory.viewWithLimit(16 * MIB);
 
-  private static FrameMemory.Share share(FrameMemory.Part part, int host, boolean known) {
-    return part.share(InetAddress.ofLiteral("192.0.2." + host), () -> known);
+  private static FrameMemory.Reservation share(
+      FrameMemory.ListenerView listenerView, int host, boolean known) {
+    return listenerView.newReservation(InetAddress.ofLiteral("192.0.2." + host), () -> known);
   }
 
   private EmbeddedChannel channel(int host, boolean known) {
-    return new EmbeddedChannel(new FrameDecoder(FrameLimits.DEFAULT, share(part, host, known)));
+    return new EmbeddedChannel(
+        new FrameDecoder(FrameLimits.DEFAULT, share(listenerView, host, known)));
   }
 
   private static byte[] frame(
@@ -68,19 +70,23 @@ final class UnfinishedFrameTest {
 
   @Test
   void strangersShareHalfAndOneAddressGetsHalfOfThat() {
-    assertThat(share(part, 1, false).hold(4 * MIB)).as("one always fits").isTrue();
-    assertThat(share(part, 1, false).hold(MIB)).as("more than half of the half").isFalse();
-    assertThat(share(part, 2, false).hold(4 * MIB)).isTrue();
-    assertThat(share(part, 3, false).hold(MIB)).as("the strangers' half is taken").isFalse();
-    assertThat(share(part, 3, false).hold(FrameMemory.SMALL_BYTES)).isTrue();
-    FrameMemory.Share known = share(part, 1, true);
-    assertThat(known.hold(4 * MIB)).isTrue();
-    assertThat(share(memory.part(16 * MIB), 3, true).hold(5 * MIB))
+    assertThat(share(listenerView, 1, false).reserve(4 * MIB)).as("one always fits").isTrue();
+    assertThat(share(listenerView, 1, false).reserve(MIB))
+        .as("more than half of the half")
+        .isFalse();
+    assertThat(share(listenerView, 2, false).reserve(4 * MIB)).isTrue();
+    assertThat(share(listenerView, 3, false).reserve(MIB))
+        .as("the strangers' half is taken")
+        .isFalse();
+    assertThat(share(listenerView, 3, false).reserve(FrameMemory.SMALL_BYTES)).isTrue();
+    FrameMemory.Reservation known = share(listenerView, 1, true);
+    assertThat(known.reserve(4 * MIB)).isTrue();
+    assertThat(share(memory.viewWithLimit(16 * MIB), 3, true).reserve(5 * MIB))
         .as("at another listener of the same process")
         .isFalse();
-    assertThat(part.heldBytes()).isEqualTo(12 * MIB);
+    assertThat(listenerView.heldBytes()).isEqualTo(12 * MIB);
     known.free();
-    assertThat(share(part, 3, true).hold(8 * MIB)).isTrue();
+    assertThat(share(listenerView, 3, true).reserve(8 * MIB)).isTrue();
   }
 
   @Test
@@ -88,14 +94,14 @@ final class UnfinishedFrameTest {
     byte[] frame = send(3 * MIB);
     EmbeddedChannel channel = channel(1, false);
     write(channel, frame, 0, frame.length / 2);
-    assertThat(part.heldBytes()).isBetween((long) frame.length, frame.length + 100_000L);
+    assertThat(listenerView.heldBytes()).isBetween((long) frame.length, frame.length + 100_000L);
     write(channel, frame, frame.length / 2, frame.length);
-    assertThat(part.heldBytes()).isZero();
+    assertThat(listenerView.heldBytes()).isZero();
     assertThat(read(channel)).singleElement().matches(it -> it.refusal() == null);
 
     write(channel, frame, 0, frame.length / 2);
     channel.finishAndReleaseAll();
-    assertThat(part.heldBytes()).isZero();
+    assertThat(listenerView.heldBytes()).isZero();
   }
 
   @Test
@@ -108,7 +114,7 @@ final class UnfinishedFrameTest {
     write(second, send(10), 0, send(10).length);
     List<RemotingFrame> frames = read(second);
     assertThat(frames).hasSize(2);
-    assertThat(frames.getFirst().refusal()).isEqualTo(new Refusal.NoRoom(frame.length - 4));
+    assertThat(frames.getFirst().refusal()).isEqualTo(new Refusal.NoMemory(frame.length - 4));
     assertThat(frames.getFirst().command().opaque()).isEqualTo(7);
     assertThat(frames.getLast().refusal()).isNull();
     first.finishAndReleaseAll();
@@ -132,7 +138,7 @@ final class UnfinishedFrameTest {
     assertThat(frames)
         .extracting(it -> it.refusal() instanceof Refusal.TooLong)
         .containsExactly(true, false, true, false);
-    assertThat(part.heldBytes()).isZero();
+    assertThat(listenerView.heldBytes()).isZero();
     channel.finishAndReleaseAll();
   }
 

@@ -1,7 +1,7 @@
 package io.escrowmq.samples.bank.credit;
 
 import io.escrowmq.inbox.Inbox;
-import io.escrowmq.samples.bank.contract.Accounts;
+import io.escrowmq.samples.bank.contract.AccountTable;
 import io.escrowmq.samples.bank.contract.Transfer;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -9,14 +9,13 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
 
 /**
- * The accounts of the credit side, and the inbox that makes crediting idempotent: the inbox row and the new balance are written in one database transaction. Thread-safe.
+ * The accounts of the credit side, and the inbox that makes crediting idempotent: the inbox row and
+ * the new balance are written in one database transaction. Thread-safe.
  */
 public final class CreditDatabase {
   private static final String GROUP = "credit-service";
 
-  /**
-   * Has no primary key, so that only the inbox prevents duplicate rows.
-   */
+  /** Has no primary key, so that only the inbox prevents duplicate rows. */
   private static final String RECEIPTS =
       """
       CREATE TABLE receipt (
@@ -36,7 +35,7 @@ public final class CreditDatabase {
   /** Creates the tables and opens the accounts, all with the same balance. */
   public void create(int accounts, long openingBalanceCents) {
     // The H2 script also works on PostgreSQL.
-    Accounts.open(jdbi, accounts, openingBalanceCents, RECEIPTS, Inbox.ddl("H2"));
+    AccountTable.open(jdbi, accounts, openingBalanceCents, RECEIPTS, Inbox.ddl("H2"));
   }
 
   /**

@@ -2,7 +2,7 @@ package io.escrowmq.samples.bank.debit;
 
 import io.escrowmq.journal.Journal;
 import io.escrowmq.journal.LateCommitException;
-import io.escrowmq.samples.bank.contract.Accounts;
+import io.escrowmq.samples.bank.contract.AccountTable;
 import io.escrowmq.samples.bank.contract.Transfer;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -12,7 +12,8 @@ import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.JdbiException;
 
 /**
- * The accounts of the debit side, the transfers debited from them, and the journal of committed transactions. Each method is one database transaction. Thread-safe.
+ * The accounts of the debit side, the transfers debited from them, and the journal of committed
+ * transactions. Each method is one database transaction. Thread-safe.
  */
 public final class DebitDatabase {
   /** The business rule of this bank: no single transfer above this amount, in cents. */
@@ -41,7 +42,7 @@ public final class DebitDatabase {
 
   /** Creates the tables and opens the accounts, all with the same balance. */
   public void create(int accounts, long openingBalanceCents) {
-    Accounts.open(jdbi, accounts, openingBalanceCents, TRANSFERS, Journal.ddl());
+    AccountTable.open(jdbi, accounts, openingBalanceCents, TRANSFERS, Journal.ddl());
   }
 
   /**
@@ -100,6 +101,7 @@ public final class DebitDatabase {
 
   /**
    * Answers a check-back: whether the debit of this message committed. The answer is final.
+   *
    * @return empty if the outcome is not known yet; the server then checks back again
    */
   Optional<Boolean> hasCommitted(String txId) throws SQLException {

@@ -19,7 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The paying service. {@link #transfer} debits an account in the service's own database and sends a message, which becomes visible if and only if the debit commits. Thread-safe.
+ * The paying service. {@link #transfer} debits an account in the service's own database and sends a
+ * message, which becomes visible if and only if the debit commits. Thread-safe.
  */
 public final class DebitService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DebitService.class);
@@ -52,7 +53,8 @@ public final class DebitService implements AutoCloseable {
   }
 
   /**
-   * Connects. This instance then answers check-backs, including those for messages that other instances sent.
+   * Connects. This instance then answers check-backs, including those for messages that other
+   * instances sent.
    */
   public void start() throws MQClientException {
     producer.start();
@@ -60,15 +62,16 @@ public final class DebitService implements AutoCloseable {
 
   /**
    * Creates the topic, so that consumers find it before the first message. Idempotent.
+   *
    * @param queues the number of queues
-   * @param patience how long to retry
+   * @param timeout how long to retry
    * @throws MQClientException if the server did not accept the request within the timeout
    */
   @SuppressWarnings(
       "deprecation") // The client has no other call; operators use the server's tools.
-  public void createTopic(int queues, Duration patience)
+  public void createTopic(int queues, Duration timeout)
       throws MQClientException, InterruptedException {
-    Instant deadline = clock.instant().plus(patience);
+    Instant deadline = clock.instant().plus(timeout);
     while (true) {
       try {
         producer.createTopic("TBW102", topic, queues, Map.of());
@@ -82,22 +85,24 @@ public final class DebitService implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits before a retry. Returns whether this service was closed in the meantime.
-   */
+  /** Waits before a retry. Returns whether this service was closed in the meantime. */
   private boolean pause() throws InterruptedException {
     return closed.await(RETRY_PAUSE.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /**
-   * Makes one transfer. Retries while the server is unreachable, each time with a new message. The message of a failed attempt may have been stored, but it has no debit, so its check-back rolls it back.
-   * @param patience how long to retry
-   * @return the result of the local transaction, or null if the result is unknown and a check-back will settle it from the journal
+   * Makes one transfer. Retries while the server is unreachable, each time with a new message. The
+   * message of a failed attempt may have been stored, but it has no debit, so its check-back rolls
+   * it back.
+   *
+   * @param timeout how long to retry
+   * @return the result of the local transaction, or null if the result is unknown and a check-back
+   *     will settle it from the journal
    * @throws TransferFailedException if the server accepted no message within the timeout
    */
-  public @Nullable DebitResult transfer(Transfer transfer, Duration patience)
+  public @Nullable DebitResult transfer(Transfer transfer, Duration timeout)
       throws TransferFailedException, InterruptedException {
-    Instant deadline = clock.instant().plus(patience);
+    Instant deadline = clock.instant().plus(timeout);
     while (true) {
       DebitAttempt attempt = new DebitAttempt(transfer);
       MQClientException failure = send(attempt);
@@ -106,7 +111,7 @@ public final class DebitService implements AutoCloseable {
         return result;
       }
       if (clock.instant().isAfter(deadline) || pause()) {
-        throw new TransferFailedException(transfer, patience, failure);
+        throw new TransferFailedException(transfer, timeout, failure);
       }
     }
   }

@@ -1,7 +1,7 @@
 package io.escrowmq.samples.springbank.demo;
 
 import io.escrowmq.samples.demo.DemoFailure;
-import io.escrowmq.samples.demo.Program;
+import io.escrowmq.samples.demo.DemoProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,28 +9,24 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs one bank in a separate process, and restarts it after a kill. Thread-safe.
- */
+/** Runs one bank in a separate process, and restarts it after a kill. Thread-safe. */
 final class BankProcess implements AutoCloseable {
 
-  private static final Duration DEAD_FOR = Duration.ofSeconds(1);
+  private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
 
   private final Class<?> application;
   private final Path java;
   private final List<String> arguments;
   private final String databaseUrl;
   private final Path folder;
-  private @Nullable Program program;
+  private @Nullable DemoProcess demoProcess;
   private State state = State.DOWN;
-  private long downSinceNanos = System.nanoTime() - DEAD_FOR.toNanos();
+  private long downSinceNanos = System.nanoTime() - RESTART_DELAY.toNanos();
   private int starts;
   private int kills;
   private boolean closed;
 
-  /**
-   * The state of the process.
-   */
+  /** The state of the process. */
   enum State {
     /** Killed a moment ago, or not started yet. */
     DOWN,
@@ -40,6 +36,7 @@ final class BankProcess implements AutoCloseable {
 
   /**
    * Creates the supervisor without starting the bank.
+   *
    * @param application the bank's main class
    * @param folder the directory for the logs
    */
@@ -54,30 +51,31 @@ final class BankProcess implements AutoCloseable {
 
   /**
    * Starts the bank if it has been down for a second, and returns its state.
+   *
    * @throws DemoFailure if the bank exited without being killed
    */
-  synchronized State care() {
+  synchronized State supervise() {
     if (closed) {
       return State.DOWN;
     }
-    Program running = program;
+    DemoProcess running = demoProcess;
     if (running != null && !running.isAlive()) {
-      buried(running);
+      onExit(running);
     } else if (running != null && state == State.STARTING && hasStarted(running)) {
       state = State.OPEN;
     }
-    if (program == null && System.nanoTime() - downSinceNanos >= DEAD_FOR.toNanos()) {
+    if (demoProcess == null && System.nanoTime() - downSinceNanos >= RESTART_DELAY.toNanos()) {
       start();
     }
     return state;
   }
 
-  private boolean hasStarted(Program running) {
+  private boolean hasStarted(DemoProcess running) {
     String started = "Started " + application.getSimpleName();
     return running.lines().stream().anyMatch(line -> line.contains(started));
   }
 
-  private void buried(Program ended) {
+  private void onExit(DemoProcess ended) {
     if (!ended.wasKilled()) {
       throw new DemoFailure(
           "The application %s ended by itself, with exit code %s. Its last lines:\n  %s"
@@ -87,7 +85,7 @@ final class BankProcess implements AutoCloseable {
     if (state != State.DOWN) {
       kills++; // killed from outside the demo
     }
-    program = null;
+    demoProcess = null;
     state = State.DOWN;
     downSinceNanos = System.nanoTime();
   }
@@ -96,8 +94,8 @@ final class BankProcess implements AutoCloseable {
     starts++;
     String name = application.getSimpleName();
     try {
-      program =
-          Program.start(
+      demoProcess =
+          DemoProcess.start(
               java,
               application,
               arguments,
@@ -112,25 +110,21 @@ final class BankProcess implements AutoCloseable {
     state = State.STARTING;
   }
 
-  /**
-   * Kills the bank with SIGKILL, without a graceful shutdown.
-   */
+  /** Kills the bank with SIGKILL, without a graceful shutdown. */
   synchronized void kill() {
-    if (program != null) {
-      program.kill();
+    if (demoProcess != null) {
+      demoProcess.kill();
       state = State.DOWN;
       kills++;
     }
   }
 
-  /**
-   * Stops the bank gracefully with SIGTERM. The bank is not restarted.
-   */
+  /** Stops the bank gracefully with SIGTERM. The bank is not restarted. */
   @Override
   public synchronized void close() {
     closed = true;
-    if (program != null) {
-      program.close();
+    if (demoProcess != null) {
+      demoProcess.close();
     }
   }
 
@@ -138,9 +132,7 @@ final class BankProcess implements AutoCloseable {
     return state;
   }
 
-  /**
-   * Returns the number of times that the bank was killed.
-   */
+  /** Returns the number of times that the bank was killed. */
   synchronized int kills() {
     return kills;
   }

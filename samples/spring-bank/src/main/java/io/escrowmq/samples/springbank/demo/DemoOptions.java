@@ -1,6 +1,6 @@
 package io.escrowmq.samples.springbank.demo;
 
-import io.escrowmq.samples.demo.Options;
+import io.escrowmq.samples.demo.DemoArguments;
 import io.escrowmq.samples.demo.UsageException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,11 +10,14 @@ import java.util.Set;
 
 /**
  * The command line options.
+ *
  * @param serverJar the server to start as a child process
  * @param java the {@code java} command that runs the two banks, 17 or newer
  * @param settings further server settings, as {@code --key=value}
- * @param duration how long payments continue after the first transfer arrives; empty for until Ctrl-C
- * @param kills the minimum number of kills of each bank, however long that takes; 0 if the user kills them on the page
+ * @param duration how long payments continue after the first transfer arrives; empty for until
+ *     Ctrl-C
+ * @param kills the minimum number of kills of each bank, however long that takes; 0 if the user
+ *     kills them on the page
  * @param port the page's port, or 0 for a free one
  * @param keep whether to leave data and logs on disk
  */
@@ -49,20 +52,20 @@ record DemoOptions(
       """;
 
   private static final String JDBC_URL = "--escrowmq.storage.jdbc.url=";
-  private static final int USUAL_SECONDS = 30;
-  private static final int MOST_SECONDS = 86_400;
-  private static final int USUAL_KILLS = 2;
-  private static final int MOST_KILLS = 1_000;
-  private static final int HIGHEST_PORT = 65_535;
+  private static final int DEFAULT_SECONDS = 30;
+  private static final int MAX_SECONDS = 86_400;
+  private static final int DEFAULT_KILLS = 2;
+  private static final int MAX_KILLS = 1_000;
+  private static final int MAX_PORT = 65_535;
 
   /** Reads the command line. */
   static DemoOptions parse(List<String> arguments) throws UsageException {
-    Options given =
-        Options.of(arguments, Set.of("--page"), Set.of("--port", "--seconds", "--kills"));
+    DemoArguments given =
+        DemoArguments.of(arguments, Set.of("--page"), Set.of("--port", "--seconds", "--kills"));
     boolean byHand = given.has("--page");
     Duration duration =
-        Duration.ofSeconds(given.number("--seconds", USUAL_SECONDS, 1, MOST_SECONDS));
-    int kills = (int) given.number("--kills", USUAL_KILLS, 1, MOST_KILLS);
+        Duration.ofSeconds(given.number("--seconds", DEFAULT_SECONDS, 1, MAX_SECONDS));
+    int kills = (int) given.number("--kills", DEFAULT_KILLS, 1, MAX_KILLS);
     List<String> settings = given.settings();
     if (settings.contains("--escrowmq.storage.type=jdbc")
         && settings.stream().noneMatch(setting -> setting.startsWith(JDBC_URL))) {
@@ -76,12 +79,13 @@ record DemoOptions(
         settings,
         byHand && !given.has("--seconds") ? Optional.empty() : Optional.of(duration),
         byHand ? 0 : kills,
-        (int) given.number("--port", 0, 0, HIGHEST_PORT),
+        (int) given.number("--port", 0, 0, MAX_PORT),
         given.has("--keep"));
   }
 
   /**
-   * Returns the URL of the PostgreSQL that the server uses as its store, or empty if the server uses another store.
+   * Returns the URL of the PostgreSQL that the server uses as its store, or empty if the server
+   * uses another store.
    */
   Optional<String> postgres() {
     return settings.stream()

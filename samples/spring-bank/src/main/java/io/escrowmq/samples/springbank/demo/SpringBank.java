@@ -1,6 +1,6 @@
 package io.escrowmq.samples.springbank.demo;
 
-import io.escrowmq.samples.demo.Command;
+import io.escrowmq.samples.demo.DemoCommand;
 import java.io.PrintStream;
 import java.util.List;
 import org.springframework.boot.logging.LogLevel;
@@ -18,12 +18,13 @@ public final class SpringBank {
   }
 
   static int run(List<String> arguments, PrintStream out, PrintStream err) {
-    return new Command(DemoOptions.USAGE, out, err)
+    return new DemoCommand(DemoOptions.USAGE, out, err)
         .run(
             arguments,
             words -> {
               DemoOptions options = DemoOptions.parse(words);
-              return new Command.Plan(options.keep(), folder -> new Demo(options, folder, out));
+              return new DemoCommand.Plan(
+                  options.keep(), folder -> new SpringBankRun(options, folder, out));
             });
   }
 }

@@ -1,10 +1,10 @@
 package io.escrowmq.samples.streams.demo;
 
 import io.escrowmq.light.EscrowClient;
-import io.escrowmq.samples.demo.Command;
+import io.escrowmq.samples.demo.ConditionPoller;
+import io.escrowmq.samples.demo.DemoArguments;
+import io.escrowmq.samples.demo.DemoCommand;
 import io.escrowmq.samples.demo.DemoFailure;
-import io.escrowmq.samples.demo.Options;
-import io.escrowmq.samples.demo.Waiting;
 import io.escrowmq.samples.streams.AlertPage;
 import io.escrowmq.samples.streams.FraudAlert.Customer;
 import io.escrowmq.samples.streams.FraudAlert.Payment;
@@ -25,7 +25,7 @@ import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
 
 /** The command {@code ./mq demo --streams}. */
-public final class StreamsDemo implements Command.Run {
+public final class StreamsDemo implements DemoCommand.Run {
   private static final String USAGE =
       """
       usage: ./mq demo --streams [options]
@@ -42,16 +42,17 @@ public final class StreamsDemo implements Command.Run {
   private static final int ROUNDS = 2;
   private static final int ALERTS_BETWEEN_KILLS = 10;
 
-  private final Options options;
+  private final DemoArguments demoArguments;
   private final Path java;
   private final Path serverJar;
   private final Path folder;
   private final PrintStream out;
-  private volatile @Nullable Stage stage;
+  private volatile @Nullable StreamsEnvironment streamsEnvironment;
   private volatile boolean paying = true;
 
-  private StreamsDemo(Options options, Path java, Path serverJar, Path folder, PrintStream out) {
-    this.options = options;
+  private StreamsDemo(
+      DemoArguments demoArguments, Path java, Path serverJar, Path folder, PrintStream out) {
+    this.demoArguments = demoArguments;
     this.java = java;
     this.serverJar = serverJar;
     this.folder = folder;
@@ -66,64 +67,67 @@ public final class StreamsDemo implements Command.Run {
   }
 
   static int run(List<String> arguments, PrintStream out, PrintStream err) {
-    return new Command(USAGE, out, err)
+    return new DemoCommand(USAGE, out, err)
         .run(
             arguments,
             words -> {
-              Options options = Options.of(words, Set.of("--page"), Set.of());
-              Path java = options.java();
-              Path serverJar = options.serverJar().orElseGet(ServerProcess::jar);
-              return new Command.Plan(
-                  options.has("--keep"),
-                  folder -> new StreamsDemo(options, java, serverJar, folder, out));
+              DemoArguments demoArguments = DemoArguments.of(words, Set.of("--page"), Set.of());
+              Path java = demoArguments.java();
+              Path serverJar = demoArguments.serverJar().orElseGet(ServerProcess::jar);
+              return new DemoCommand.Plan(
+                  demoArguments.has("--keep"),
+                  folder -> new StreamsDemo(demoArguments, java, serverJar, folder, out));
             });
   }
 
   @Override
   public boolean run() throws IOException, InterruptedException {
-    Stage set = new Stage(java, serverJar, options.settings(), folder);
-    stage = set;
+    StreamsEnvironment set =
+        new StreamsEnvironment(java, serverJar, demoArguments.settings(), folder);
+    streamsEnvironment = set;
     try (EscrowClient client = EscrowClient.at(set.server.nameServer()).start();
         AlertPage page = new AlertPage(client)) {
       out.println("Watch the alerts at " + page.address());
       out.println("and the tasks at " + set.server.http() + "/console/#/streams");
-      FutureTask<Recount> shopping = new FutureTask<>(() -> shop(new Shoppers(client)));
+      FutureTask<ExpectedAlerts> shopping = new FutureTask<>(() -> shop(new Shoppers(client)));
       Thread shoppers = new Thread(shopping, "shoppers");
       shoppers.setDaemon(true);
       shoppers.start();
       out.println("2,000 cards pay fifty times a second. Instances A and B look for fraud.");
       set.open(INSTANCES);
-      new Kills(set, page, shopping, out).run();
-      if (options.has("--page")) {
+      new KillSchedule(set, page, shopping, out).run();
+      if (demoArguments.has("--page")) {
         out.println("Press Enter to end.");
         System.in.read();
       }
       paying = false;
-      Waiting.await("the last payment to be stored", shopping::isDone);
-      Recount recount = outcome(shopping);
+      ConditionPoller.await("the last payment to be stored", shopping::isDone);
+      ExpectedAlerts expectedAlerts = outcome(shopping);
       for (String instance : INSTANCES) {
         set.kill(instance);
       }
-      tell(page, out, "kill -9 of both; a last instance does what is left");
-      Results results = new Results(set.server, client);
-      results.finish(recount.alerts().size());
-      return recount.agreesWith(results.alerts(), out);
+      announce(page, out, "kill -9 of both; a last instance does what is left");
+      AlertCollector alertCollector = new AlertCollector(set.server, client);
+      alertCollector.finish(expectedAlerts.alerts().size());
+      return expectedAlerts.agreesWith(alertCollector.alerts(), out);
     }
   }
 
   /**
-   * All customers are stored before the first payment, so the join finds a phone number for each alert.
+   * All customers are stored before the first payment, so the join finds a phone number for each
+   * alert.
    */
-  private Recount shop(Shoppers shoppers) throws InterruptedException {
+  private ExpectedAlerts shop(Shoppers shoppers) throws InterruptedException {
     Map<String, Customer> customers = shoppers.register();
     List<Payment> payments = new ArrayList<>();
     while (paying) {
       payments.addAll(shoppers.pay());
     }
-    return Recount.of(customers, payments);
+    return ExpectedAlerts.of(customers, payments);
   }
 
-  private static Recount outcome(FutureTask<Recount> shopping) throws InterruptedException {
+  private static ExpectedAlerts outcome(FutureTask<ExpectedAlerts> shopping)
+      throws InterruptedException {
     try {
       return shopping.get();
     } catch (ExecutionException e) {
@@ -132,30 +136,35 @@ public final class StreamsDemo implements Command.Run {
     }
   }
 
-  private static void tell(AlertPage page, PrintStream out, String what) {
-    out.printf(Locale.ROOT, "%6d alerts: %s%n", page.count(), what);
-    page.note(what);
+  private static void announce(AlertPage page, PrintStream out, String event) {
+    out.printf(Locale.ROOT, "%6d alerts: %s%n", page.count(), event);
+    page.note(event);
   }
 
   /**
-   * Kills the instances and the server in turn. Each kill waits for new alerts since the previous one.
+   * Kills the instances and the server in turn. Each kill waits for new alerts since the previous
+   * one.
    */
-  private record Kills(Stage set, AlertPage page, FutureTask<Recount> shopping, PrintStream out) {
+  private record KillSchedule(
+      StreamsEnvironment set,
+      AlertPage page,
+      FutureTask<ExpectedAlerts> shopping,
+      PrintStream out) {
     void run() throws IOException, InterruptedException {
       for (int round = 0; round < ROUNDS; round++) {
         for (String instance : INSTANCES) {
           awaitAlerts();
-          tell(page, out, "kill -9 of instance " + instance + "; the other takes its tasks");
+          announce(page, out, "kill -9 of instance " + instance + "; the other takes its tasks");
           set.kill(instance);
           awaitAlerts();
           set.open(List.of(instance));
         }
         awaitAlerts();
-        tell(page, out, "kill -9 of the server");
+        announce(page, out, "kill -9 of the server");
         set.killServer();
       }
       awaitAlerts();
-      tell(page, out, "kill -9 of both instances and the server");
+      announce(page, out, "kill -9 of both instances and the server");
       for (String instance : INSTANCES) {
         set.kill(instance);
       }
@@ -166,9 +175,9 @@ public final class StreamsDemo implements Command.Run {
 
     private void awaitAlerts() throws InterruptedException {
       long wanted = page.count() + ALERTS_BETWEEN_KILLS;
-      Waiting.await("new alerts", () -> page.count() >= wanted || shopping.isDone());
+      ConditionPoller.await("new alerts", () -> page.count() >= wanted || shopping.isDone());
       if (shopping.isDone()) {
-        Recount unused = outcome(shopping);
+        ExpectedAlerts unused = outcome(shopping);
       }
     }
   }
@@ -176,7 +185,7 @@ public final class StreamsDemo implements Command.Run {
   @Override
   public void close() {
     paying = false;
-    Stage set = stage;
+    StreamsEnvironment set = streamsEnvironment;
     if (set != null) {
       set.close();
     }

@@ -1,8 +1,8 @@
 package io.escrowmq.samples.travel.demo;
 
-import io.escrowmq.samples.demo.Command;
-import io.escrowmq.samples.demo.Options;
-import io.escrowmq.samples.demo.Waiting;
+import io.escrowmq.samples.demo.ConditionPoller;
+import io.escrowmq.samples.demo.DemoArguments;
+import io.escrowmq.samples.demo.DemoCommand;
 import io.escrowmq.samples.travel.agency.Agency;
 import io.escrowmq.samples.travel.airline.Airline;
 import io.escrowmq.samples.travel.hotel.Hotel;
@@ -21,7 +21,7 @@ import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
 
 /** The command {@code ./mq demo --saga}. */
-public final class TravelDemo implements Command.Run {
+public final class TravelDemo implements DemoCommand.Run {
   private static final String USAGE =
       """
       usage: ./mq demo --saga [options]
@@ -35,18 +35,19 @@ public final class TravelDemo implements Command.Run {
         --keep             leave data and logs on disk
       """;
 
-  private static final int QUIET_LOOKS = 4;
+  private static final int QUIET_POLLS = 4;
   private static final int TRIPS_BETWEEN_KILLS = 15;
 
-  private final Options options;
+  private final DemoArguments demoArguments;
   private final Path java;
   private final Path serverJar;
   private final Path folder;
   private final PrintStream out;
-  private volatile @Nullable Stage stage;
+  private volatile @Nullable TravelEnvironment travelEnvironment;
 
-  private TravelDemo(Options options, Path java, Path serverJar, Path folder, PrintStream out) {
-    this.options = options;
+  private TravelDemo(
+      DemoArguments demoArguments, Path java, Path serverJar, Path folder, PrintStream out) {
+    this.demoArguments = demoArguments;
     this.java = java;
     this.serverJar = serverJar;
     this.folder = folder;
@@ -60,80 +61,82 @@ public final class TravelDemo implements Command.Run {
   }
 
   static int run(List<String> arguments, PrintStream out, PrintStream err) {
-    return new Command(USAGE, out, err)
+    return new DemoCommand(USAGE, out, err)
         .run(
             arguments,
             words -> {
-              Options options = Options.of(words, Set.of("--page"), Set.of());
-              Path java = options.java();
-              Path serverJar = options.serverJar().orElseGet(ServerProcess::jar);
-              return new Command.Plan(
-                  options.has("--keep"),
-                  folder -> new TravelDemo(options, java, serverJar, folder, out));
+              DemoArguments demoArguments = DemoArguments.of(words, Set.of("--page"), Set.of());
+              Path java = demoArguments.java();
+              Path serverJar = demoArguments.serverJar().orElseGet(ServerProcess::jar);
+              return new DemoCommand.Plan(
+                  demoArguments.has("--keep"),
+                  folder -> new TravelDemo(demoArguments, java, serverJar, folder, out));
             });
   }
 
   @Override
   public boolean run() throws IOException, SQLException, InterruptedException {
-    Stage set = new Stage(java, serverJar, options.settings(), folder);
-    stage = set;
+    TravelEnvironment set =
+        new TravelEnvironment(java, serverJar, demoArguments.settings(), folder);
+    travelEnvironment = set;
     out.println("Watch the sagas at " + set.server.http() + "/console/#/sagas");
     set.open(List.of(Airline.class, Hotel.class, Payments.class, Agency.class));
-    Books books = new Books(set.databases);
+    TravelAudit travelAudit = new TravelAudit(set.databases);
     out.println(
         "Customers book ten trips a second. Some flights and hotels are full, some cards are declined.");
     for (Class<?> application : List.of(Airline.class, Payments.class, Agency.class)) {
-      goOn(books, "kill -9 of " + application.getSimpleName());
+      awaitProgress(travelAudit, "kill -9 of " + application.getSimpleName());
       set.kill(application);
       set.open(List.of(application));
     }
-    goOn(books, "kill -9 of the server");
+    awaitProgress(travelAudit, "kill -9 of the server");
     set.server.kill();
     set.server.restart();
-    goOn(books, "kill -9 of Hotel, which stays away beyond its time limit of 10 s");
+    awaitProgress(travelAudit, "kill -9 of Hotel, which stays away beyond its time limit of 10 s");
     set.kill(Hotel.class);
-    Waiting.await(
+    ConditionPoller.await(
         "a saga to turn back",
         () ->
             set.server.get("/api/v1/sagas?status=turning-back&limit=1000").contains("time limit"));
     set.open(List.of(Hotel.class));
-    if (options.has("--page")) {
+    if (demoArguments.has("--page")) {
       out.println("Press Enter to end.");
       System.in.read();
     }
-    set.closeTheDoor();
-    awaitQuiet(books);
-    return books.audit(out);
+    set.stopBookings();
+    awaitQuiet(travelAudit);
+    return travelAudit.audit(out);
   }
 
-  private void goOn(Books books, String next) throws InterruptedException {
-    long before = books.trips("BOOKED");
-    Waiting.await(
-        "trips to be booked", () -> books.trips("BOOKED") >= before + TRIPS_BETWEEN_KILLS);
+  private void awaitProgress(TravelAudit travelAudit, String next) throws InterruptedException {
+    long before = travelAudit.trips("BOOKED");
+    ConditionPoller.await(
+        "trips to be booked", () -> travelAudit.trips("BOOKED") >= before + TRIPS_BETWEEN_KILLS);
     out.printf(
         Locale.ROOT,
         "%6d booked, %d undone, %d under way: %s%n",
-        books.trips("BOOKED"),
-        books.trips("REFUSED"),
-        books.trips("BOOKING"),
+        travelAudit.trips("BOOKED"),
+        travelAudit.trips("REFUSED"),
+        travelAudit.trips("BOOKING"),
         next);
   }
 
   /**
-   * Waits until no trip is in progress for several consecutive polls, because a last booking may just be starting.
+   * Waits until no trip is in progress for several consecutive polls, because a last booking may
+   * just be starting.
    */
-  private static void awaitQuiet(Books books) throws InterruptedException {
-    AtomicInteger quietLooks = new AtomicInteger();
-    Waiting.await(
+  private static void awaitQuiet(TravelAudit travelAudit) throws InterruptedException {
+    AtomicInteger quietPolls = new AtomicInteger();
+    ConditionPoller.await(
         "all trips to end",
         () ->
-            quietLooks.updateAndGet(looks -> books.trips("BOOKING") == 0 ? looks + 1 : 0)
-                > QUIET_LOOKS);
+            quietPolls.updateAndGet(polls -> travelAudit.trips("BOOKING") == 0 ? polls + 1 : 0)
+                > QUIET_POLLS);
   }
 
   @Override
   public void close() {
-    Stage set = stage;
+    TravelEnvironment set = travelEnvironment;
     if (set != null) {
       set.close();
     }

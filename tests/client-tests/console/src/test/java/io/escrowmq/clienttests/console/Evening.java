@@ -3,8 +3,8 @@ package io.escrowmq.clienttests.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
-import io.escrowmq.dev.mqtt.Device;
-import io.escrowmq.dev.mqtt.Greeting;
+import io.escrowmq.dev.mqtt.ConnectBuilder;
+import io.escrowmq.dev.mqtt.MqttTestClient;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.server.process.ServerProcess;
@@ -105,12 +105,15 @@ final class Evening implements AutoCloseable {
   void deviceLeaves(String clientId) {
     String[] at = server.endpoint("mqtt").split(":", -1);
     InetSocketAddress address = new InetSocketAddress(at[0], Integer.parseInt(at[1]));
-    try (Device away = Device.greeting(address, Greeting.of(clientId).durable().as(ADMIN, SECRET));
-        Device other = Device.greeting(address, Greeting.of("").as(ADMIN, SECRET))) {
-      away.welcome();
+    try (MqttTestClient away =
+            MqttTestClient.connect(
+                address, ConnectBuilder.of(clientId).durable().as(ADMIN, SECRET));
+        MqttTestClient other =
+            MqttTestClient.connect(address, ConnectBuilder.of("").as(ADMIN, SECRET))) {
+      away.expectAccepted();
       away.subscribe("valves/7/#", 1);
       away.disconnect();
-      other.welcome();
+      other.expectAccepted();
       other.publish("valves/7/set", "shut");
     }
   }

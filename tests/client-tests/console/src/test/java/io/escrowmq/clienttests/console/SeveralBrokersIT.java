@@ -22,7 +22,7 @@ final class SeveralBrokersIT {
     try (Browser browser = Browser.start();
         ServerProcess server = start(directory)) {
       browser.at(server.http() + "/console/");
-      server.ask("POST", "/api/v1/topics", "{\"name\":\"orders\",\"queues\":1}");
+      server.request("POST", "/api/v1/topics", "{\"name\":\"orders\",\"queues\":1}");
       browser.open("topics/orders");
       browser.sees("0 messages");
       browser.choose("Broker", SECOND);

@@ -1,9 +1,9 @@
 package io.escrowmq.clienttests.protocols;
 
-import io.escrowmq.dev.mqtt.Device;
-import io.escrowmq.dev.mqtt.Frame;
-import io.escrowmq.dev.mqtt.Greeting;
-import io.escrowmq.dev.mqtt.Wire;
+import io.escrowmq.dev.mqtt.ConnectBuilder;
+import io.escrowmq.dev.mqtt.MqttTestClient;
+import io.escrowmq.dev.mqtt.PacketBytes;
+import io.escrowmq.dev.mqtt.ServerPacket;
 import io.escrowmq.spi.protocol.messages.PlainMessage;
 import io.escrowmq.spi.protocol.testkit.Login;
 import io.escrowmq.spi.protocol.testkit.MessageKind;
@@ -42,39 +42,41 @@ record MqttProtocol() implements ProtocolUnderTest {
         "MQTT has no transactions");
   }
 
-  private static Device connect(ServerUnderTest server, Login login) throws IOException {
-    Device device =
-        Device.greeting(server.address(ID), Greeting.of("").as(login.user(), login.secret()));
-    return accepted(device.expect(Frame.CONNACK), device);
+  private static MqttTestClient connect(ServerUnderTest server, Login login) throws IOException {
+    MqttTestClient mqttTestClient =
+        MqttTestClient.connect(
+            server.address(ID), ConnectBuilder.of("").as(login.user(), login.secret()));
+    return accepted(mqttTestClient.expect(ServerPacket.CONNACK), mqttTestClient);
   }
 
-  private static Device accepted(Frame answer, Device device) throws IOException {
+  private static MqttTestClient accepted(ServerPacket answer, MqttTestClient mqttTestClient)
+      throws IOException {
     if (answer.code() >= LEAST_REFUSAL) {
-      device.close();
+      mqttTestClient.close();
       throw refusal(answer);
     }
-    return device;
+    return mqttTestClient;
   }
 
-  private static IOException refusal(Frame answer) {
+  private static IOException refusal(ServerPacket answer) {
     return new IOException(answer.code() + " " + answer.property(REASON));
   }
 
   @Override
   public Sender sender(ServerUnderTest server, Login login) throws IOException {
-    Device device = connect(server, login);
+    MqttTestClient mqttTestClient = connect(server, login);
     return new Sender() {
       @Override
       public synchronized void send(PlainMessage message) throws IOException {
-        Frame answer = device.send(publish(message)).next();
-        if (answer.type() != Frame.PUBACK || answer.code() >= LEAST_REFUSAL) {
+        ServerPacket answer = mqttTestClient.send(publish(message)).next();
+        if (answer.type() != ServerPacket.PUBACK || answer.code() >= LEAST_REFUSAL) {
           throw refusal(answer);
         }
       }
 
       @Override
       public void close() {
-        device.close();
+        mqttTestClient.close();
       }
     };
   }
@@ -88,21 +90,21 @@ record MqttProtocol() implements ProtocolUnderTest {
     named.values().removeIf(String::isEmpty);
     Object[] properties =
         named.entrySet().stream()
-            .map(it -> Wire.bytes(USER_PROPERTY, it.getKey(), it.getValue()))
+            .map(it -> PacketBytes.bytes(USER_PROPERTY, it.getKey(), it.getValue()))
             .toArray();
     byte[] body = new byte[message.body().remaining()];
     message.body().duplicate().get(body);
     String path = message.topic() + (message.tag().isEmpty() ? "" : "/" + message.tag());
-    return Wire.packet(0x32, path, (short) 1, Wire.counted(properties), body);
+    return PacketBytes.packet(0x32, path, (short) 1, PacketBytes.lengthPrefixed(properties), body);
   }
 
   @Override
   public AutoCloseable receiver(
       ServerUnderTest server, Login login, Wish wish, Consumer<PlainMessage> inbox)
       throws IOException {
-    Device device = connect(server, login).patience(Duration.ZERO);
+    MqttTestClient mqttTestClient = connect(server, login).readTimeout(Duration.ZERO);
     String filter = "$share/" + wish.consumerGroup() + "/" + wish.topic() + "/#";
-    Device member = accepted(device.subscribe(filter, 1), device);
+    MqttTestClient member = accepted(mqttTestClient.subscribe(filter, 1), mqttTestClient);
     AtomicBoolean closed = new AtomicBoolean();
     Thread.ofVirtual().name("mqtt-receiver").start(() -> receive(member, inbox, closed));
     return () -> {
@@ -111,7 +113,8 @@ record MqttProtocol() implements ProtocolUnderTest {
     };
   }
 
-  private static void receive(Device member, Consumer<PlainMessage> inbox, AtomicBoolean closed) {
+  private static void receive(
+      MqttTestClient member, Consumer<PlainMessage> inbox, AtomicBoolean closed) {
     try {
       while (!closed.get()) {
         inbox.accept(plain(member.take()));
@@ -123,7 +126,7 @@ record MqttProtocol() implements ProtocolUnderTest {
     }
   }
 
-  private static PlainMessage plain(Frame message) {
+  private static PlainMessage plain(ServerPacket message) {
     Map<String, String> named = new HashMap<>();
     for (Object property : message.property(USER_PROPERTY)) {
       String[] parts = property.toString().split("=", 2);

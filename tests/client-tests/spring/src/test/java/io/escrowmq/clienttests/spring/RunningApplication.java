@@ -37,7 +37,7 @@ record RunningApplication(ServerProcess server, ConfigurableApplicationContext c
     for (String name : TOPICS) {
       String topic = name + "-" + run;
       properties.put("test." + name, topic);
-      assertThat(server.ask("POST", "/api/v1/topics", "{\"name\":\"" + topic + "\"}"))
+      assertThat(server.request("POST", "/api/v1/topics", "{\"name\":\"" + topic + "\"}"))
           .contains(topic);
     }
     try {

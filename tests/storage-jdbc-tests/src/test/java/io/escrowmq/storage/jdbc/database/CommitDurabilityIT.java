@@ -68,7 +68,7 @@ class CommitDurabilityIT {
 
   @Test
   void aDatabaseInMemoryKeepsNothing() throws SQLException {
-    Dialect h2 = new H2Dialect();
+    SqlDialect h2 = new H2Dialect();
     try (Handle memory = Jdbi.open("jdbc:h2:mem:promise");
         Handle file = Jdbi.open("jdbc:h2:file:" + directory.resolve("f"))) {
       assertThat(CommitDurability.of(h2, memory).durable()).isEmpty();
@@ -78,10 +78,10 @@ class CommitDurabilityIT {
   }
 
   private CommitDurability postgres(String more) throws SQLException {
-    Dialect dialect = new PostgresDialect();
+    SqlDialect sqlDialect = new PostgresDialect();
     try (Handle handle = Jdbi.open(PostgresServer.urlFor(directory) + more)) {
-      dialect.prepareWriter(handle);
-      return CommitDurability.of(dialect, handle);
+      sqlDialect.prepareWriter(handle);
+      return CommitDurability.of(sqlDialect, handle);
     }
   }
 

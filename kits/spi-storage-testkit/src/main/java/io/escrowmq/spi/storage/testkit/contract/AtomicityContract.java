@@ -22,9 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Verifies that a batch is atomic and that each of its changes sees the preceding ones.
- */
+/** Verifies that a batch is atomic and that each of its changes sees the preceding ones. */
 public abstract class AtomicityContract extends StorageContract {
 
   @Test
@@ -49,25 +47,23 @@ public abstract class AtomicityContract extends StorageContract {
     assertThat(valueOf("gone")).isEmpty();
   }
 
-  /**
-   * A reader that has seen the batch in one queue also sees it in all other queues.
-   */
+  /** A reader that has seen the batch in one queue also sees it in all other queues. */
   @Test
   void nobodySeesAPartOfABatch() {
     List<QueueId> queues = IntStream.range(0, 16).mapToObj(i -> new QueueId("wide", i)).toList();
     AtomicBoolean over = new AtomicBoolean();
     CompletableFuture<Integer> reader =
         CompletableFuture.supplyAsync(() -> {
-          int looks = 0;
+          int checks = 0;
           while (!over.get()) {
-            QueueId first = queues.get(looks % queues.size());
+            QueueId first = queues.get(checks % queues.size());
             long seen = storage().log().bounds(first).max();
             for (QueueId queue : queues) {
               assertThat(storage().log().bounds(queue).max()).isGreaterThanOrEqualTo(seen);
             }
-            looks++;
+            checks++;
           }
-          return looks;
+          return checks;
         });
     for (int i = 0; i < 100 && !reader.isDone(); i++) {
       String text = "m" + i;
@@ -79,7 +75,7 @@ public abstract class AtomicityContract extends StorageContract {
 
   @Test
   void nothingOfARejectedBatchHappens() {
-    Before before = prepare();
+    StateBefore stateBefore = prepare();
     List<Mutation> mutations = everyChange();
     mutations.add(new Mutation.Require(TABLE, Bytes.utf8("row"), Mutation.Require.ABSENT));
     WriteReceipt receipt = write(mutations.toArray(Mutation[]::new));
@@ -89,28 +85,28 @@ public abstract class AtomicityContract extends StorageContract {
     assertThat(receipt.outcomes().subList(0, mutations.size() - 1))
         .containsOnly(Outcome.NOT_APPLIED);
     assertThat(receipt.outcomes().getLast().result()).isEqualTo(Result.PRECONDITION_FAILED);
-    before.assertUnchanged();
+    stateBefore.assertUnchanged();
   }
 
   @Test
   void nothingOfAFencedBatchHappens() {
-    Before before = prepare();
+    StateBefore stateBefore = prepare();
     List<Mutation> mutations = everyChange();
     mutations.add(new Mutation.Fence("scope", 17));
     assertThatThrownBy(() -> write(mutations.toArray(Mutation[]::new)))
         .isInstanceOf(StorageException.Fenced.class);
-    before.assertUnchanged();
+    stateBefore.assertUnchanged();
   }
 
   @Test
   void nothingOfATooLargeBatchHappens() {
-    Before before = prepare();
+    StateBefore stateBefore = prepare();
     List<Mutation> mutations = everyChange();
     Bytes tooLarge = Bytes.wrap(new byte[Tables.MAX_VALUE_BYTES + 1]);
     mutations.add(new Mutation.Put(TABLE, Bytes.utf8("large"), tooLarge));
     assertThatThrownBy(() -> write(mutations.toArray(Mutation[]::new)))
         .isInstanceOf(StorageException.TooLarge.class);
-    before.assertUnchanged();
+    stateBefore.assertUnchanged();
   }
 
   @Test
@@ -194,14 +190,14 @@ public abstract class AtomicityContract extends StorageContract {
     assertThat(texts(ORDERS)).containsExactly("b", "c");
   }
 
-  private Before prepare() {
+  private StateBefore prepare() {
     append(ORDERS, "visible");
     hold(id(1), ORDERS, "to release");
     hold(id(2), ORDERS, "to discard");
     hold(id(3), PAYMENTS, "to reschedule");
     put("row", "old");
     put("other", "kept");
-    return new Before();
+    return new StateBefore();
   }
 
   private List<Mutation> everyChange() {
@@ -222,10 +218,8 @@ public abstract class AtomicityContract extends StorageContract {
     return storage().tables().get(TABLE, Bytes.utf8(key)).map(row -> row.value().asUtf8());
   }
 
-  /**
-   * The state of the store before the batch that must have no effect.
-   */
-  private final class Before {
+  /** The state of the store before the batch that must have no effect. */
+  private final class StateBefore {
     private final Object holds = holds();
     private final List<TableRow> rows = rows();
 

@@ -24,7 +24,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs all operations concurrently on many threads, and verifies that their results are consistent with the final state.
+ * Runs all operations concurrently on many threads, and verifies that their results are consistent
+ * with the final state.
  */
 public abstract class ConcurrencyContract extends StorageContract {
 
@@ -45,7 +46,7 @@ public abstract class ConcurrencyContract extends StorageContract {
         thread -> {
           Random random = new Random(seed + thread);
           for (int step = 0; step < STEPS; step++) {
-            act(random, thread + "." + step);
+            runRandomOperation(random, thread + "." + step);
           }
         });
     checkAll();
@@ -55,7 +56,7 @@ public abstract class ConcurrencyContract extends StorageContract {
     }
   }
 
-  private void act(Random random, String marker) {
+  private void runRandomOperation(Random random, String marker) {
     QueueId queue = QUEUES.get(random.nextInt(QUEUES.size()));
     HoldId id = id(1 + random.nextInt(IDS));
     switch (random.nextInt(10)) {
@@ -67,7 +68,7 @@ public abstract class ConcurrencyContract extends StorageContract {
         long wakeAtMs = random.nextInt(1_000);
         write(new Mutation.Reschedule(id, HoldKind.PARKED, wakeAtMs, Bytes.utf8(marker)));
       }
-      default -> look(random, queue, id);
+      default -> readAndCheck(random, queue, id);
     }
   }
 
@@ -102,7 +103,7 @@ public abstract class ConcurrencyContract extends StorageContract {
     }
   }
 
-  private void look(Random random, QueueId queue, HoldId id) {
+  private void readAndCheck(Random random, QueueId queue, HoldId id) {
     long max = bounds(queue).max();
     if (max > 0) {
       List<Message> all = readAll(queue);

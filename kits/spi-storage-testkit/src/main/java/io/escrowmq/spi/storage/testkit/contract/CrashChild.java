@@ -39,40 +39,48 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The program that the crash suite kills. It opens a store and writes the planned batches of each of its threads until it is killed. On standard output it reports each attempted batch, each acknowledgement, and the messages that a reader has seen. It exits when its parent process has ended. <p>With a {@link #PAUSE} file, the program expects its disk to become full: batches rejected for that reason are retried, and a thread whose batch fails otherwise starts no further batch. Retention is not run, because a full disk would cause early deletion. Once the file exists, each thread reports when all of its batches have completed.
+ * The program that the crash suite kills. It opens a store and writes the planned batches of each
+ * of its threads until it is killed. On standard output it reports each attempted batch, each
+ * acknowledgement, and the messages that a reader has seen. It exits when its parent process has
+ * ended.
+ *
+ * <p>With a {@link #PAUSE} file, the program expects its disk to become full: batches rejected for
+ * that reason are retried, and a thread whose batch fails otherwise starts no further batch.
+ * Retention is not run, because a full disk would cause early deletion. Once the file exists, each
+ * thread reports when all of its batches have completed.
  */
 record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Path> pause) {
-  /**
-   * The environment variable that names a file whose existence stops all writing.
-   */
+  /** The environment variable that names a file whose existence stops all writing. */
   static final String PAUSE = "ESCROWMQ_PAUSE";
 
   private static final ReadLimits ONE = new ReadLimits(1, 1);
-  private static final long WHILE_FULL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long DISK_FULL_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /**
    * The state of one writer thread: its permits for in-flight batches, and whether it may continue.
    */
-  private static final class Writer {
+  private static final class WriterState {
     private final int thread;
-    private final Semaphore room = new Semaphore(CrashPlan.IN_FLIGHT);
+    private final Semaphore inFlightPermits = new Semaphore(CrashPlan.MAX_IN_FLIGHT);
     private final AtomicInteger refused = new AtomicInteger();
     private volatile boolean failed;
 
-    private Writer(int thread) {
+    private WriterState(int thread) {
       this.thread = thread;
     }
   }
 
   /**
-   * Runs the child. The arguments are the provider, the directory, the durability, the durability of reschedule-only batches, the seed, the round and the file of inherited ids. Standard input carries the system properties, followed by the engine options.
+   * Runs the child. The arguments are the provider, the directory, the durability, the durability
+   * of reschedule-only batches, the seed, the round and the file of inherited ids. Standard input
+   * carries the system properties, followed by the engine options.
    */
   public static void main(String[] arguments) throws IOException {
     PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, UTF_8);
     DataInputStream pipe = new DataInputStream(System.in);
-    hear(pipe).forEach(System::setProperty);
-    Map<String, String> options = hear(pipe);
-    endWithParent();
+    readMap(pipe).forEach(System::setProperty);
+    Map<String, String> options = readMap(pipe);
+    exitWithParent();
     Path directory = Path.of(arguments[1]);
     Durability durability = Durability.valueOf(arguments[2]);
     Durability weakest = Durability.valueOf(arguments[3]);
@@ -89,13 +97,13 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
       int thread = i;
       CrashPlan plan =
           new CrashPlan(seed, round, thread, share(inherited, thread, CrashRun.THREADS), weakest);
-      start("writer-" + thread, () -> child.write(new Writer(thread), plan));
+      start("writer-" + thread, () -> child.write(new WriterState(thread), plan));
     }
     start("reader", () -> child.read(new Random(seed + round)));
     start("maintainer", () -> child.maintain(new Random(seed - round)));
   }
 
-  private static Map<String, String> hear(DataInputStream pipe) throws IOException {
+  private static Map<String, String> readMap(DataInputStream pipe) throws IOException {
     Map<String, String> values = new HashMap<>();
     for (int left = pipe.readInt(); left > 0; left--) {
       values.put(pipe.readUTF(), pipe.readUTF());
@@ -103,9 +111,7 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
     return values;
   }
 
-  /**
-   * Returns the ids from earlier rounds that are assigned to the given thread.
-   */
+  /** Returns the ids from earlier rounds that are assigned to the given thread. */
   static List<HoldId> share(List<HoldId> inherited, int thread, int threads) {
     return inherited.stream().filter(id -> Math.floorMod(id.low(), threads) == thread).toList();
   }
@@ -125,57 +131,58 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
         .open(settings, StorageContext.system());
   }
 
-  private void write(Writer writer, CrashPlan plan) {
-    for (int index = 0; !isPaused() && !writer.failed; index++) {
-      writer.room.acquireUninterruptibly();
-      awaitRoom(writer);
-      out.println(CrashReport.attempt(writer.thread, index));
-      submit(writer, index, plan.next());
+  private void write(WriterState writerState, CrashPlan plan) {
+    for (int index = 0; !isPaused() && !writerState.failed; index++) {
+      writerState.inFlightPermits.acquireUninterruptibly();
+      awaitDiskSpace(writerState);
+      out.println(CrashReport.attempt(writerState.thread, index));
+      submit(writerState, index, plan.next());
     }
-    writer.room.acquireUninterruptibly(CrashPlan.IN_FLIGHT);
-    out.println(CrashReport.answered(writer.thread, writer.failed));
+    writerState.inFlightPermits.acquireUninterruptibly(CrashPlan.MAX_IN_FLIGHT);
+    out.println(CrashReport.answered(writerState.thread, writerState.failed));
   }
 
   /**
-   * Waits while batches are rejected for a full disk. The plan decides holds that it assumes to be acknowledged, so it must not run ahead.
+   * Waits while batches are rejected for a full disk. The plan decides holds that it assumes to be
+   * acknowledged, so it must not run ahead.
    */
-  private void awaitRoom(Writer writer) {
-    while (writer.refused.get() > 0 && !isPaused()) {
-      LockSupport.parkNanos(WHILE_FULL_NANOS);
+  private void awaitDiskSpace(WriterState writerState) {
+    while (writerState.refused.get() > 0 && !isPaused()) {
+      LockSupport.parkNanos(DISK_FULL_BACKOFF_NANOS);
     }
   }
 
-  private void submit(Writer writer, int index, WriteBatch batch) {
+  private void submit(WriterState writerState, int index, WriteBatch batch) {
     storage
         .write(batch)
         .whenComplete((receipt, failure) -> {
           if (failure == null) {
-            out.println(CrashReport.acknowledgement(writer.thread, index, receipt));
-            writer.room.release();
+            out.println(CrashReport.acknowledgement(writerState.thread, index, receipt));
+            writerState.inFlightPermits.release();
           } else if (failure instanceof StorageException.Overloaded overloaded) {
             long nanos = overloaded.retryAfter().toNanos();
-            start("retry", () -> retry(writer, index, batch, nanos));
+            start("retry", () -> retry(writerState, index, batch, nanos));
           } else if (pause.isEmpty()) {
-            end(failure);
+            reportAndHalt(failure);
           } else if (failure instanceof StorageException.Full && !isPaused()) {
-            writer.refused.incrementAndGet();
-            start("full", () -> retryWhenFull(writer, index, batch));
+            writerState.refused.incrementAndGet();
+            start("full", () -> retryWhenFull(writerState, index, batch));
           } else {
-            writer.failed |= !(failure instanceof StorageException.Full);
-            writer.room.release();
+            writerState.failed |= !(failure instanceof StorageException.Full);
+            writerState.inFlightPermits.release();
           }
         });
   }
 
-  private void retry(Writer writer, int index, WriteBatch batch, long nanos) {
+  private void retry(WriterState writerState, int index, WriteBatch batch, long nanos) {
     LockSupport.parkNanos(nanos);
-    submit(writer, index, batch);
+    submit(writerState, index, batch);
   }
 
-  private void retryWhenFull(Writer writer, int index, WriteBatch batch) {
-    LockSupport.parkNanos(WHILE_FULL_NANOS);
-    writer.refused.decrementAndGet();
-    submit(writer, index, batch);
+  private void retryWhenFull(WriterState writerState, int index, WriteBatch batch) {
+    LockSupport.parkNanos(DISK_FULL_BACKOFF_NANOS);
+    writerState.refused.decrementAndGet();
+    submit(writerState, index, batch);
   }
 
   private boolean isPaused() {
@@ -217,7 +224,8 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
   }
 
   /**
-   * Writes a snapshot next to the store. The snapshot shares files with the store, and the process may be killed while writing it.
+   * Writes a snapshot next to the store. The snapshot shares files with the store, and the process
+   * may be killed while writing it.
    */
   private void takeSnapshot() {
     if (storage.snapshots().orElse(null) instanceof Snapshots.OfFiles files) {
@@ -231,8 +239,8 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
     }
   }
 
-  private void end(Throwable problem) {
-    out.println(CrashReport.complaint(problem));
+  private void reportAndHalt(Throwable problem) {
+    out.println(CrashReport.errorLine(problem));
     Runtime.getRuntime().halt(3);
   }
 
@@ -246,7 +254,7 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
         .start(work);
   }
 
-  private static void endWithParent() {
+  private static void exitWithParent() {
     Thread.ofPlatform()
         .daemon()
         .name("parent-watch")

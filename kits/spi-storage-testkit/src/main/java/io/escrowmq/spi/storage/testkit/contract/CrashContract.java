@@ -24,14 +24,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Verifies recovery from process crashes. A child JVM writes and is killed with SIGKILL at a random moment, sometimes during recovery. The store is then opened and compared with the child's report: no acknowledged write is lost or moved, no undecided message is visible, no decision is reversed, every batch is atomic, and every message that a reader has seen is still present. {@code escrowmq.crash.rounds} sets the number of kills on one directory (8 by default). {@code escrowmq.seed} reproduces the batches, but not the moment of the kill.
+ * Verifies recovery from process crashes. A child JVM writes and is killed with SIGKILL at a random
+ * moment, sometimes during recovery. The store is then opened and compared with the child's report:
+ * no acknowledged write is lost or moved, no undecided message is visible, no decision is reversed,
+ * every batch is atomic, and every message that a reader has seen is still present. {@code
+ * escrowmq.crash.rounds} sets the number of kills on one directory (8 by default). {@code
+ * escrowmq.seed} reproduces the batches, but not the moment of the kill.
  */
 @Tag("child-process")
 public abstract class CrashContract extends StorageContract {
 
   private static final int ROUNDS = Integer.getInteger("escrowmq.crash.rounds", 8);
-  private static final int LONGEST_LIFE_MS = 700;
-  private static final int LONGEST_RECOVERY_MS = 150;
+  private static final int MAX_RUN_TIME_MS = 700;
+  private static final int MAX_RECOVERY_TIME_MS = 150;
 
   private final CrashLedger ledger = new CrashLedger();
 
@@ -41,7 +46,8 @@ public abstract class CrashContract extends StorageContract {
   }
 
   /**
-   * Data that was only written to the operating system is not lost as long as the operating system keeps running.
+   * Data that was only written to the operating system is not lost as long as the operating system
+   * keeps running.
    */
   @Test
   void whatWasOnlyWrittenSurvivesKills() throws IOException {
@@ -66,7 +72,7 @@ public abstract class CrashContract extends StorageContract {
               seed,
               round,
               ledger.heldIds());
-      CrashReport report = live(task, random);
+      CrashReport report = runAndKill(task, random);
       acknowledged += report.acknowledgedBatches();
       try (StorageFixture reopened = fixture(engine(), crashed, durability)) {
         check(reopened.open(), report, task);
@@ -82,12 +88,12 @@ public abstract class CrashContract extends StorageContract {
         durability, acknowledged, ledger.visibleMessages());
   }
 
-  private static CrashReport live(CrashRun.Task task, Random random) throws IOException {
+  private static CrashReport runAndKill(CrashRun.Task task, Random random) throws IOException {
     boolean duringRecovery = task.round() % 4 == 3;
     if (duringRecovery) {
-      return CrashRun.start(task).killAfterOpening(random.nextInt(LONGEST_RECOVERY_MS));
+      return CrashRun.start(task).killAfterOpening(random.nextInt(MAX_RECOVERY_TIME_MS));
     }
-    return CrashRun.start(task).killAfterReady(100 + random.nextInt(LONGEST_LIFE_MS));
+    return CrashRun.start(task).killAfterReady(100 + random.nextInt(MAX_RUN_TIME_MS));
   }
 
   private void check(Storage storage, CrashReport report, CrashRun.Task task) {
@@ -98,11 +104,12 @@ public abstract class CrashContract extends StorageContract {
       return;
     }
     ledger.check(storage, report, CrashRun.THREADS, task::plan);
-    assertThat(CrashLedger.goOn(storage, "after-the-crash")).isEqualTo(task.round());
+    assertThat(CrashLedger.verifyWritable(storage, "after-the-crash")).isEqualTo(task.round());
   }
 
   /**
-   * Returns a fixture with the settings of a {@link CrashChild} and a clock that is not behind the child's clock.
+   * Returns a fixture with the settings of a {@link CrashChild} and a clock that is not behind the
+   * child's clock.
    */
   static StorageFixture fixture(EngineUnderTest engine, Path directory, Durability durability) {
     StorageFixture fixture =
@@ -115,10 +122,8 @@ public abstract class CrashContract extends StorageContract {
     return fixture;
   }
 
-  /**
-   * An engine that is opened with modified options.
-   */
-  record Reconfigured(EngineUnderTest engine, Consumer<Map<String, String>> change)
+  /** An engine that is opened with modified options. */
+  record ReconfiguredEngine(EngineUnderTest engine, Consumer<Map<String, String>> change)
       implements EngineUnderTest {
 
     @Override

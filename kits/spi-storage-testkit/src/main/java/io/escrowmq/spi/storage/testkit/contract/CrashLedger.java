@@ -26,22 +26,24 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The expected contents of a store after a kill, derived from acknowledgements and from earlier recoveries. It is compared with the store after each kill. <p>If acknowledged batches may be lost, the losses are counted, and the store must hold a prefix of each thread's batches: no batch is present without the earlier batches of the same thread.
+ * The expected contents of a store after a kill, derived from acknowledgements and from earlier
+ * recoveries. It is compared with the store after each kill.
+ *
+ * <p>If acknowledged batches may be lost, the losses are counted, and the store must hold a prefix
+ * of each thread's batches: no batch is present without the earlier batches of the same thread.
  */
 final class CrashLedger {
 
   private static final int PAGE = 500;
 
-  private final Map<String, Place> visible = new HashMap<>();
+  private final Map<String, MessageLocation> visible = new HashMap<>();
   private final Map<HoldId, Bytes> held = new HashMap<>();
   private final Map<HoldId, HoldStatus.State> decided = new HashMap<>();
   private final Set<Bytes> rows = new HashSet<>();
   private final boolean lossAllowed;
   private int lost;
 
-  /**
-   * Creates a ledger that allows no loss.
-   */
+  /** Creates a ledger that allows no loss. */
   CrashLedger() {
     this(false);
   }
@@ -50,11 +52,9 @@ final class CrashLedger {
     this.lossAllowed = lossAllowed;
   }
 
-  record Place(QueueId queue, long offset, long position) {}
+  record MessageLocation(QueueId queue, long offset, long position) {}
 
-  /**
-   * Returns the ids that are still held, for the next round.
-   */
+  /** Returns the ids that are still held, for the next round. */
   List<HoldId> heldIds() {
     return held.keySet().stream().sorted().toList();
   }
@@ -63,18 +63,14 @@ final class CrashLedger {
     return visible.size();
   }
 
-  /**
-   * Returns the number of acknowledged batches that were missing.
-   */
+  /** Returns the number of acknowledged batches that were missing. */
   int lostBatches() {
     return lost;
   }
 
-  /**
-   * Checks the store after a round, and records which unacknowledged batches were stored.
-   */
+  /** Checks the store after a round, and records which unacknowledged batches were stored. */
   void check(Storage storage, CrashReport report, int threads, IntFunction<CrashPlan> plans) {
-    Map<String, Place> found = readEverything(storage);
+    Map<String, MessageLocation> found = readEverything(storage);
     for (int thread = 0; thread < threads; thread++) {
       CrashPlan plan = plans.apply(thread);
       int firstLost = Integer.MAX_VALUE;
@@ -82,25 +78,26 @@ final class CrashLedger {
         List<Mutation> batch = plan.next().mutations();
         Optional<List<Outcome>> receipt = report.receipt(thread, index);
         String what = "batch " + index + " of thread " + thread;
-        Fate fate = judge(what, storage, found, batch, receipt);
-        if (fate == Fate.LOST) {
+        BatchResult batchResult = classify(what, storage, found, batch, receipt);
+        if (batchResult == BatchResult.LOST) {
           firstLost = Math.min(firstLost, index);
           lost++;
-        } else if (fate == Fate.KEPT && index > firstLost) {
+        } else if (batchResult == BatchResult.KEPT && index > firstLost) {
           throw new AssertionError(
-              ("%s is present, but the earlier batch %s is lost: the log has a gap instead" + " of a truncated tail")
+              ("%s is present, but the earlier batch %s is lost: the log has a gap instead"
+                      + " of a truncated tail")
                   .formatted(what, firstLost));
         }
       }
     }
     checkVisible(found);
-    for (CrashReport.View view : report.views()) {
-      if (lossAllowed && !found.containsKey(view.marker())) {
+    for (CrashReport.ObservedMessage observedMessage : report.observedMessages()) {
+      if (lossAllowed && !found.containsKey(observedMessage.marker())) {
         continue;
       }
-      Place place = placeOf(found, view.marker());
-      assertThat(place.queue()).isEqualTo(view.queue());
-      assertThat(place.offset()).isEqualTo(view.offset());
+      MessageLocation messageLocation = locationOf(found, observedMessage.marker());
+      assertThat(messageLocation.queue()).isEqualTo(observedMessage.queue());
+      assertThat(messageLocation.offset()).isEqualTo(observedMessage.offset());
     }
     checkHolds(storage);
     for (Bytes row : rows) {
@@ -108,7 +105,7 @@ final class CrashLedger {
     }
   }
 
-  private void checkVisible(Map<String, Place> found) {
+  private void checkVisible(Map<String, MessageLocation> found) {
     assertThat(found.keySet().stream().filter(marker -> !visible.containsKey(marker)).limit(10))
         .as("visible, but never attempted or not decided")
         .isEmpty();
@@ -120,44 +117,35 @@ final class CrashLedger {
         .isEmpty();
   }
 
-  /**
-   * Reads all messages of all queues, and verifies that there are no gaps and no duplicates.
-   */
-  private static Map<String, Place> readEverything(Storage storage) {
-    Map<String, Place> found = new HashMap<>();
+  /** Reads all messages of all queues, and verifies that there are no gaps and no duplicates. */
+  private static Map<String, MessageLocation> readEverything(Storage storage) {
+    Map<String, MessageLocation> found = new HashMap<>();
     for (QueueId queue : CrashPlan.QUEUES) {
       for (Message message : StorageContract.readAll(storage, queue)) {
-        Place place = new Place(queue, message.queueOffset(), message.position());
-        Place other = found.put(CrashPlan.markerOf(message), place);
-        assertThat(other).as("second copy of %s at %s", message, place).isNull();
+        MessageLocation messageLocation =
+            new MessageLocation(queue, message.queueOffset(), message.position());
+        MessageLocation other = found.put(CrashPlan.markerOf(message), messageLocation);
+        assertThat(other).as("second copy of %s at %s", message, messageLocation).isNull();
       }
     }
     return found;
   }
 
-  /**
-   * The state of a batch after recovery.
-   */
-  private enum Fate {
+  /** The state of a batch after recovery. */
+  private enum BatchResult {
     KEPT,
-    /**
-     * Missing, and never acknowledged.
-     */
+    /** Missing, and never acknowledged. */
     ABSENT,
-    /**
-     * Missing although it was acknowledged.
-     */
+    /** Missing although it was acknowledged. */
     LOST,
-    /**
-     * The batch has no effect that shows whether it was applied.
-     */
+    /** The batch has no effect that shows whether it was applied. */
     UNKNOWN
   }
 
-  private Fate judge(
+  private BatchResult classify(
       String what,
       Storage storage,
-      Map<String, Place> found,
+      Map<String, MessageLocation> found,
       List<Mutation> batch,
       Optional<List<Outcome>> receipt) {
     Set<Boolean> evidence = new HashSet<>();
@@ -171,20 +159,21 @@ final class CrashLedger {
       assertThat(evidence).as("%s was acknowledged: %s", what, batch).doesNotContain(false);
     }
     if (evidence.contains(false)) {
-      return receipt.isPresent() ? Fate.LOST : Fate.ABSENT;
+      return receipt.isPresent() ? BatchResult.LOST : BatchResult.ABSENT;
     }
     for (int i = 0; i < batch.size(); i++) {
       Outcome outcome = receipt.isPresent() ? receipt.get().get(i) : null;
       learn(batch.get(i), outcome, storage, found);
     }
-    return evidence.isEmpty() ? Fate.UNKNOWN : Fate.KEPT;
+    return evidence.isEmpty() ? BatchResult.UNKNOWN : BatchResult.KEPT;
   }
 
   /**
-   * Returns whether the effect of the mutation is present, or empty if the mutation has no effect that identifies it.
+   * Returns whether the effect of the mutation is present, or empty if the mutation has no effect
+   * that identifies it.
    */
   private Optional<Boolean> evidenceOf(
-      Mutation mutation, Storage storage, Map<String, Place> found) {
+      Mutation mutation, Storage storage, Map<String, MessageLocation> found) {
     return switch (mutation) {
       case Mutation.Append append ->
           Optional.of(found.containsKey(CrashPlan.markerOf(append.message())));
@@ -200,7 +189,10 @@ final class CrashLedger {
   }
 
   private void learn(
-      Mutation mutation, @Nullable Outcome outcome, Storage storage, Map<String, Place> found) {
+      Mutation mutation,
+      @Nullable Outcome outcome,
+      Storage storage,
+      Map<String, MessageLocation> found) {
     switch (mutation) {
       case Mutation.Append append ->
           learnVisible(CrashPlan.markerOf(append.message()), outcome, found);
@@ -217,38 +209,46 @@ final class CrashLedger {
     }
   }
 
-  private void learnVisible(String marker, @Nullable Outcome outcome, Map<String, Place> found) {
-    Place place = placeOf(found, marker);
+  private void learnVisible(
+      String marker, @Nullable Outcome outcome, Map<String, MessageLocation> found) {
+    MessageLocation messageLocation = locationOf(found, marker);
     if (outcome != null) {
       assertThat(outcome)
           .as("acknowledged address of %s", marker)
-          .isEqualTo(Outcome.appended(place.offset(), place.position()));
+          .isEqualTo(Outcome.appended(messageLocation.offset(), messageLocation.position()));
     }
-    visible.put(marker, place);
+    visible.put(marker, messageLocation);
   }
 
   private void learnDecision(
-      HoldId id, HoldStatus.State state, @Nullable Outcome outcome, Map<String, Place> found) {
+      HoldId id,
+      HoldStatus.State state,
+      @Nullable Outcome outcome,
+      Map<String, MessageLocation> found) {
     if (held.remove(id) != null) {
       decided.put(id, state);
       if (state == HoldStatus.State.RELEASED) {
         learnVisible("h" + id, outcome, found);
       }
     } else if (outcome != null && !lossAllowed) {
-      assertThat(outcome).as("outcome of a late decision about %s", id).isEqualTo(lateAnswer(id));
+      assertThat(outcome)
+          .as("outcome of a late decision about %s", id)
+          .isEqualTo(expectedLateOutcome(id));
     }
   }
 
-  private Outcome lateAnswer(HoldId id) {
+  private Outcome expectedLateOutcome(HoldId id) {
     if (decided.get(id) == HoldStatus.State.DISCARDED) {
       return Outcome.of(Outcome.Result.ALREADY_DISCARDED);
     }
-    Place place = placeOf(visible, "h" + id);
-    return new Outcome(Outcome.Result.ALREADY_RELEASED, place.offset(), place.position());
+    MessageLocation messageLocation = locationOf(visible, "h" + id);
+    return new Outcome(
+        Outcome.Result.ALREADY_RELEASED, messageLocation.offset(), messageLocation.position());
   }
 
   /**
-   * An unacknowledged reschedule may or may not have been applied, so the result is read from the store.
+   * An unacknowledged reschedule may or may not have been applied, so the result is read from the
+   * store.
    */
   private void learnReschedule(
       Mutation.Reschedule change, @Nullable Outcome outcome, Storage storage) {
@@ -264,12 +264,13 @@ final class CrashLedger {
     }
   }
 
-  private static Place placeOf(Map<String, Place> places, String marker) {
-    Place place = places.get(marker);
-    if (place == null) {
+  private static MessageLocation locationOf(
+      Map<String, MessageLocation> messageLocations, String marker) {
+    MessageLocation messageLocation = messageLocations.get(marker);
+    if (messageLocation == null) {
       throw new AssertionError("message " + marker + " was visible or acknowledged, and is lost");
     }
-    return place;
+    return messageLocation;
   }
 
   private void checkHolds(Storage storage) {
@@ -304,9 +305,10 @@ final class CrashLedger {
   }
 
   /**
-   * Verifies that the store accepts writes: appends a message at the end of its queue, and returns the offset.
+   * Verifies that the store accepts writes: appends a message at the end of its queue, and returns
+   * the offset.
    */
-  static long goOn(Storage storage, String topic) {
+  static long verifyWritable(Storage storage, String topic) {
     QueueId queue = new QueueId(topic, 0);
     Mutation append = StorageContract.appendOf(queue, "goes on");
     long end = storage.log().bounds(queue).max();

@@ -18,14 +18,15 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Generates the batches that one thread of the crash test writes. The child JVM writes them, and the parent regenerates them from the same seed. Every append, hold and row carries a unique marker, so that its effect can be identified. Only holds that are known to be acknowledged are decided, each by one batch. Not thread-safe.
+ * Generates the batches that one thread of the crash test writes. The child JVM writes them, and
+ * the parent regenerates them from the same seed. Every append, hold and row carries a unique
+ * marker, so that its effect can be identified. Only holds that are known to be acknowledged are
+ * decided, each by one batch. Not thread-safe.
  */
 final class CrashPlan {
 
-  /**
-   * The maximum number of batches that a thread has in flight.
-   */
-  static final int IN_FLIGHT = 8;
+  /** The maximum number of batches that a thread has in flight. */
+  static final int MAX_IN_FLIGHT = 8;
 
   static final String TABLE = "crash";
   static final List<QueueId> QUEUES =
@@ -35,19 +36,20 @@ final class CrashPlan {
           new QueueId("crash-b", 0),
           new QueueId("crash-c", 7));
 
-  private static final int AGE = 2 * IN_FLIGHT;
+  private static final int AGE = 2 * MAX_IN_FLIGHT;
 
   private final Random random;
   private final Durability weakest;
   private final String name;
   private final long idBase;
-  private final Deque<Aged> undecided = new ArrayDeque<>();
-  private final Deque<Aged> decided = new ArrayDeque<>();
+  private final Deque<AgedHoldId> undecided = new ArrayDeque<>();
+  private final Deque<AgedHoldId> decided = new ArrayDeque<>();
   private int index = -1;
   private int serial;
 
   /**
    * Creates a plan that starts at its first batch.
+   *
    * @param inherited the ids held by earlier rounds that this thread may decide
    * @param weakest the durability of batches that only reschedule
    */
@@ -56,7 +58,7 @@ final class CrashPlan {
     this.random = new Random(seed * 1_000_003 + round * 31L + thread);
     this.name = round + "." + thread;
     this.idBase = ((long) round << 40) + ((long) thread << 32);
-    inherited.forEach(id -> undecided.add(new Aged(id, -AGE)));
+    inherited.forEach(id -> undecided.add(new AgedHoldId(id, -AGE)));
   }
 
   WriteBatch next() {
@@ -80,9 +82,7 @@ final class CrashPlan {
     return SampleMessages.message(queueOf(id), "h" + id + "|" + "-".repeat(padding * padding / 4));
   }
 
-  /**
-   * Returns the marker that identifies a message: its body up to the padding.
-   */
+  /** Returns the marker that identifies a message: its body up to the padding. */
   static String markerOf(Message message) {
     String text = SampleMessages.textOf(message);
     return text.substring(0, text.indexOf('|'));
@@ -131,7 +131,7 @@ final class CrashPlan {
   private List<Mutation> lateDecisions() {
     List<Mutation> mutations = new ArrayList<>();
     mutations.add(append());
-    for (Aged candidate : decided) {
+    for (AgedHoldId candidate : decided) {
       if (isOld(candidate) && mutations.size() < 3) {
         HoldId id = candidate.id();
         mutations.add(random.nextBoolean() ? new Mutation.Release(id) : new Mutation.Discard(id));
@@ -149,7 +149,7 @@ final class CrashPlan {
 
   private Mutation hold() {
     HoldId id = new HoldId(random.nextLong(), idBase + serial++);
-    undecided.add(new Aged(id, index));
+    undecided.add(new AgedHoldId(id, index));
     Bytes attributes = Bytes.utf8("held " + marker());
     HoldKind kind = random.nextBoolean() ? HoldKind.TRANSACTION : HoldKind.DELAY;
     return new Mutation.Hold(
@@ -158,18 +158,18 @@ final class CrashPlan {
 
   private Mutation decision() {
     HoldId id = undecided.removeFirst().id();
-    decided.addFirst(new Aged(id, index));
+    decided.addFirst(new AgedHoldId(id, index));
     if (decided.size() > 50) {
       decided.removeLast();
     }
     return random.nextInt(3) == 0 ? new Mutation.Discard(id) : new Mutation.Release(id);
   }
 
-  private boolean hasOld(Deque<Aged> ids) {
+  private boolean hasOld(Deque<AgedHoldId> ids) {
     return !ids.isEmpty() && isOld(ids.getFirst());
   }
 
-  private boolean isOld(Aged id) {
+  private boolean isOld(AgedHoldId id) {
     return id.since() <= index - AGE;
   }
 
@@ -181,5 +181,5 @@ final class CrashPlan {
     return new WriteBatch(mutations, Optional.empty(), random.nextBoolean());
   }
 
-  private record Aged(HoldId id, int since) {}
+  private record AgedHoldId(HoldId id, int since) {}
 }

@@ -16,16 +16,15 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The output of a child JVM before it was killed, one event per line. A line is valid only with its final dot, because the kill may truncate the last line.
+ * The output of a child JVM before it was killed, one event per line. A line is valid only with its
+ * final dot, because the kill may truncate the last line.
  */
 final class CrashReport {
 
   static final String OPENING = "OPENING .";
   static final String READY = "READY .";
 
-  /**
-   * The prefix of an acknowledgement line.
-   */
+  /** The prefix of an acknowledgement line. */
   static final String ACKNOWLEDGED = "A ";
 
   private static final String ATTEMPT = "T ";
@@ -34,24 +33,23 @@ final class CrashReport {
 
   private final Map<Integer, Integer> attempted = new HashMap<>();
   private final Map<BatchNumber, List<Outcome>> acknowledged = new HashMap<>();
-  private final List<View> views = new ArrayList<>();
-  private final List<String> complaints = new ArrayList<>();
+  private final List<ObservedMessage> observedMessages = new ArrayList<>();
+  private final List<String> errors = new ArrayList<>();
   private final Map<Integer, Boolean> answered = new HashMap<>();
 
   /** The n-th batch of a thread. */
   record BatchNumber(int thread, int index) {}
 
-  /**
-   * A message that a reader has seen.
-   */
-  record View(QueueId queue, long offset, String marker) {}
+  /** A message that a reader has seen. */
+  record ObservedMessage(QueueId queue, long offset, String marker) {}
 
   /**
-   * Reads the output of a child. After the first {@code said} bytes, which were written before the crash, only attempts are taken into account.
+   * Reads the output of a child. After the first {@code bytesBeforeCrash} bytes, which were written
+   * before the crash, only attempts are taken into account.
    */
-  static CrashReport read(Path output, long said) throws IOException {
+  static CrashReport read(Path output, long bytesBeforeCrash) throws IOException {
     byte[] all = Files.readAllBytes(output);
-    int end = (int) said;
+    int end = (int) bytesBeforeCrash;
     while (end > 0 && all[end - 1] != '\n') {
       end--;
     }
@@ -79,19 +77,18 @@ final class CrashReport {
   }
 
   /**
-   * Returns the line that reports that all batches of a thread have completed and that the thread starts no more.
+   * Returns the line that reports that all batches of a thread have completed and that the thread
+   * starts no more.
    */
   static String answered(int thread, boolean failed) {
     return ANSWERED + thread + " " + failed + END;
   }
 
-  static String complaint(Throwable problem) {
+  static String errorLine(Throwable problem) {
     return "E " + problem.toString().replace('\n', ' ') + END;
   }
 
-  /**
-   * Parses one line of the child's output.
-   */
+  /** Parses one line of the child's output. */
   void add(String line) {
     if (!line.endsWith(END) || line.equals(OPENING) || line.equals(READY)) {
       return;
@@ -105,23 +102,19 @@ final class CrashReport {
               java.util.Arrays.stream(words[3].split(",", -1)).map(CrashReport::decode).toList());
       case "V" -> {
         QueueId queue = CrashPlan.QUEUES.get(number(words[1]));
-        views.add(new View(queue, Long.parseLong(words[2]), words[3]));
+        observedMessages.add(new ObservedMessage(queue, Long.parseLong(words[2]), words[3]));
       }
       case "Q" -> answered.put(number(words[1]), Boolean.valueOf(words[2]));
-      default -> complaints.add(line);
+      default -> errors.add(line);
     }
   }
 
-  /**
-   * Returns the number of batches that the thread has started to write.
-   */
+  /** Returns the number of batches that the thread has started to write. */
   int attempts(int thread) {
     return attempted.getOrDefault(thread, -1) + 1;
   }
 
-  /**
-   * Returns the outcomes of a batch, if its receipt arrived.
-   */
+  /** Returns the outcomes of a batch, if its receipt arrived. */
   Optional<List<Outcome>> receipt(int thread, int index) {
     return Optional.ofNullable(acknowledged.get(new BatchNumber(thread, index)));
   }
@@ -130,22 +123,21 @@ final class CrashReport {
     return acknowledged.size();
   }
 
-  List<View> views() {
-    return views;
+  List<ObservedMessage> observedMessages() {
+    return observedMessages;
   }
 
   /**
-   * Returns the threads whose batches had all completed when they stopped, and for each whether a batch failed.
+   * Returns the threads whose batches had all completed when they stopped, and for each whether a
+   * batch failed.
    */
   Map<Integer, Boolean> answered() {
     return answered;
   }
 
-  /**
-   * Returns the error lines and any other unexpected lines of the child's output.
-   */
-  List<String> complaints() {
-    return complaints;
+  /** Returns the error lines and any other unexpected lines of the child's output. */
+  List<String> errors() {
+    return errors;
   }
 
   private static String encode(Outcome outcome) {

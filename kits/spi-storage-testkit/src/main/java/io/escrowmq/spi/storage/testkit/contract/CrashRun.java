@@ -17,19 +17,20 @@ import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 
 /**
- * One run of a {@link CrashChild}: starts the process, reads its output, and kills it with SIGKILL. The child writes its output to a file, which outlives the process, whereas a pipe is closed when the process is destroyed.
+ * One run of a {@link CrashChild}: starts the process, reads its output, and kills it with SIGKILL.
+ * The child writes its output to a file, which outlives the process, whereas a pipe is closed when
+ * the process is destroyed.
  */
 record CrashRun(Process process, Path output, Path errors) {
 
-  /**
-   * The number of writer threads in a child.
-   */
+  /** The number of writer threads in a child. */
   static final int THREADS = 3;
 
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /**
    * The parameters of a child.
+   *
    * @param durability the durability that its receipts confirm
    * @param weakest the durability of batches that only reschedule
    * @param environment environment variables for the child, for example {@code LD_PRELOAD}
@@ -45,18 +46,14 @@ record CrashRun(Process process, Path output, Path errors) {
       int round,
       List<HoldId> inherited) {
 
-    /**
-     * Returns the batches that the given thread writes.
-     */
+    /** Returns the batches that the given thread writes. */
     CrashPlan plan(int thread) {
       List<HoldId> own = CrashChild.share(inherited, thread, THREADS);
       return new CrashPlan(seed, round, thread, own, weakest);
     }
   }
 
-  /**
-   * Starts a child JVM with the class path of this JVM.
-   */
+  /** Starts a child JVM with the class path of this JVM. */
   static CrashRun start(Task task) throws IOException {
     Path ids = task.scratch().resolve("inherited-ids");
     Files.write(ids, task.inherited().stream().map(HoldId::toString).toList());
@@ -83,13 +80,14 @@ record CrashRun(Process process, Path output, Path errors) {
     // Both maps may contain passwords, and every account on the machine can see a command line. The
     // pipe stays open, so that the child can detect the exit of this JVM.
     DataOutputStream pipe = new DataOutputStream(process.getOutputStream());
-    tell(pipe, securityOfThisJvm());
-    tell(pipe, options);
+    writeMap(pipe, securityOfThisJvm());
+    writeMap(pipe, options);
     pipe.flush();
     return new CrashRun(process, output, errors);
   }
 
-  private static void tell(DataOutputStream pipe, Map<String, String> values) throws IOException {
+  private static void writeMap(DataOutputStream pipe, Map<String, String> values)
+      throws IOException {
     pipe.writeInt(values.size());
     for (Map.Entry<String, String> value : values.entrySet()) {
       pipe.writeUTF(value.getKey());
@@ -98,7 +96,8 @@ record CrashRun(Process process, Path output, Path errors) {
   }
 
   /**
-   * Returns the system properties that an engine needs to connect to a database with TLS or Kerberos.
+   * Returns the system properties that an engine needs to connect to a database with TLS or
+   * Kerberos.
    */
   private static Map<String, String> securityOfThisJvm() {
     return System.getProperties().stringPropertyNames().stream()
@@ -114,48 +113,42 @@ record CrashRun(Process process, Path output, Path errors) {
   }
 
   /**
-   * Kills the child the given time after it became ready, but not before its first acknowledgement, which may come later on a slow machine.
+   * Kills the child the given time after it became ready, but not before its first acknowledgement,
+   * which may come later on a slow machine.
    */
   CrashReport killAfterReady(long ms) {
     return end(CrashReport.ACKNOWLEDGED, ms, this::kill);
   }
 
-  /**
-   * The actions of a test while the child is running, before it is killed.
-   */
+  /** The actions of a test while the child is running, before it is killed. */
   @FunctionalInterface
-  interface Life {
-    void live(CrashRun child) throws IOException, InterruptedException;
+  interface Scenario {
+    void run(CrashRun child) throws IOException, InterruptedException;
   }
 
-  /**
-   * Runs the scenario once the child is ready, and then kills the child.
-   */
-  CrashReport killAfter(Life life) {
+  /** Runs the scenario once the child is ready, and then kills the child. */
+  CrashReport killAfter(Scenario scenario) {
     return end(
         CrashReport.ACKNOWLEDGED,
         0,
         () -> {
-          life.live(this);
+          scenario.run(this);
           return kill();
         });
   }
 
-  /**
-   * Lets the child run for the given time. Fails if the child exits.
-   */
-  void rest(long ms) throws InterruptedException {
+  /** Lets the child run for the given time. Fails if the child exits. */
+  void runFor(long ms) throws InterruptedException {
     if (process.waitFor(ms, TimeUnit.MILLISECONDS)) {
-      throw new AssertionError("the child JVM exited unexpectedly with exit code " + process.exitValue());
+      throw new AssertionError(
+          "the child JVM exited unexpectedly with exit code " + process.exitValue());
     }
   }
 
-  /**
-   * Waits until all threads of the child have reported that their batches have completed.
-   */
-  void awaitAnswers(Duration patience) {
+  /** Waits until all threads of the child have reported that their batches have completed. */
+  void awaitAnswers(Duration timeout) {
     Awaitility.await("every batch is answered")
-        .atMost(patience)
+        .atMost(timeout)
         .until(() ->
             CrashReport.read(output, Files.size(output)).answered().size() == THREADS
                 || !process.isAlive());
@@ -167,39 +160,43 @@ record CrashRun(Process process, Path output, Path errors) {
   }
 
   /**
-   * Cuts the power the given time after the child started to open its store or, unless {@code whileOpening} is set, after it became ready. Acknowledgements that the child reports after the cut are ignored, but its attempts still count.
+   * Cuts the power the given time after the child started to open its store or, unless {@code
+   * whileOpening} is set, after it became ready. Acknowledgements that the child reports after the
+   * cut are ignored, but its attempts still count.
    */
   CrashReport cutPower(PoweredDisk disk, boolean whileOpening, long ms) {
     return end(
         whileOpening ? CrashReport.OPENING : CrashReport.ACKNOWLEDGED,
         ms,
         () -> {
-          long said = Files.size(output);
+          long bytesBeforeCrash = Files.size(output);
           disk.cutPower();
           process.destroyForcibly().waitFor();
-          return said;
+          return bytesBeforeCrash;
         });
   }
 
   /**
-   * Terminates a child, and returns the number of bytes that the child had written to its output by then.
+   * Terminates a child, and returns the number of bytes that the child had written to its output by
+   * then.
    */
-  private interface End {
-    long come() throws IOException, InterruptedException;
+  private interface Termination {
+    long terminate() throws IOException, InterruptedException;
   }
 
-  private CrashReport end(String moment, long ms, End end) {
+  private CrashReport end(String moment, long ms, Termination termination) {
     try {
-      awaitWords(moment.equals(CrashReport.OPENING) ? moment : CrashReport.READY);
+      awaitOutputLine(moment.equals(CrashReport.OPENING) ? moment : CrashReport.READY);
       if (!process.waitFor(ms, TimeUnit.MILLISECONDS)) {
-        awaitWords(moment);
+        awaitOutputLine(moment);
       }
       boolean ended = !process.isAlive();
-      CrashReport report = CrashReport.read(output, end.come());
-      if (ended || !report.complaints().isEmpty()) {
+      CrashReport report = CrashReport.read(output, termination.terminate());
+      if (ended || !report.errors().isEmpty()) {
         throw new AssertionError(
-            ("the child JVM failed before it was killed: exit code %s, errors %s, standard" + " error:\n%s")
-                .formatted(process.exitValue(), report.complaints(), Files.readString(errors)));
+            ("the child JVM failed before it was killed: exit code %s, errors %s, standard"
+                    + " error:\n%s")
+                .formatted(process.exitValue(), report.errors(), Files.readString(errors)));
       }
       return report;
     } catch (InterruptedException e) {
@@ -212,25 +209,21 @@ record CrashRun(Process process, Path output, Path errors) {
     }
   }
 
-  private void awaitWords(String beginning) {
+  private void awaitOutputLine(String prefix) {
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(5))
-        .until(() -> !process.isAlive() || hasSaid(beginning));
+        .until(() -> !process.isAlive() || hasOutputLine(prefix));
   }
 
-  /**
-   * Streams the file, because the expected line comes early and the file grows large.
-   */
-  private boolean hasSaid(String beginning) throws IOException {
+  /** Streams the file, because the expected line comes early and the file grows large. */
+  private boolean hasOutputLine(String prefix) throws IOException {
     try (var lines = Files.lines(output)) {
-      return lines.anyMatch(line -> line.startsWith(beginning));
+      return lines.anyMatch(line -> line.startsWith(prefix));
     }
   }
 
-  /**
-   * Returns the access flags that engines need, without agents and heap sizes.
-   */
+  /** Returns the access flags that engines need, without agents and heap sizes. */
   private static List<String> flagsOfThisJvm() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(flag -> flag.startsWith("--"))

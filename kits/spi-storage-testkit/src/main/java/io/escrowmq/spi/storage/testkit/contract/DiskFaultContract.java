@@ -26,7 +26,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /**
- * Verifies an engine on a {@link FaultyDisk} that loses power, fails syncs and writes, and becomes full. Every write that was acknowledged as durable must be present afterwards, and no write that the disk rejected may be acknowledged. {@code escrowmq.disk.rounds} sets the number of power cuts (6 by default).
+ * Verifies an engine on a {@link FaultyDisk} that loses power, fails syncs and writes, and becomes
+ * full. Every write that was acknowledged as durable must be present afterwards, and no write that
+ * the disk rejected may be acknowledged. {@code escrowmq.disk.rounds} sets the number of power cuts
+ * (6 by default).
  */
 public abstract class DiskFaultContract extends StorageContract {
 
@@ -152,7 +155,7 @@ public abstract class DiskFaultContract extends StorageContract {
         attempted = number + 1;
       }
       if (failed && !engine().readsAfterFailure()) {
-        answersNothing(victim.storage(), what);
+        assertRejectsReads(victim.storage(), what);
       } else {
         TornRecords.Findings alive = TornRecords.inspect(victim.storage(), attempted);
         assertThat(alive.whole())
@@ -170,10 +173,8 @@ public abstract class DiskFaultContract extends StorageContract {
     }
   }
 
-  /**
-   * Verifies that the store rejects reads, because another member may have changed the data.
-   */
-  private static void answersNothing(Storage storage, String what) {
+  /** Verifies that the store rejects reads, because another member may have changed the data. */
+  private static void assertRejectsReads(Storage storage, String what) {
     Awaitility.await(what)
         .atMost(Duration.ofSeconds(60))
         .untilAsserted(() ->
@@ -202,10 +203,10 @@ public abstract class DiskFaultContract extends StorageContract {
         THREADS,
         thread -> {
           CrashPlan plan = plans.apply(thread);
-          Semaphore room = new Semaphore(CrashPlan.IN_FLIGHT);
+          Semaphore inFlightPermits = new Semaphore(CrashPlan.MAX_IN_FLIGHT);
           int index = 0;
           while (disk.calls(Call.WRITE) < calls) {
-            room.acquire();
+            inFlightPermits.acquire();
             int number = index++;
             add(report, CrashReport.attempt(thread, number));
             storage
@@ -214,7 +215,7 @@ public abstract class DiskFaultContract extends StorageContract {
                   if (failure == null) {
                     add(report, CrashReport.acknowledgement(thread, number, receipt));
                   }
-                  room.release();
+                  inFlightPermits.release();
                 });
           }
           disk.cutPower();

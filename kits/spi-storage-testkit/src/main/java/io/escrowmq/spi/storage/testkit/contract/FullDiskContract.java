@@ -19,19 +19,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Verifies an engine on a full disk. A child JVM writes to a store on a {@link SmallDisk} that becomes full at a random moment and often has free space again shortly afterwards; then the child is killed. Every batch that the child started must complete in time, even if the store cannot continue. Once the disk has free space, the store must open with all acknowledged data. While the disk is full, the store must either open or report what is missing, but must never report corruption. Half of the stores use the engine's default disk limits, and the others run into the device's own "no space left" error. <p>This suite is for engines with files and is not part of {@link WholeContract}. {@code escrowmq.full.rounds} sets the number of rounds (3 by default). {@code escrowmq.seed} reproduces the batches, but not the timing.
+ * Verifies an engine on a full disk. A child JVM writes to a store on a {@link SmallDisk} that
+ * becomes full at a random moment and often has free space again shortly afterwards; then the child
+ * is killed. Every batch that the child started must complete in time, even if the store cannot
+ * continue. Once the disk has free space, the store must open with all acknowledged data. While the
+ * disk is full, the store must either open or report what is missing, but must never report
+ * corruption. Half of the stores use the engine's default disk limits, and the others run into the
+ * device's own "no space left" error.
+ *
+ * <p>This suite is for engines with files and is not part of {@link WholeContract}. {@code
+ * escrowmq.full.rounds} sets the number of rounds (3 by default). {@code escrowmq.seed} reproduces
+ * the batches, but not the timing.
  */
 public abstract class FullDiskContract {
 
   private static final int ROUNDS = Integer.getInteger("escrowmq.full.rounds", 3);
   private static final int CAMPAIGN_ROUNDS = 100;
   private static final int ROUNDS_PER_STORE = 5;
-  private static final int LONGEST_REST_MS = 1_200;
+  private static final int MAX_PHASE_MS = 1_200;
 
-  /**
-   * The default timeout of the official clients, plus a margin for a busy machine.
-   */
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  /** The default timeout of the official clients, plus a margin for a busy machine. */
+  private static final Duration COMPLETION_TIMEOUT = Duration.ofMinutes(1);
 
   @TempDir Path scratch;
 
@@ -44,16 +52,16 @@ public abstract class FullDiskContract {
 
   @Test
   void fullDisksLoseNothingAndLeaveNobodyWaiting() throws IOException {
-    live(ROUNDS);
+    runScenario(ROUNDS);
   }
 
   @Test
   @Tag("campaign")
   void manyFullDisksLoseNothingAndLeaveNobodyWaiting() throws IOException {
-    live(CAMPAIGN_ROUNDS);
+    runScenario(CAMPAIGN_ROUNDS);
   }
 
-  private void live(int rounds) throws IOException {
+  private void runScenario(int rounds) throws IOException {
     long seed = Seeds.seed("FullDiskContract " + engine().provider().id());
     Random random = new Random(seed);
     boolean whole = true;
@@ -61,13 +69,13 @@ public abstract class FullDiskContract {
       Path root = Files.createDirectory(scratch.resolve("disk-" + first));
       boolean limited = first / ROUNDS_PER_STORE % 2 == 1;
       try (SmallDisk disk = SmallDisk.create(root)) {
-        whole &= disk.isWhole();
-        EngineUnderTest engine = limited ? withUsualLimits() : engine();
-        Place place = new Place(disk, engine, new CrashLedger(), seed);
+        whole &= disk.isSeparateFileSystem();
+        EngineUnderTest engine = limited ? withDefaultLimits() : engine();
+        StoreSetup storeSetup = new StoreSetup(disk, engine, new CrashLedger(), seed);
         for (int round = first; round < Math.min(first + ROUNDS_PER_STORE, rounds); round++) {
-          liveAndCheck(place, round, new Random(random.nextLong()));
+          runAndCheck(storeSetup, round, new Random(random.nextLong()));
         }
-        visible += place.ledger().visibleMessages();
+        visible += storeSetup.ledger().visibleMessages();
       }
     }
     System.out.printf(
@@ -84,65 +92,64 @@ public abstract class FullDiskContract {
         seed);
   }
 
-  private EngineUnderTest withUsualLimits() {
-    return new CrashContract.Reconfigured(
+  private EngineUnderTest withDefaultLimits() {
+    return new CrashContract.ReconfiguredEngine(
         engine(), options -> options.keySet().removeIf(key -> key.startsWith("disk-")));
   }
 
-  private void liveAndCheck(Place place, int round, Random random) throws IOException {
+  private void runAndCheck(StoreSetup storeSetup, int round, Random random) throws IOException {
     Path notes = Files.createDirectories(scratch.resolve("notes"));
     Path pause = notes.resolve("pause-" + round);
     CrashRun.Task task =
         new CrashRun.Task(
-            place.engine(),
-            place.store(),
+            storeSetup.engine(),
+            storeSetup.store(),
             notes,
             Durability.DURABLE,
             Durability.WRITTEN,
             Map.of(CrashChild.PAUSE, pause.toString()),
-            place.seed(),
+            storeSetup.seed(),
             round,
-            place.ledger().heldIds());
+            storeSetup.ledger().heldIds());
     try {
       CrashReport report =
-          CrashRun.start(task).killAfter(child -> live(child, place.disk(), pause, random));
+          CrashRun.start(task)
+              .killAfter(child -> runScenario(child, storeSetup.disk(), pause, random));
       acknowledged += report.acknowledgedBatches();
       ended += (int) report.answered().values().stream().filter(failed -> failed).count();
       if (random.nextBoolean()) {
-        openWhileFull(place);
+        openWhileFull(storeSetup);
       }
-      place.disk().free();
-      try (StorageFixture fixture = fixture(place)) {
+      storeSetup.disk().free();
+      try (StorageFixture fixture = fixture(storeSetup)) {
         Storage storage = fixture.open();
-        place.ledger().check(storage, report, CrashRun.THREADS, task::plan);
-        long _ = CrashLedger.goOn(storage, "after-the-full-disk");
+        storeSetup.ledger().check(storage, report, CrashRun.THREADS, task::plan);
+        long _ = CrashLedger.verifyWritable(storage, "after-the-full-disk");
       }
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError(
-          "seed " + place.seed() + ", round " + round + ": " + e.getMessage(), e);
+          "seed " + storeSetup.seed() + ", round " + round + ": " + e.getMessage(), e);
     }
   }
 
-  private static void live(CrashRun child, SmallDisk disk, Path pause, Random random)
+  private static void runScenario(CrashRun child, SmallDisk disk, Path pause, Random random)
       throws IOException, InterruptedException {
-    child.rest(random.nextInt(LONGEST_REST_MS));
+    child.runFor(random.nextInt(MAX_PHASE_MS));
     disk.fill(random);
-    child.rest(random.nextInt(LONGEST_REST_MS));
+    child.runFor(random.nextInt(MAX_PHASE_MS));
     if (random.nextBoolean()) {
       disk.free();
-      child.rest(random.nextInt(LONGEST_REST_MS));
+      child.runFor(random.nextInt(MAX_PHASE_MS));
     }
     if (random.nextBoolean()) {
       Files.createFile(pause);
-      child.awaitAnswers(PATIENCE);
+      child.awaitAnswers(COMPLETION_TIMEOUT);
     }
   }
 
-  /**
-   * Opening may fail, but the engine must not mistake a lack of space for corruption.
-   */
-  private void openWhileFull(Place place) {
-    try (StorageFixture fixture = fixture(place)) {
+  /** Opening may fail, but the engine must not mistake a lack of space for corruption. */
+  private void openWhileFull(StoreSetup storeSetup) {
+    try (StorageFixture fixture = fixture(storeSetup)) {
       fixture.open();
     } catch (StorageException.Unavailable | StorageException.Full refused) {
       assertThat(refused.remedy()).isNotBlank();
@@ -150,14 +157,12 @@ public abstract class FullDiskContract {
     }
   }
 
-  private static StorageFixture fixture(Place place) {
-    return CrashContract.fixture(place.engine(), place.store(), Durability.DURABLE);
+  private static StorageFixture fixture(StoreSetup storeSetup) {
+    return CrashContract.fixture(storeSetup.engine(), storeSetup.store(), Durability.DURABLE);
   }
 
-  /**
-   * A store on its disk, with its expected contents.
-   */
-  private record Place(SmallDisk disk, EngineUnderTest engine, CrashLedger ledger, long seed) {
+  /** A store on its disk, with its expected contents. */
+  private record StoreSetup(SmallDisk disk, EngineUnderTest engine, CrashLedger ledger, long seed) {
     Path store() {
       return disk.root().resolve("store");
     }

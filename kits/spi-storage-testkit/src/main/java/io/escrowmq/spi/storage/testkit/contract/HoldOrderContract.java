@@ -18,9 +18,7 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Verifies queries for holds: by wake-up time, by id, in pages, and counts.
- */
+/** Verifies queries for holds: by wake-up time, by id, in pages, and counts. */
 public abstract class HoldOrderContract extends StorageContract {
 
   @Test
@@ -80,14 +78,12 @@ public abstract class HoldOrderContract extends StorageContract {
             Bytes.EMPTY));
   }
 
-  /**
-   * Returns the parked holds with the given key, scanning in steps.
-   */
-  private List<HoldId> withKey(String key, Optional<HoldId> after, int look) {
+  /** Returns the parked holds with the given key, scanning in steps. */
+  private List<HoldId> withKey(String key, Optional<HoldId> after, int scanLimit) {
     List<HoldId> found = new ArrayList<>();
     Optional<HoldId> at = after;
     do {
-      Escrow.Matches matches = storage().escrow().withKey(HoldKind.PARKED, key, at, look);
+      Escrow.Matches matches = storage().escrow().withKey(HoldKind.PARKED, key, at, scanLimit);
       found.addAll(ids(matches.holds()));
       at = matches.next();
     } while (at.isPresent());

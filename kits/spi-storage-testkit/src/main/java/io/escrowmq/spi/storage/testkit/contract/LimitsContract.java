@@ -22,7 +22,8 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 /**
- * Verifies that a batch that exceeds a limit is rejected as a whole with a typed error, and that a batch within all limits is accepted.
+ * Verifies that a batch that exceeds a limit is rejected as a whole with a typed error, and that a
+ * batch within all limits is accepted.
  */
 public abstract class LimitsContract extends StorageContract {
 
@@ -55,16 +56,16 @@ public abstract class LimitsContract extends StorageContract {
 
   @Test
   void tooManyMutationsAreRefusedAndTheMostAreTaken() {
-    List<Mutation> most = new ArrayList<>();
+    List<Mutation> largestBatch = new ArrayList<>();
     for (int i = 0; i < WriteBatch.MAX_MUTATIONS; i++) {
-      most.add(appendOf(ORDERS, "m" + i));
+      largestBatch.add(appendOf(ORDERS, "m" + i));
     }
-    List<Mutation> tooMany = new ArrayList<>(most);
+    List<Mutation> tooMany = new ArrayList<>(largestBatch);
     tooMany.add(putOf("one", "too many"));
     assertTooLarge(tooMany.toArray(Mutation[]::new));
     assertThat(bounds(ORDERS)).isEqualTo(QueueBounds.EMPTY);
 
-    apply(most.toArray(Mutation[]::new));
+    apply(largestBatch.toArray(Mutation[]::new));
     assertThat(texts(ORDERS)).hasSize(WriteBatch.MAX_MUTATIONS).startsWith("m0").endsWith("m4095");
   }
 

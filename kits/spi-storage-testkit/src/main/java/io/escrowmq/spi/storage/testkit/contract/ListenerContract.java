@@ -14,38 +14,39 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /**
- * Verifies that listeners are notified of every append once it is readable, until their registration is closed.
+ * Verifies that listeners are notified of every append once it is readable, until their
+ * registration is closed.
  */
 public abstract class ListenerContract extends StorageContract {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   @Test
   void listenersHearOfAppendsAndReleases() {
-    Heard heard = new Heard();
-    try (Registration _ = storage().log().onAppend(heard::appended)) {
+    RecordingListener recordingListener = new RecordingListener();
+    try (Registration _ = storage().log().onAppend(recordingListener::appended)) {
       if (!pushes()) {
         append(ORDERS, "a");
-        assertThat(heard.max).as("an engine without push notifications").isEmpty();
+        assertThat(recordingListener.max).as("an engine without push notifications").isEmpty();
         return;
       }
       append(ORDERS, "a");
-      heard.awaitMax(ORDERS, 1);
+      recordingListener.awaitMax(ORDERS, 1);
       append(ORDERS, "b");
       append(PAYMENTS, "c");
-      heard.awaitMax(ORDERS, 2);
-      heard.awaitMax(PAYMENTS, 1);
+      recordingListener.awaitMax(ORDERS, 2);
+      recordingListener.awaitMax(PAYMENTS, 1);
       hold(id(1), ORDERS_1, "d");
       apply(new Mutation.Release(id(1)));
-      heard.awaitMax(ORDERS_1, 1);
+      recordingListener.awaitMax(ORDERS_1, 1);
     }
   }
 
   @Test
   void whatIsHeardIsReadable() {
     assumeTrue(pushes(), "the engine does not push notifications");
-    Heard heard = new Heard();
-    try (Registration _ = storage().log().onAppend(heard::appended)) {
+    RecordingListener recordingListener = new RecordingListener();
+    try (Registration _ = storage().log().onAppend(recordingListener::appended)) {
       ParallelRun.of(
           2,
           thread -> {
@@ -53,35 +54,35 @@ public abstract class ListenerContract extends StorageContract {
               if (thread == 0) {
                 append(ORDERS, "m" + i);
               } else {
-                long max = heard.max.getOrDefault(ORDERS, 0L);
+                long max = recordingListener.max.getOrDefault(ORDERS, 0L);
                 assertThat(bounds(ORDERS).max()).isGreaterThanOrEqualTo(max);
               }
             }
           });
-      heard.awaitMax(ORDERS, 200);
-      assertThat(heard.max.get(ORDERS)).isEqualTo(200);
+      recordingListener.awaitMax(ORDERS, 200);
+      assertThat(recordingListener.max.get(ORDERS)).isEqualTo(200);
     }
   }
 
   @Test
   void holdsAndRejectedBatchesAreSilent() {
     assumeTrue(pushes(), "the engine does not push notifications");
-    Heard heard = new Heard();
-    try (Registration _ = storage().log().onAppend(heard::appended)) {
+    RecordingListener recordingListener = new RecordingListener();
+    try (Registration _ = storage().log().onAppend(recordingListener::appended)) {
       hold(id(1), ORDERS, "silent");
       apply(new Mutation.Discard(id(1)));
       write(appendOf(ORDERS, "rejected"), new Mutation.RequireHeld(id(1)));
       append(PAYMENTS, "loud");
-      heard.awaitMax(PAYMENTS, 1);
-      assertThat(heard.max).containsOnlyKeys(PAYMENTS);
+      recordingListener.awaitMax(PAYMENTS, 1);
+      assertThat(recordingListener.max).containsOnlyKeys(PAYMENTS);
     }
   }
 
   @Test
   void aClosedRegistrationIsSilent() {
     assumeTrue(pushes(), "the engine does not push notifications");
-    Heard stays = new Heard();
-    Heard leaves = new Heard();
+    RecordingListener stays = new RecordingListener();
+    RecordingListener leaves = new RecordingListener();
     try (Registration _ = storage().log().onAppend(stays::appended)) {
       Registration leaving = storage().log().onAppend(leaves::appended);
       append(ORDERS, "a");
@@ -101,7 +102,7 @@ public abstract class ListenerContract extends StorageContract {
     return storage().capabilities().contains(Capability.PUSH_NOTIFICATIONS);
   }
 
-  private static final class Heard {
+  private static final class RecordingListener {
     private final Map<QueueId, Long> max = new ConcurrentHashMap<>();
 
     void appended(QueueId queue, long maxOffset) {
@@ -110,7 +111,7 @@ public abstract class ListenerContract extends StorageContract {
 
     void awaitMax(QueueId queue, long offset) {
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .pollInterval(Duration.ofMillis(2))
           .until(() -> max.getOrDefault(queue, 0L) >= offset);
     }

@@ -22,13 +22,15 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 /**
- * Applies random batches to the engine and to {@link InMemoryStorage}. All outcomes and all read results must be equal, also after restarts. A failure reports the seed and the step. {@code -Descrowmq.seed=} replays a run, and {@code -Descrowmq.model.steps=} sets its length.
+ * Applies random batches to the engine and to {@link InMemoryStorage}. All outcomes and all read
+ * results must be equal, also after restarts. A failure reports the seed and the step. {@code
+ * -Descrowmq.seed=} replays a run, and {@code -Descrowmq.model.steps=} sets its length.
  */
 public abstract class ModelContract extends StorageContract {
 
   private static final int STEPS = Integer.getInteger("escrowmq.model.steps", 1_500);
   private static final int FULL_COMPARISON_EVERY = 40;
-  private static final Duration LONGER_THAN_MEMORY =
+  private static final Duration BEYOND_DECISION_RETENTION =
       StorageSettings.DEFAULT_DECISION_RETENTION.plusDays(2);
 
   private final ModelComparison comparison = new ModelComparison();
@@ -56,11 +58,11 @@ public abstract class ModelContract extends StorageContract {
   private void step(Storage model, PlannedBatch batch, Random random, int step) {
     time().advanceMs(random.nextInt(4));
     compareOutcome(model, batch);
-    touched(batch, model);
+    compareAffected(batch, model);
     switch (random.nextInt(150)) {
       case 0 -> restart(model);
       case 1 -> storage().maintenance().checkpoint();
-      case 2 -> forgetDecisions(model);
+      case 2 -> expireDecisions(model);
       case 3 -> takeOver(model);
       case 4 -> storage().maintenance().retain();
       default -> {
@@ -87,10 +89,8 @@ public abstract class ModelContract extends StorageContract {
     }
   }
 
-  /**
-   * Immediately compares the queues, holds and tables that the batch affected.
-   */
-  private void touched(PlannedBatch batch, Storage model) {
+  /** Immediately compares the queues, holds and tables that the batch affected. */
+  private void compareAffected(PlannedBatch batch, Storage model) {
     for (Mutation mutation : batch.mutations()) {
       switch (mutation) {
         case Mutation.Append append -> sameBounds(append.queue(), model);
@@ -128,8 +128,8 @@ public abstract class ModelContract extends StorageContract {
     }
   }
 
-  private void forgetDecisions(Storage model) {
-    time().advance(LONGER_THAN_MEMORY);
+  private void expireDecisions(Storage model) {
+    time().advance(BEYOND_DECISION_RETENTION);
     storage().maintenance().retain();
     model.maintenance().retain();
   }

@@ -19,42 +19,49 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Verifies an engine against power loss. A child JVM writes to a store on a {@link PoweredDisk}, and the power is cut at a random moment, sometimes while the store is opening. The disk is then mounted again, and the store is compared with the child's output before the cut. At a durability that the engine declares to survive power cuts, no acknowledged batch may be lost. At any other durability, some batches must be lost; otherwise the declaration is too weak or this suite is too lenient. With all syncs disabled (libeatmydata), data must be lost; otherwise the suite proves nothing. <p>The suite needs Linux, root, loop devices, e2fsprogs and libeatmydata, and fails without them. It is not part of {@link WholeContract} and runs on request ({@code ./mq test --power-cuts}). {@code escrowmq.power.cuts} sets the number of cuts (30 by default). {@code escrowmq.seed} reproduces the batches, but not the moment of the cut.
+ * Verifies an engine against power loss. A child JVM writes to a store on a {@link PoweredDisk},
+ * and the power is cut at a random moment, sometimes while the store is opening. The disk is then
+ * mounted again, and the store is compared with the child's output before the cut. At a durability
+ * that the engine declares to survive power cuts, no acknowledged batch may be lost. At any other
+ * durability, some batches must be lost; otherwise the declaration is too weak or this suite is too
+ * lenient. With all syncs disabled (libeatmydata), data must be lost; otherwise the suite proves
+ * nothing.
+ *
+ * <p>The suite needs Linux, root, loop devices, e2fsprogs and libeatmydata, and fails without them.
+ * It is not part of {@link WholeContract} and runs on request ({@code ./mq test --power-cuts}).
+ * {@code escrowmq.power.cuts} sets the number of cuts (30 by default). {@code escrowmq.seed}
+ * reproduces the batches, but not the moment of the cut.
  */
 @Tag("power-cuts")
 public abstract class PowerCutContract {
 
   private static final int CUTS = Integer.getInteger("escrowmq.power.cuts", 30);
   private static final int CONTROL_CUTS = 10;
-  private static final String SYNC_SWALLOWER = "libeatmydata.so";
+  private static final String NO_SYNC_LIBRARY = "libeatmydata.so";
   private static final List<Path> LIBRARIES = List.of(Path.of("/usr/lib"), Path.of("/usr/lib64"));
 
   @TempDir Path scratch;
 
-  /**
-   * Returns the engine under test. Its options must not depend on a directory outside the disk.
-   */
+  /** Returns the engine under test. Its options must not depend on a directory outside the disk. */
   protected abstract EngineUnderTest engine();
 
-  /**
-   * Returns the database that the engine needs.
-   */
+  /** Returns the database that the engine needs. */
   protected Companion companion() {
     return Companion.NONE;
   }
 
   @Test
   void durableWritesKeepTheDeclaration() throws IOException {
-    keepTheDeclaration(Durability.DURABLE);
+    verifyDeclaredDurability(Durability.DURABLE);
   }
 
   @Test
   void writtenWritesKeepTheDeclaration() throws IOException {
-    keepTheDeclaration(Durability.WRITTEN);
+    verifyDeclaredDurability(Durability.WRITTEN);
   }
 
-  private void keepTheDeclaration(Durability durability) throws IOException {
-    try (PowerCuts cuts = cuts(durability, Map.of())) {
+  private void verifyDeclaredDurability(Durability durability) throws IOException {
+    try (PowerCutRunner cuts = cuts(durability, Map.of())) {
       if (cuts.isSurvivalDeclared()) {
         cuts.surviveAll(CUTS);
       } else {
@@ -65,27 +72,29 @@ public abstract class PowerCutContract {
     }
   }
 
-  /**
-   * The negative control: the same power cuts with all syncs disabled.
-   */
+  /** The negative control: the same power cuts with all syncs disabled. */
   @Test
   void withoutSyncsThereIsLoss() throws IOException {
-    Map<String, String> environment = Map.of("LD_PRELOAD", syncSwallower().toString());
-    try (PowerCuts cuts = cuts(Durability.DURABLE, environment)) {
+    Map<String, String> environment = Map.of("LD_PRELOAD", findNoSyncLibrary().toString());
+    try (PowerCutRunner cuts = cuts(Durability.DURABLE, environment)) {
       assertThat(cuts.isLossShown(CONTROL_CUTS))
-          .as("loss with %s in place of all syncs, in %s cuts", SYNC_SWALLOWER, CONTROL_CUTS)
+          .as("loss with %s in place of all syncs, in %s cuts", NO_SYNC_LIBRARY, CONTROL_CUTS)
           .isTrue();
     }
   }
 
-  private PowerCuts cuts(Durability durability, Map<String, String> environment) {
+  private PowerCutRunner cuts(Durability durability, Map<String, String> environment) {
     long seed = Seeds.seed("PowerCutContract " + engine().provider().id() + " " + durability);
     String name = getClass().getSimpleName().replace("PowerCutIT", "");
-    return new PowerCuts(
-        engine(), companion(), durability, environment, new PowerCuts.Run(name, scratch, seed));
+    return new PowerCutRunner(
+        engine(),
+        companion(),
+        durability,
+        environment,
+        new PowerCutRunner.Run(name, scratch, seed));
   }
 
-  private static Path syncSwallower() throws IOException {
+  private static Path findNoSyncLibrary() throws IOException {
     List<Path> places = new ArrayList<>();
     for (Path libraries : LIBRARIES) {
       if (Files.isDirectory(libraries)) {
@@ -94,8 +103,9 @@ public abstract class PowerCutContract {
     }
     if (places.isEmpty()) {
       throw new IOException(
-          ("%s not found under %s: it is needed to verify that the power cuts lose unsynced" + " data. Install it, on Debian and Ubuntu with apt-get install libeatmydata1.")
-              .formatted(SYNC_SWALLOWER, LIBRARIES));
+          ("%s not found under %s: it is needed to verify that the power cuts lose unsynced"
+                  + " data. Install it, on Debian and Ubuntu with apt-get install libeatmydata1.")
+              .formatted(NO_SYNC_LIBRARY, LIBRARIES));
     }
     return places.getFirst();
   }
@@ -103,7 +113,7 @@ public abstract class PowerCutContract {
   private static List<Path> find(Path libraries) throws IOException {
     try (Stream<Path> found =
         Files.find(
-            libraries, 3, (path, about) -> path.getFileName().toString().equals(SYNC_SWALLOWER))) {
+            libraries, 3, (path, about) -> path.getFileName().toString().equals(NO_SYNC_LIBRARY))) {
       return found.toList();
     } catch (UncheckedIOException e) {
       throw e.getCause();

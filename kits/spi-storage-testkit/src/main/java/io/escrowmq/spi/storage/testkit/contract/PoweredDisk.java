@@ -14,23 +14,36 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
 /**
- * A file system on a disk whose power can be cut. Needs Linux, root and loop devices. <p>Two file systems are nested. A file in memory ({@code image}) is loop-mounted as the outer file system, the <i>shell</i>. The only file in the shell, {@code volume}, is loop-mounted again and holds the store. The page cache of {@code volume} acts as the write cache of the disk: data that the inner file system writes stays there until that file system requests a flush, which the loop device turns into a sync of {@code volume}. Only then is the data in the image. A cut shuts the shell down ({@code EXT4_IOC_SHUTDOWN} without a flush): all unsynced data is lost, including data that a file system considered written, and all further access fails. Mounting the image again simulates the reboot. <p>Between two cuts, a {@link Writeback} simulates real caches, parts of which reach the disk in any order. Not thread-safe, but {@link #cutPower} and {@link Writeback} may overlap.
+ * A file system on a disk whose power can be cut. Needs Linux, root and loop devices.
+ *
+ * <p>Two file systems are nested. A file in memory ({@code image}) is loop-mounted as the outer
+ * file system, the <i>shell</i>. The only file in the shell, {@code volume}, is loop-mounted again
+ * and holds the store. The page cache of {@code volume} acts as the write cache of the disk: data
+ * that the inner file system writes stays there until that file system requests a flush, which the
+ * loop device turns into a sync of {@code volume}. Only then is the data in the image. A cut shuts
+ * the shell down ({@code EXT4_IOC_SHUTDOWN} without a flush): all unsynced data is lost, including
+ * data that a file system considered written, and all further access fails. Mounting the image
+ * again simulates the reboot.
+ *
+ * <p>Between two cuts, a {@link RandomWriteback} simulates real caches, parts of which reach the
+ * disk in any order. Not thread-safe, but {@link #cutPower} and {@link RandomWriteback} may
+ * overlap.
  */
 final class PoweredDisk implements AutoCloseable {
 
   private static final int VOLUME_MB = 384;
   private static final int SHELL_MB = VOLUME_MB + 40;
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final Path home;
   private final Path image;
   private final Path shell;
   private final Path root;
-  private final Thread emergency;
+  private final Thread shutdownHook;
 
   private PoweredDisk(Path home, Runnable killUsers) {
     this.home = home;
-    this.emergency = Thread.ofPlatform().unstarted(() -> abandon(killUsers));
+    this.shutdownHook = Thread.ofPlatform().unstarted(() -> cleanUpOnShutdown(killUsers));
     this.image = home.resolve("image");
     this.shell = home.resolve("shell");
     this.root = home.resolve("root");
@@ -38,6 +51,7 @@ final class PoweredDisk implements AutoCloseable {
 
   /**
    * Creates, formats and mounts a new disk.
+   *
    * @param killUsers kills the processes that use the disk if this JVM exits before {@link #close}
    */
   static PoweredDisk create(Runnable killUsers) throws IOException {
@@ -47,7 +61,7 @@ final class PoweredDisk implements AutoCloseable {
         new PoweredDisk(Files.createTempDirectory(memory, "escrowmq-power-"), killUsers);
     boolean complete = false;
     try {
-      Runtime.getRuntime().addShutdownHook(disk.emergency);
+      Runtime.getRuntime().addShutdownHook(disk.shutdownHook);
       disk.format();
       disk.mountVolume();
       complete = true;
@@ -72,61 +86,50 @@ final class PoweredDisk implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the directory in which the store can be placed.
-   */
+  /** Returns the directory in which the store can be placed. */
   Path root() {
     return root;
   }
 
-  /**
-   * Returns the file whose page cache acts as the write cache of the disk.
-   */
+  /** Returns the file whose page cache acts as the write cache of the disk. */
   Path volume() {
     return shell.resolve("volume");
   }
 
   /**
-   * Cuts the power, so that all unsynced data is lost. Every process that uses the file system fails afterwards, and must be terminated before {@link #restorePower}.
+   * Cuts the power, so that all unsynced data is lost. Every process that uses the file system
+   * fails afterwards, and must be terminated before {@link #restorePower}.
    */
   void cutPower() throws IOException {
     SystemCalls.shutDown(shell);
   }
 
-  /**
-   * Simulates a reboot: the image is mounted, and the inner file system replays its journal.
-   */
+  /** Simulates a reboot: the image is mounted, and the inner file system replays its journal. */
   void restorePower() throws IOException {
     unmount();
     mountShell();
     mountVolume();
   }
 
-  /**
-   * Creates an empty file system again. The previous data remains in the unused blocks.
-   */
+  /** Creates an empty file system again. The previous data remains in the unused blocks. */
   void reformat() throws IOException {
     unmount(root);
     formatVolume();
     mountVolume();
   }
 
-  /**
-   * Unmounts the disk, whether or not the power was cut, and deletes all of its data.
-   */
+  /** Unmounts the disk, whether or not the power was cut, and deletes all of its data. */
   @Override
   public void close() throws IOException {
     unmount();
     for (Path file : List.of(image, shell, root, home)) {
       Files.deleteIfExists(file);
     }
-    Runtime.getRuntime().removeShutdownHook(emergency);
+    Runtime.getRuntime().removeShutdownHook(shutdownHook);
   }
 
-  /**
-   * Kills the processes and removes the mounts if the JVM shuts down in the middle of a test.
-   */
-  private void abandon(Runnable killUsers) {
+  /** Kills the processes and removes the mounts if the JVM shuts down in the middle of a test. */
+  private void cleanUpOnShutdown(Runnable killUsers) {
     try {
       killUsers.run();
       // Without the image, the test that is still running cannot mount it again.
@@ -182,12 +185,10 @@ final class PoweredDisk implements AutoCloseable {
     unmount(shell);
   }
 
-  /**
-   * Retries, because a killed process may take a moment to exit.
-   */
+  /** Retries, because a killed process may take a moment to exit. */
   private static void unmount(Path mounted) {
     Awaitility.await("unmounting " + mounted)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(20))
         .until(() -> !isMounted(mounted) || status("umount", mounted.toString()) == 0);
   }
@@ -211,13 +212,13 @@ final class PoweredDisk implements AutoCloseable {
   private static int status(String... command) throws IOException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     try {
-      String said = new String(process.getInputStream().readAllBytes(), UTF_8);
-      if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+      String commandOutput = new String(process.getInputStream().readAllBytes(), UTF_8);
+      if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         process.destroyForcibly();
         return -1;
       }
-      if (process.exitValue() != 0 && !said.contains("busy")) {
-        System.out.println(said);
+      if (process.exitValue() != 0 && !commandOutput.contains("busy")) {
+        System.out.println(commandOutput);
       }
       return process.exitValue();
     } catch (InterruptedException e) {

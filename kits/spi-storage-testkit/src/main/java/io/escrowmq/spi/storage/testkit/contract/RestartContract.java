@@ -32,7 +32,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Verifies that all data survives closing and reopening the store, and that a non-persistent engine starts empty.
+ * Verifies that all data survives closing and reopening the store, and that a non-persistent engine
+ * starts empty.
  */
 public abstract class RestartContract extends StorageContract {
 
@@ -57,15 +58,15 @@ public abstract class RestartContract extends StorageContract {
   void everyAnswerIsTheSameAfterARestart() {
     for (int round = 0; round < 3; round++) {
       work(round);
-      Map<String, Object> before = everyAnswer();
+      Map<String, Object> before = readAllState();
       fixture().reopen();
       if (!engine().persistent()) {
         assertThat(bounds(ORDERS)).isEqualTo(QueueBounds.EMPTY);
         return;
       }
-      assertThat(everyAnswer()).as("round %s", round).isEqualTo(before);
+      assertThat(readAllState()).as("round %s", round).isEqualTo(before);
       fixture().reopen();
-      assertThat(everyAnswer()).as("round %s, untouched", round).isEqualTo(before);
+      assertThat(readAllState()).as("round %s, untouched", round).isEqualTo(before);
     }
   }
 
@@ -74,10 +75,10 @@ public abstract class RestartContract extends StorageContract {
     work(0);
     storage().maintenance().checkpoint();
     work(1);
-    Map<String, Object> before = everyAnswer();
+    Map<String, Object> before = readAllState();
     fixture().reopen();
     if (engine().persistent()) {
-      assertThat(everyAnswer()).isEqualTo(before);
+      assertThat(readAllState()).isEqualTo(before);
       assertThat(storage().maintenance().verify().records()).isPositive();
     }
   }
@@ -180,7 +181,7 @@ public abstract class RestartContract extends StorageContract {
     storage().ownership().acquire("scope-" + round, "me", java.time.Duration.ofDays(1));
   }
 
-  private Map<String, Object> everyAnswer() {
+  private Map<String, Object> readAllState() {
     Storage storage = storage();
     Map<String, Object> answers = new LinkedHashMap<>();
     for (QueueId queue : List.of(ORDERS, ORDERS_1, PAYMENTS)) {

@@ -26,9 +26,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
-/**
- * Verifies that retention deletes old visible messages and nothing else.
- */
+/** Verifies that retention deletes old visible messages and nothing else. */
 public abstract class RetentionContract extends StorageContract {
 
   private static final Duration MAX_AGE = Duration.ofHours(1);
@@ -37,35 +35,35 @@ public abstract class RetentionContract extends StorageContract {
   @Test
   void youngMessagesStay() {
     openWith(MAX_AGE, Long.MAX_VALUE);
-    appendSized(ORDERS, enough(), BODY_BYTES);
+    appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
     time().advance(MAX_AGE.minusMinutes(1));
     storage().maintenance().retain();
-    assertThat(bounds(ORDERS)).isEqualTo(new QueueBounds(0, enough()));
-    assertThat(readAll(ORDERS)).hasSize(enough());
+    assertThat(bounds(ORDERS)).isEqualTo(new QueueBounds(0, countBeyondSlack()));
+    assertThat(readAll(ORDERS)).hasSize(countBeyondSlack());
   }
 
   @Test
   void oldMessagesGoAndYoungOnesStay() {
     openWith(MAX_AGE, Long.MAX_VALUE);
-    appendSized(ORDERS, enough(), BODY_BYTES);
+    appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
     time().advance(MAX_AGE.multipliedBy(2));
     Outcome young = append(ORDERS, "young");
     storage().maintenance().retain();
 
     QueueBounds bounds = bounds(ORDERS);
-    assertThat(bounds.max()).isEqualTo(enough() + 1L);
+    assertThat(bounds.max()).isEqualTo(countBeyondSlack() + 1L);
     assertThat(bounds.min()).as("something was forgotten").isPositive();
     assertThat(oldBytes(ORDERS)).isLessThanOrEqualTo(engine().retentionSlackBytes());
     assertThat(readAll(ORDERS)).last().extracting(SampleMessages::textOf).isEqualTo("young");
     assertThat(storage().log().at(young.position())).isPresent();
-    assertThat(append(ORDERS, "next").queueOffset()).isEqualTo(enough() + 1L);
+    assertThat(append(ORDERS, "next").queueOffset()).isEqualTo(countBeyondSlack() + 1L);
   }
 
   @Test
   void aQueueThatIsAllOldIsEmptyAndItsOffsetsGoOn() {
     openWith(MAX_AGE, Long.MAX_VALUE);
     append(PAYMENTS, "old and alone");
-    appendSized(ORDERS, enough(), BODY_BYTES);
+    appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
     time().advance(MAX_AGE.multipliedBy(2));
     append(ORDERS, "young");
     storage().maintenance().retain();
@@ -80,10 +78,10 @@ public abstract class RetentionContract extends StorageContract {
   void liveHoldsSurvive() {
     openWith(MAX_AGE, Long.MAX_VALUE);
     hold(id(1), PAYMENTS, "held for long");
-    appendSized(ORDERS, enough(), BODY_BYTES);
+    appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
     for (int i = 0; i < 5; i++) {
       time().advance(MAX_AGE.multipliedBy(10));
-      appendSized(ORDERS, enough(), BODY_BYTES);
+      appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
       storage().maintenance().retain();
     }
     assertThat(storage().escrow().get(id(1)))
@@ -106,11 +104,11 @@ public abstract class RetentionContract extends StorageContract {
             io.escrowmq.spi.storage.HoldKind.DELAY,
             5,
             Bytes.EMPTY));
-    appendSized(ORDERS, enough(), BODY_BYTES);
+    appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
     time().advance(MAX_AGE.multipliedBy(3));
     apply(new Mutation.Release(id(1)));
     for (int i = 0; i < 2; i++) {
-      appendSized(ORDERS, enough(), BODY_BYTES);
+      appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
       storage().maintenance().retain();
       assertThat(texts(PAYMENTS)).containsExactly("held early");
       assertThat(storage().index().find(query("payments", Field.UNIQUE_ID, "u")).messages())
@@ -119,7 +117,7 @@ public abstract class RetentionContract extends StorageContract {
       fixture().restart();
     }
     time().advance(MAX_AGE.multipliedBy(2));
-    appendSized(ORDERS, enough(), BODY_BYTES);
+    appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
     appendSized(PAYMENTS, 1, BODY_BYTES);
     storage().maintenance().retain();
     assertThat(readAll(PAYMENTS)).last().extracting(Message::queueOffset).isEqualTo(1L);
@@ -129,10 +127,10 @@ public abstract class RetentionContract extends StorageContract {
   void theOldestGoWhileTheStoreIsTooLarge() {
     long maxBytes = 4L * BODY_BYTES + engine().retentionSlackBytes();
     openWith(Duration.ofDays(365), maxBytes);
-    appendSized(ORDERS, 2 * enough(), BODY_BYTES);
+    appendSized(ORDERS, 2 * countBeyondSlack(), BODY_BYTES);
     storage().maintenance().retain();
     assertThat(bounds(ORDERS).min()).isPositive();
-    assertThat(bounds(ORDERS).max()).isEqualTo(2L * enough());
+    assertThat(bounds(ORDERS).max()).isEqualTo(2L * countBeyondSlack());
     long kept = readAll(ORDERS).stream().mapToLong(Message::size).sum();
     assertThat(kept).isBetween(1L, maxBytes + engine().retentionSlackBytes());
   }
@@ -143,9 +141,9 @@ public abstract class RetentionContract extends StorageContract {
     put("k", "kept");
     hold(id(1), PAYMENTS, "released");
     Outcome release = apply(new Mutation.Release(id(1)));
-    appendSized(ORDERS, enough(), BODY_BYTES);
+    appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
     time().advance(Duration.ofDays(2));
-    appendSized(ORDERS, enough(), BODY_BYTES);
+    appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
     storage().maintenance().retain();
     fixture().restart();
     assertThat(storage().tables().get(TABLE, Bytes.utf8("k"))).isPresent();
@@ -163,7 +161,7 @@ public abstract class RetentionContract extends StorageContract {
     }
     hold(id(1), PAYMENTS, "released");
     Outcome release = apply(new Mutation.Release(id(1)));
-    appendSized(ORDERS, enough(), BODY_BYTES);
+    appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
     storage().maintenance().retain();
     for (int start = 0; start < 2; start++) {
       time().stepWallTo(time().nowMs() + Duration.ofDays(10).toMillis());
@@ -188,7 +186,7 @@ public abstract class RetentionContract extends StorageContract {
     assumeTrue(engine().seesTimePass(), "the engine has no retention clock");
     assumeTrue(engine().persistent(), "the engine is not persistent");
     openWith(MAX_AGE, Long.MAX_VALUE);
-    appendSized(ORDERS, enough(), BODY_BYTES);
+    appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
     time().advance(MAX_AGE.dividedBy(2));
     storage().maintenance().retain();
     fixture().close();
@@ -207,23 +205,23 @@ public abstract class RetentionContract extends StorageContract {
   @Test
   void readersHearWhatIsForgotten() {
     openWith(MAX_AGE, Long.MAX_VALUE);
-    Readers readers = new Readers();
-    Registration registration = storage().maintenance().readBy(readers);
-    appendSized(ORDERS, enough(), BODY_BYTES);
+    StubReaders stubReaders = new StubReaders();
+    Registration registration = storage().maintenance().readBy(stubReaders);
+    appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
     time().advance(MAX_AGE.multipliedBy(2));
     append(ORDERS, "young");
     storage().maintenance().retain();
-    QueueBounds heard = new QueueBounds(0, bounds(ORDERS).min());
-    assertThat(heard.size()).isPositive();
-    assertThat(readers.forgotten).isEqualTo(Map.of(ORDERS, heard));
+    QueueBounds reported = new QueueBounds(0, bounds(ORDERS).min());
+    assertThat(reported.size()).isPositive();
+    assertThat(stubReaders.forgotten).isEqualTo(Map.of(ORDERS, reported));
 
     registration.close();
-    appendSized(ORDERS, enough(), BODY_BYTES);
+    appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
     time().advance(MAX_AGE.multipliedBy(2));
     append(ORDERS, "young");
     storage().maintenance().retain();
-    assertThat(bounds(ORDERS).min()).isGreaterThan(heard.max());
-    assertThat(readers.forgotten).isEqualTo(Map.of(ORDERS, heard));
+    assertThat(bounds(ORDERS).min()).isGreaterThan(reported.max());
+    assertThat(stubReaders.forgotten).isEqualTo(Map.of(ORDERS, reported));
   }
 
   @Test
@@ -231,23 +229,23 @@ public abstract class RetentionContract extends StorageContract {
     assumeTrue(engine().watchesDisk(), "the engine does not monitor its disk");
     FaultyDisk disk = openOnADiskWithLimits();
     append(PAYMENTS, "the oldest");
-    appendSized(ORDERS, enough(), BODY_BYTES);
+    appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
     disk.report(12L << 40, 100L << 40);
     fixture().reopen();
     retainAgain();
     assertThat(bounds(ORDERS).min()).as("nobody has said that it was read").isZero();
 
-    Readers readers = new Readers();
-    Registration _ = storage().maintenance().readBy(readers);
-    readers.read.put(ORDERS, bounds(ORDERS).max());
+    StubReaders stubReaders = new StubReaders();
+    Registration _ = storage().maintenance().readBy(stubReaders);
+    stubReaders.read.put(ORDERS, bounds(ORDERS).max());
     retainAgain();
     assertThat(bounds(PAYMENTS).min()).as("nobody has read the oldest").isZero();
-    assertThat(readers.forgotten).isEmpty();
+    assertThat(stubReaders.forgotten).isEmpty();
 
-    readers.read.put(PAYMENTS, 1L);
+    stubReaders.read.put(PAYMENTS, 1L);
     retainAgain();
     assertThat(bounds(PAYMENTS).min()).isEqualTo(1);
-    assertThat(readers.forgotten).containsEntry(PAYMENTS, new QueueBounds(0, 1));
+    assertThat(stubReaders.forgotten).containsEntry(PAYMENTS, new QueueBounds(0, 1));
   }
 
   @Test
@@ -287,10 +285,8 @@ public abstract class RetentionContract extends StorageContract {
     }
   }
 
-  /**
-   * Readers whose consumed offsets are set by the test.
-   */
-  private static final class Readers implements QueueReaders {
+  /** Readers whose consumed offsets are set by the test. */
+  private static final class StubReaders implements QueueReaders {
     private final Map<QueueId, Long> read = new ConcurrentHashMap<>();
     private final Map<QueueId, QueueBounds> forgotten = new ConcurrentHashMap<>();
 
@@ -306,10 +302,8 @@ public abstract class RetentionContract extends StorageContract {
     }
   }
 
-  /**
-   * Returns a number of messages that is certain to exceed the retention slack of the engine.
-   */
-  private int enough() {
+  /** Returns a number of messages that is certain to exceed the retention slack of the engine. */
+  private int countBeyondSlack() {
     return (int) (3 * engine().retentionSlackBytes() / BODY_BYTES) + 10;
   }
 

@@ -13,36 +13,35 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * A disk that is filled up from outside the store. If this process may mount (as root, on Linux), the disk is a separate in-memory file system. Otherwise, only the next files of embedded databases run out of space; see {@link FullFiles}. Not thread-safe.
+ * A disk that is filled up from outside the store. If this process may mount (as root, on Linux),
+ * the disk is a separate in-memory file system. Otherwise, only the next files of embedded
+ * databases run out of space; see {@link FullFiles}. Not thread-safe.
+ *
  * @param root the directory in which a store can be placed
- * @param isWhole whether the disk is a separate file system
+ * @param isSeparateFileSystem whether the disk is a separate file system
  */
-record SmallDisk(Path root, boolean isWhole) implements AutoCloseable {
+record SmallDisk(Path root, boolean isSeparateFileSystem) implements AutoCloseable {
 
   private static final int SIZE_MB = 192;
   private static final int BLOCK_BYTES = 64 * 1024;
-  private static final int MOST_LEFT_BYTES = 4 * 1024 * 1024;
+  private static final int MAX_FREE_BYTES = 4 * 1024 * 1024;
 
-  /**
-   * Creates an empty disk in the given directory, which must exist.
-   */
+  /** Creates an empty disk in the given directory, which must exist. */
   static SmallDisk create(Path root) throws IOException {
     boolean mounted =
         isSuccess("mount", "-t", "tmpfs", "-o", "size=" + SIZE_MB + "m", "tmpfs", root.toString());
     return new SmallDisk(root, mounted);
   }
 
-  /**
-   * Fills the disk, leaving at most a few megabytes and often no space at all.
-   */
+  /** Fills the disk, leaving at most a few megabytes and often no space at all. */
   void fill(Random random) throws IOException {
-    if (!isWhole) {
+    if (!isSeparateFileSystem) {
       for (Path database : databases()) {
         new FullFiles(database).fill(1 + random.nextInt(200));
       }
       return;
     }
-    long left = Math.max(random.nextInt(2 * MOST_LEFT_BYTES) - MOST_LEFT_BYTES, 0);
+    long left = Math.max(random.nextInt(2 * MAX_FREE_BYTES) - MAX_FREE_BYTES, 0);
     byte[] block = new byte[BLOCK_BYTES];
     try (RandomAccessFile filler = new RandomAccessFile(filler().toFile(), "rw")) {
       filler.seek(filler.length());
@@ -59,7 +58,7 @@ record SmallDisk(Path root, boolean isWhole) implements AutoCloseable {
 
   void free() throws IOException {
     Files.deleteIfExists(filler());
-    if (!isWhole) {
+    if (!isSeparateFileSystem) {
       for (Path database : databases()) {
         new FullFiles(database).free();
       }
@@ -68,7 +67,7 @@ record SmallDisk(Path root, boolean isWhole) implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    if (isWhole && !isSuccess("umount", "-l", root.toString())) {
+    if (isSeparateFileSystem && !isSuccess("umount", "-l", root.toString())) {
       throw new IOException("cannot unmount " + root);
     }
   }

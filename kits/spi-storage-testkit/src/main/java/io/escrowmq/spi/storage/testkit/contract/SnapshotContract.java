@@ -35,17 +35,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Verifies that a snapshot of a store under write load is a point-in-time state: it contains all batches acknowledged before it, none that started after it, and no partial batch. A snapshot opens as a store of the same engine, and can be copied into any other engine.
+ * Verifies that a snapshot of a store under write load is a point-in-time state: it contains all
+ * batches acknowledged before it, none that started after it, and no partial batch. A snapshot
+ * opens as a store of the same engine, and can be copied into any other engine.
  */
 public abstract class SnapshotContract extends StorageContract {
 
   private static final int WRITERS = 3;
   private static final int BATCHES_BEFORE = 20;
-  private static final int MOST_BATCHES = 5_000;
+  private static final int MAX_BATCHES = 5_000;
 
-  /**
-   * The number of batches after which a writer decides a hold.
-   */
+  /** The number of batches after which a writer decides a hold. */
   private static final int HELD_BATCHES = 2;
 
   private final List<AutoCloseable> opened = new ArrayList<>();
@@ -69,8 +69,8 @@ public abstract class SnapshotContract extends StorageContract {
     assumeTrue(engine().snapshots(), "the engine has no snapshots");
     CountDownLatch busy = new CountDownLatch(WRITERS * BATCHES_BEFORE);
     AtomicBoolean done = new AtomicBoolean();
-    int[] least = new int[WRITERS];
-    int[] most = new int[WRITERS];
+    int[] minBatches = new int[WRITERS];
+    int[] maxBatches = new int[WRITERS];
     Storage[] taken = new Storage[1];
     ParallelRun.of(
         WRITERS + 1,
@@ -81,15 +81,18 @@ public abstract class SnapshotContract extends StorageContract {
           }
           busy.await();
           try {
-            System.arraycopy(counts(acknowledged), 0, least, 0, WRITERS);
-            taken[0] = restore("taken", () -> System.arraycopy(counts(begun), 0, most, 0, WRITERS));
+            System.arraycopy(counts(acknowledged), 0, minBatches, 0, WRITERS);
+            taken[0] =
+                restore("taken", () -> System.arraycopy(counts(begun), 0, maxBatches, 0, WRITERS));
           } finally {
             done.set(true);
           }
         });
     for (int writer = 0; writer < WRITERS; writer++) {
       int batches = batchesOf(taken[0], writer);
-      assertThat(batches).as("batches of writer %s", writer).isBetween(least[writer], most[writer]);
+      assertThat(batches)
+          .as("batches of writer %s", writer)
+          .isBetween(minBatches[writer], maxBatches[writer]);
       checkHistory(taken[0], writer, batches);
     }
     assertThat(taken[0].maintenance().verify().records()).isPositive();
@@ -155,10 +158,11 @@ public abstract class SnapshotContract extends StorageContract {
   }
 
   /**
-   * Writes batches that each contain two messages, a hold, a decision about an earlier hold, and the batch count.
+   * Writes batches that each contain two messages, a hold, a decision about an earlier hold, and
+   * the batch count.
    */
   private void write(int writer, CountDownLatch busy, AtomicBoolean done) {
-    for (int batch = 0; batch < MOST_BATCHES && !done.get(); batch++) {
+    for (int batch = 0; batch < MAX_BATCHES && !done.get(); batch++) {
       String text = writer + "." + batch;
       List<Mutation> mutations = new ArrayList<>();
       mutations.add(appendOf(ORDERS, text));
@@ -236,24 +240,25 @@ public abstract class SnapshotContract extends StorageContract {
   }
 
   /**
-   * Returns a store restored from a snapshot, which must not contain any change made by {@code afterTheMoment}.
+   * Returns a store restored from a snapshot, which must not contain any change made by {@code
+   * afterSnapshot}.
    */
-  private Storage restore(String name, Runnable afterTheMoment) {
+  private Storage restore(String name, Runnable afterSnapshot) {
     return switch (storage().snapshots().orElseThrow()) {
-      case Snapshots.OfFiles files -> opened(files, name, afterTheMoment);
+      case Snapshots.OfFiles files -> opened(files, name, afterSnapshot);
       case Snapshots.OfReads reads ->
           reads.read(view -> {
-            afterTheMoment.run();
+            afterSnapshot.run();
             return copied(view, name);
           });
     };
   }
 
-  private Storage opened(Snapshots.OfFiles files, String name, Runnable afterTheMoment) {
+  private Storage opened(Snapshots.OfFiles files, String name, Runnable afterSnapshot) {
     Path snapshot = scratch(name + "-snapshot");
     try {
       Set<Path> links = files.write(snapshot);
-      afterTheMoment.run();
+      afterSnapshot.run();
       assertThat(links).allSatisfy(link -> assertThat(link).startsWith(snapshot).exists());
       StoreImage.copyTree(snapshot, Files.createDirectories(scratch(name)));
     } catch (IOException e) {

@@ -46,7 +46,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The base class of all suites. It provides an open store in a fresh directory, and shorthand methods for writing and reading. To test an engine, extend each suite and specify the engine.
+ * The base class of all suites. It provides an open store in a fresh directory, and shorthand
+ * methods for writing and reading. To test an engine, extend each suite and specify the engine.
  */
 public abstract class StorageContract {
 
@@ -56,33 +57,36 @@ public abstract class StorageContract {
   protected static final QueueId ORDERS_1 = new QueueId("orders", 1);
   protected static final QueueId PAYMENTS = new QueueId("payments", 0);
 
-  /**
-   * A table that no engine uses internally.
-   */
+  /** A table that no engine uses internally. */
   protected static final String TABLE = "kit-table";
 
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
   private static final ReadLimits PAGE = new ReadLimits(512, 4 * 1024 * 1024);
 
   @TempDir Path directory;
 
-  private @Nullable EngineSuites around;
+  private @Nullable EngineSuites enclosingSuites;
 
   @RegisterExtension
-  final BeforeEachCallback findsAround =
+  final BeforeEachCallback enclosingSuitesFinder =
       context ->
-          around = context.getRequiredTestInstances().findInstance(EngineSuites.class).orElse(null);
+          enclosingSuites =
+              context.getRequiredTestInstances().findInstance(EngineSuites.class).orElse(null);
 
   private StorageFixture fixture = new StorageFixture(new NoEngine(), Path.of("."));
 
   /**
-   * Returns the engine that must satisfy the contract. A standalone suite overrides this method. A suite nested in {@link EngineSuites} obtains the engine from there.
+   * Returns the engine that must satisfy the contract. A standalone suite overrides this method. A
+   * suite nested in {@link EngineSuites} obtains the engine from there.
    */
   protected EngineUnderTest engine() {
-    if (around == null) {
-      throw new IllegalStateException(getClass() + " does not specify an engine: override engine(), or nest the suite in a subclass of" + " EngineSuites");
+    if (enclosingSuites == null) {
+      throw new IllegalStateException(
+          getClass()
+              + " does not specify an engine: override engine(), or nest the suite in a subclass of"
+              + " EngineSuites");
     }
-    return around.engine();
+    return enclosingSuites.engine();
   }
 
   @BeforeEach
@@ -108,9 +112,7 @@ public abstract class StorageContract {
     return fixture.time();
   }
 
-  /**
-   * Returns a directory outside the store, which is deleted after the test.
-   */
+  /** Returns a directory outside the store, which is deleted after the test. */
   protected final Path scratch(String name) {
     return directory.resolve(name);
   }
@@ -120,16 +122,12 @@ public abstract class StorageContract {
     return await(begin(mutations));
   }
 
-  /**
-   * Writes a batch without waiting for its receipt.
-   */
+  /** Writes a batch without waiting for its receipt. */
   protected final CompletableFuture<WriteReceipt> begin(Mutation... mutations) {
     return storage().write(WriteBatch.of(mutations)).toCompletableFuture();
   }
 
-  /**
-   * Writes a batch that must be applied, and returns the outcome of its first mutation.
-   */
+  /** Writes a batch that must be applied, and returns the outcome of its first mutation. */
   protected final Outcome apply(Mutation... mutations) {
     WriteReceipt receipt = write(mutations);
     assertThat(receipt.applied()).as("applied: %s", receipt).isTrue();
@@ -145,32 +143,24 @@ public abstract class StorageContract {
     return IntStream.range(0, count).mapToObj(i -> append(ORDERS, "m" + i)).toList();
   }
 
-  /**
-   * Appends messages with bodies of the given size.
-   */
+  /** Appends messages with bodies of the given size. */
   final void appendSized(QueueId queue, int count, int bodyBytes) {
     for (int i = 0; i < count; i++) {
       apply(new Mutation.Append(queue, SampleMessages.sized(queue, bodyBytes)));
     }
   }
 
-  /**
-   * Returns the mutation that {@link #append} writes.
-   */
+  /** Returns the mutation that {@link #append} writes. */
   protected static Mutation.Append appendOf(QueueId queue, String text) {
     return new Mutation.Append(queue, SampleMessages.message(queue, text));
   }
 
-  /**
-   * Holds one message as a transaction whose check-back is due after one minute.
-   */
+  /** Holds one message as a transaction whose check-back is due after one minute. */
   protected final Outcome hold(HoldId id, QueueId queue, String text) {
     return apply(holdOf(id, queue, text));
   }
 
-  /**
-   * Returns the mutation that {@link #hold} writes.
-   */
+  /** Returns the mutation that {@link #hold} writes. */
   protected final Mutation.Hold holdOf(HoldId id, QueueId queue, String text) {
     return new Mutation.Hold(
         id,
@@ -185,23 +175,20 @@ public abstract class StorageContract {
     apply(putOf(key, value));
   }
 
-  /**
-   * Returns the mutation that {@link #put} writes.
-   */
+  /** Returns the mutation that {@link #put} writes. */
   protected static Mutation.Put putOf(String key, String value) {
     return new Mutation.Put(TABLE, Bytes.utf8(key), Bytes.utf8(value));
   }
 
   /**
-   * Returns all readable messages of the queue, and verifies their queue id and that their offsets have no gaps.
+   * Returns all readable messages of the queue, and verifies their queue id and that their offsets
+   * have no gaps.
    */
   protected final List<Message> readAll(QueueId queue) {
     return readAll(storage(), queue);
   }
 
-  /**
-   * Returns the bodies of the messages of {@link #readAll(QueueId)}.
-   */
+  /** Returns the bodies of the messages of {@link #readAll(QueueId)}. */
   protected final List<String> texts(QueueId queue) {
     return texts(readAll(queue));
   }
@@ -210,22 +197,22 @@ public abstract class StorageContract {
     return messages.stream().map(SampleMessages::textOf).toList();
   }
 
-  /**
-   * Returns the body of the message at the given position.
-   */
+  /** Returns the body of the message at the given position. */
   final Optional<String> textAt(long position) {
     return storage().log().at(position).map(SampleMessages::textOf);
   }
 
   /**
-   * Returns a query without a time range, whose limit is large enough for a small result to be complete.
+   * Returns a query without a time range, whose limit is large enough for a small result to be
+   * complete.
    */
   static Query query(String topic, Field field, String value) {
     return new Query(topic, field, value, 0, Long.MAX_VALUE, 1_000, Optional.empty());
   }
 
   /**
-   * Reads a list page by page, each page starting after the last entry of the previous one, and returns all entries.
+   * Reads a list page by page, each page starting after the last entry of the previous one, and
+   * returns all entries.
    */
   static <T> List<T> inPages(int limit, Function<Optional<T>, List<T>> pages) {
     List<T> all = new ArrayList<>();
@@ -238,9 +225,7 @@ public abstract class StorageContract {
     return all;
   }
 
-  /**
-   * Returns an empty in-memory store that uses the same clock.
-   */
+  /** Returns an empty in-memory store that uses the same clock. */
   final InMemoryStorage model(UnaryOperator<StorageSettings> overrides) {
     StorageSettings settings = StorageSettings.defaults(scratch("the model has no files"));
     return InMemoryStorage.openInline(
@@ -255,15 +240,14 @@ public abstract class StorageContract {
     return entries.stream().map(HoldEntry::id).toList();
   }
 
-  /**
-   * Returns a hold id derived from a small number.
-   */
+  /** Returns a hold id derived from a small number. */
   protected static HoldId id(long number) {
     return new HoldId(number * 0x9E3779B97F4A7C15L, number);
   }
 
   /**
-   * Returns all readable messages of a queue in the given store, and verifies their queue id and that their offsets have no gaps.
+   * Returns all readable messages of a queue in the given store, and verifies their queue id and
+   * that their offsets have no gaps.
    */
   static List<Message> readAll(Storage storage, QueueId queue) {
     QueueBounds bounds = storage.log().bounds(queue);
@@ -284,28 +268,24 @@ public abstract class StorageContract {
     return all;
   }
 
-  /**
-   * Waits for the stage and returns its result, or throws the store's original exception.
-   */
+  /** Waits for the stage and returns its result, or throws the store's original exception. */
   protected static <T> T await(CompletionStage<T> stage) {
     try {
-      return stage.toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof RuntimeException cause) {
         throw cause;
       }
       throw new AssertionError("a store must fail with unchecked exceptions only", e.getCause());
     } catch (TimeoutException e) {
-      throw new AssertionError("the store did not respond within " + PATIENCE_SECONDS + " s", e);
+      throw new AssertionError("the store did not respond within " + TIMEOUT_SECONDS + " s", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new AssertionError("interrupted while waiting for the store", e);
     }
   }
 
-  /**
-   * A placeholder until the first test opens the real fixture.
-   */
+  /** A placeholder until the first test opens the real fixture. */
   private record NoEngine() implements EngineUnderTest {
     @Override
     public io.escrowmq.spi.storage.StorageProvider provider() {

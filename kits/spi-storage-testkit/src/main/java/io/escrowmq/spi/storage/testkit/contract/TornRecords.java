@@ -21,7 +21,9 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Numbered batches in which every part can be identified: an append to each of two queues, a row and a hold. Each part is read from a damaged store. The store may return the part, report it as corrupt, or not have it, but must never return different data.
+ * Numbered batches in which every part can be identified: an append to each of two queues, a row
+ * and a hold. Each part is read from a damaged store. The store may return the part, report it as
+ * corrupt, or not have it, but must never return different data.
  */
 final class TornRecords {
 
@@ -33,9 +35,7 @@ final class TornRecords {
 
   private TornRecords() {}
 
-  /**
-   * The batch numbers, grouped by the result of reading their parts.
-   */
+  /** The batch numbers, grouped by the result of reading their parts. */
   record Findings(Set<Integer> whole, Set<Integer> missing, Set<Integer> corrupt) {}
 
   static WriteBatch batch(int number) {
@@ -47,76 +47,74 @@ final class TornRecords {
             holdId(number), FIRST, message(FIRST, number), HoldKind.DELAY, number, Bytes.EMPTY));
   }
 
-  /**
-   * Reads the batches 0 to count - 1.
-   */
+  /** Reads the batches 0 to count - 1. */
   static Findings inspect(Storage storage, int count) {
     Findings findings = new Findings(new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
     for (int number = 0; number < count; number++) {
-      int asked = number;
-      Set<Answer> answers = new TreeSet<>();
-      answers.add(ask(() -> visible(storage, FIRST, asked)));
-      answers.add(ask(() -> visible(storage, SECOND, asked)));
-      answers.add(ask(() -> row(storage, asked)));
-      answers.add(ask(() -> held(storage, asked)));
-      if (answers.contains(Answer.CORRUPT)) {
+      int batchNumber = number;
+      Set<ReadResult> readResults = new TreeSet<>();
+      readResults.add(readPart(() -> visible(storage, FIRST, batchNumber)));
+      readResults.add(readPart(() -> visible(storage, SECOND, batchNumber)));
+      readResults.add(readPart(() -> row(storage, batchNumber)));
+      readResults.add(readPart(() -> held(storage, batchNumber)));
+      if (readResults.contains(ReadResult.CORRUPT)) {
         findings.corrupt().add(number);
       } else {
-        assertThat(answers).as("parts of batch %s: whole or not at all", number).hasSize(1);
-        boolean there = answers.contains(Answer.RIGHT);
+        assertThat(readResults).as("parts of batch %s: whole or not at all", number).hasSize(1);
+        boolean there = readResults.contains(ReadResult.RIGHT);
         (there ? findings.whole() : findings.missing()).add(number);
       }
     }
     return findings;
   }
 
-  private enum Answer {
+  private enum ReadResult {
     RIGHT,
     MISSING,
     CORRUPT
   }
 
-  private static Answer ask(Supplier<Answer> part) {
+  private static ReadResult readPart(Supplier<ReadResult> part) {
     try {
       return part.get();
     } catch (StorageException.Corrupt corrupt) {
-      return Answer.CORRUPT;
+      return ReadResult.CORRUPT;
     }
   }
 
-  private static Answer visible(Storage storage, QueueId queue, int number) {
+  private static ReadResult visible(Storage storage, QueueId queue, int number) {
     try (MessageBatch batch = storage.log().read(queue, number, ONE)) {
       List<Message> messages = batch.messages();
       if (messages.isEmpty()) {
-        return Answer.MISSING;
+        return ReadResult.MISSING;
       }
       Message read = messages.getFirst();
       assertThat(SampleMessages.unstamped(read).equals(message(queue, number)))
           .as("wrong data: %s at %s of %s", read, number, queue)
           .isTrue();
       assertThat(read.queueOffset()).isEqualTo(number);
-      return Answer.RIGHT;
+      return ReadResult.RIGHT;
     }
   }
 
-  private static Answer row(Storage storage, int number) {
+  private static ReadResult row(Storage storage, int number) {
     return storage
         .tables()
         .get(TABLE, rowKey(number))
         .map(row -> {
           assertThat(row.value()).as("wrong row %s", number).isEqualTo(rowValue(number));
-          return Answer.RIGHT;
+          return ReadResult.RIGHT;
         })
-        .orElse(Answer.MISSING);
+        .orElse(ReadResult.MISSING);
   }
 
-  private static Answer held(Storage storage, int number) {
+  private static ReadResult held(Storage storage, int number) {
     Optional<Message> held = storage.escrow().get(holdId(number)).map(hold -> hold.message());
     held.ifPresent(message ->
         assertThat(SampleMessages.unstamped(message).equals(message(FIRST, number)))
             .as("wrong data: hold %s is %s", number, message)
             .isTrue());
-    return held.isPresent() ? Answer.RIGHT : Answer.MISSING;
+    return held.isPresent() ? ReadResult.RIGHT : ReadResult.MISSING;
   }
 
   private static Message message(QueueId queue, int number) {

@@ -31,10 +31,10 @@ class JournalPowerCutIT extends PowerCutContract {
   }
 
   private void assertCaught(JournalDefect defect) throws IOException {
-    PowerCuts.Run run =
-        new PowerCuts.Run("Journal", scratch, Seeds.seed("JournalPowerCutIT " + defect));
-    try (PowerCuts cuts =
-        new PowerCuts(
+    PowerCutRunner.Run run =
+        new PowerCutRunner.Run("Journal", scratch, Seeds.seed("JournalPowerCutIT " + defect));
+    try (PowerCutRunner cuts =
+        new PowerCutRunner(
             new JournalEngine(defect), Companion.NONE, Durability.DURABLE, Map.of(), run)) {
       assertThatThrownBy(() -> cuts.surviveAll(CUTS))
           .as("%s, in %s cuts", defect, CUTS)

@@ -1,0 +1,123 @@
+package io.escrowmq.benchmarks;
+
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.BenchmarkTarget;
+import io.escrowmq.benchmarks.harness.ServerFlags;
+import io.escrowmq.benchmarks.harness.StorageLoad;
+import io.escrowmq.server.process.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Provides the servers that a benchmark measures through the official client: either a server that
+ * is already running, or a fresh EscrowMQ server and, if its jars are given, Apache RocketMQ.
+ *
+ * @param flags the JVM flags of both servers
+ * @param extraSettings additional EscrowMQ settings
+ */
+record BenchmarkServers(
+    BenchmarkSetup benchmarkSetup,
+    RocketMqProcess.Kind kind,
+    List<String> flags,
+    List<String> extraSettings) {
+
+  /** Uses the default JVM flags and settings. */
+  BenchmarkServers(BenchmarkSetup benchmarkSetup) {
+    this(benchmarkSetup, RocketMqProcess.Kind.BROKER, ServerFlags.broker(), List.of());
+  }
+
+  /** A measurement of one server. */
+  @FunctionalInterface
+  interface TargetMeasurement {
+    void on(BenchmarkTarget benchmarkTarget) throws Exception;
+  }
+
+  /** Measures the server that is already running, or else EscrowMQ followed by RocketMQ. */
+  void measure(TargetMeasurement targetMeasurement) throws Exception {
+    measureWithoutRocketMq(targetMeasurement);
+    if (hasRocketMq() && !benchmarkSetup.options().containsKey("address")) {
+      withRocketMq(targetMeasurement);
+    }
+  }
+
+  /** Like {@link #measure}, but without RocketMQ. */
+  void measureWithoutRocketMq(TargetMeasurement targetMeasurement) throws Exception {
+    String address = benchmarkSetup.options().get("address");
+    if (address != null) {
+      targetMeasurement.on(
+          new BenchmarkTarget("the server at " + address, address, "", Optional.empty(), null));
+      return;
+    }
+    withEscrowMq(targetMeasurement);
+  }
+
+  /** A measurement of servers that run at the same time. EscrowMQ is the first target. */
+  @FunctionalInterface
+  interface TargetComparison {
+    void on(List<BenchmarkTarget> benchmarkTargets) throws Exception;
+  }
+
+  /**
+   * Starts EscrowMQ and, if its jars are given, RocketMQ, so that both can be measured in
+   * alternating rounds.
+   */
+  void compare(TargetComparison targetComparison) throws Exception {
+    if (hasRocketMq()) {
+      withEscrowMq(ours -> withRocketMq(theirs -> targetComparison.on(List.of(ours, theirs))));
+    } else {
+      withEscrowMq(ours -> targetComparison.on(List.of(ours)));
+    }
+  }
+
+  private boolean hasRocketMq() {
+    return benchmarkSetup.options().containsKey("rocketmq");
+  }
+
+  private void withEscrowMq(TargetMeasurement targetMeasurement) throws Exception {
+    String durability = benchmarkSetup.option("durability", "durable");
+    boolean secured = benchmarkSetup.option("secured", "no").equals("yes");
+    List<String> settings = new ArrayList<>(extraSettings);
+    settings.add("--escrowmq.storage.durability=" + durability);
+    settings.add("--escrowmq.storage.type=" + benchmarkSetup.option("storage", "commitlog"));
+    settings.addAll(secured ? ApplicationUser.SETTINGS : List.of());
+    Path home = benchmarkSetup.folder("client");
+    try (DeleteOnClose _ = new DeleteOnClose(home);
+        ServerProcess server = BenchmarkSetup.server(home, flags, settings)) {
+      targetMeasurement.on(
+          new BenchmarkTarget(
+              "EscrowMQ, " + durability + (secured ? ", secured" : ""),
+              server.nameServer(),
+              server.grpc(),
+              Optional.of(server.pid()),
+              secured ? ApplicationUser.create(server.nameServer(), server.remoting()) : null));
+    }
+  }
+
+  private void withRocketMq(TargetMeasurement targetMeasurement) throws Exception {
+    Path jars = Path.of(benchmarkSetup.option("rocketmq", "")).toAbsolutePath();
+    boolean synced = benchmarkSetup.option("durability", "durable").equals("durable");
+    Path home = benchmarkSetup.folder("rocketmq");
+    try (DeleteOnClose _ = new DeleteOnClose(home);
+        RocketMqProcess server = new RocketMqProcess(jars, home, synced, kind, flags)) {
+      String name = "RocketMQ, " + (synced ? "SYNC_FLUSH" : "ASYNC_FLUSH");
+      targetMeasurement.on(
+          new BenchmarkTarget(
+              name, server.nameServer(), server.grpc(), Optional.of(server.pid()), null));
+    }
+  }
+
+  /**
+   * Deletes the directory of a server after it has stopped. A server under load writes gigabytes
+   * per minute.
+   */
+  record DeleteOnClose(Path home) implements AutoCloseable {
+
+    @Override
+    public void close() throws IOException {
+      Path _ = StorageLoad.deleteDirectory(home);
+    }
+  }
+}

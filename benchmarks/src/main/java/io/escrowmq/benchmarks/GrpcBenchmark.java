@@ -1,0 +1,172 @@
+package io.escrowmq.benchmarks;
+
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.BenchmarkTarget;
+import io.escrowmq.benchmarks.harness.LoadResult;
+import io.escrowmq.benchmarks.harness.ProcessMemory;
+import io.escrowmq.benchmarks.harness.RoundResults;
+import io.escrowmq.benchmarks.harness.ServerFlags;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Measures the memory cost of many connected gRPC clients and the end-to-end latency while they are
+ * connected, compared with the proxy of Apache RocketMQ. Both servers stay up and are measured in
+ * alternating rounds; the server that is not being measured is suspended.
+ */
+record GrpcBenchmark(
+    BenchmarkSetup benchmarkSetup, int turns, int rate, int clients, boolean encrypted) {
+
+  private static final int WARM_UP_ROUNDS = 2;
+
+  /**
+   * The number of clients that connect before memory is sampled. The first clients trigger the
+   * server's one-time allocations.
+   */
+  private static final int FIRST_CLIENTS = 100;
+
+  /**
+   * Headroom for connections that are not counted: those of the load and the one for single
+   * requests.
+   */
+  private static final int OTHER_CONNECTIONS = 100;
+
+  /**
+   * The unmeasured time between resuming a server and the start of its round, in which the server
+   * catches up on overdue work.
+   */
+  private static final Duration RAMP_UP = Duration.ofSeconds(2);
+
+  GrpcBenchmark(BenchmarkSetup benchmarkSetup) {
+    this(
+        benchmarkSetup,
+        benchmarkSetup.number("turns", 5),
+        benchmarkSetup.number("rate", 1000),
+        benchmarkSetup.number("clients", 2000),
+        benchmarkSetup.option("tls", "yes").equals("yes"));
+  }
+
+  void run() throws Exception {
+    // Set before the first client class is loaded; otherwise the client writes its log to the
+    // user's home directory.
+    System.setProperty(
+        "rocketmq.log.root", benchmarkSetup.directory().resolve("client-logs").toString());
+    int connections = FIRST_CLIENTS + clients + OTHER_CONNECTIONS;
+    BenchmarkServers benchmarkServers =
+        new BenchmarkServers(
+            benchmarkSetup,
+            RocketMqProcess.Kind.BROKER_WITH_PROXY,
+            ServerFlags.brokerWithWholeHeap(),
+            List.of("--escrowmq.grpc.max-connections-per-address=" + connections));
+    benchmarkServers.compare(benchmarkTargets -> {
+      benchmarkSetup.print(
+          "%n%,d connected consumers without messages, %s%n",
+          clients, encrypted ? "encrypted" : "in plain text");
+      List<Series> all = new ArrayList<>();
+      for (BenchmarkTarget benchmarkTarget : benchmarkTargets) {
+        all.add(new Series(benchmarkTarget));
+        all.getLast().pause();
+      }
+      measure(all);
+    });
+  }
+
+  private void measure(List<Series> all) throws Exception {
+    benchmarkSetup.print(
+        "%nmeanwhile %,d messages of 1 KiB a second from a producer to a push consumer, %d turns of %d s%n",
+        rate, turns, benchmarkSetup.length().toSeconds());
+    try {
+      for (int turn = -WARM_UP_ROUNDS; turn < turns; turn++) {
+        for (Series series : all) {
+          series.turn(turn >= 0);
+        }
+      }
+    } finally {
+      all.forEach(series -> series.benchmarkTarget.resume());
+    }
+    all.forEach(benchmarkSetup.out()::println);
+    if (all.size() > 1) {
+      for (double percentile : new double[] {50, 99}) {
+        benchmarkSetup.print(
+            "%.2f times: p%.0f of %s, over that of %s%n",
+            all.getFirst().arrived.medianRatio(all.getLast().arrived, percentile),
+            percentile,
+            all.getFirst().benchmarkTarget.name(),
+            all.getLast().benchmarkTarget.name());
+      }
+    }
+  }
+
+  /** The rounds of one server. */
+  private final class Series {
+
+    private final BenchmarkTarget benchmarkTarget;
+    private final IdleGrpcConsumers idle;
+    private final GrpcLatencyLoad load;
+    private final RoundResults arrived = new RoundResults();
+    private final List<String> each = new ArrayList<>();
+    private Duration cpu = Duration.ZERO;
+
+    Series(BenchmarkTarget benchmarkTarget) throws Exception {
+      this.benchmarkTarget = benchmarkTarget;
+      this.idle = new IdleGrpcConsumers(benchmarkTarget, encrypted);
+      if (clients > 0) {
+        connect();
+      }
+      this.load = new GrpcLatencyLoad(benchmarkTarget, encrypted, rate);
+    }
+
+    private void connect() throws Exception {
+      long pid = benchmarkTarget.pid().orElseThrow();
+      idle.connect(FIRST_CLIENTS);
+      ProcessMemory before = ProcessMemory.of(pid);
+      idle.connect(clients);
+      ProcessMemory after = ProcessMemory.of(pid);
+      benchmarkSetup.print(
+          "%-28s %.1f KiB of heap and %.1f KiB beside it for each%n",
+          benchmarkTarget.name(),
+          (after.heapBytes() - before.heapBytes()) / 1024 / clients,
+          (after.privateBytes() - before.privateBytes()) / 1024 / clients);
+    }
+
+    void pause() {
+      idle.pause();
+      benchmarkTarget.pause();
+    }
+
+    private void resume() {
+      benchmarkTarget.resume();
+      idle.resume();
+    }
+
+    void turn(boolean counts) throws Exception {
+      resume();
+      LoadResult _ = load.send(RAMP_UP);
+      Duration before = benchmarkTarget.cpu();
+      LoadResult measured = load.send(benchmarkSetup.length());
+      if (counts) {
+        cpu = cpu.plus(benchmarkTarget.cpu()).minus(before);
+        arrived.add(measured);
+      }
+      each.add(
+          BenchmarkSetup.format(
+              "%s%.2f/%.1f", counts ? "" : "warm-up ", measured.millis(50), measured.millis(99)));
+      idle.check();
+      pause();
+    }
+
+    @Override
+    public String toString() {
+      LoadResult sum = arrived.sum();
+      return BenchmarkSetup.format(
+          "%-28s p50 %.2f  p99 %.2f  at most %.1f ms   server CPU %.0f us/message%n  p50/p99 of the turns: %s",
+          benchmarkTarget.name(),
+          sum.millis(50),
+          sum.millis(99),
+          sum.millis(100),
+          sum.cpuMicrosPerOperation(cpu),
+          String.join(" ", each));
+    }
+  }
+}

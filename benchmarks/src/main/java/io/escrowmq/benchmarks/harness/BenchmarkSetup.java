@@ -1,0 +1,67 @@
+package io.escrowmq.benchmarks.harness;
+
+import io.escrowmq.server.process.ServerProcess;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The options and output of a benchmark run.
+ *
+ * @param directory the directory for files
+ * @param length the duration of each measurement
+ * @param options the command-line options, without their leading dashes
+ * @param out the stream for results
+ */
+public record BenchmarkSetup(
+    Path directory, Duration length, Map<String, String> options, PrintStream out) {
+
+  /** Prints results in a locale-independent format. */
+  public void print(String format, Object... arguments) {
+    out.printf(Locale.ROOT, format, arguments);
+  }
+
+  public static String format(String format, Object... arguments) {
+    return String.format(Locale.ROOT, format, arguments);
+  }
+
+  /** Prints a description of the machine and the JVM flags. */
+  public void describeMachine() throws IOException {
+    Files.createDirectories(directory);
+    print(
+        "machine: %d cores, %s %s, JDK %s, directory on %s%nJVM flags of every broker: %s%n",
+        Runtime.getRuntime().availableProcessors(),
+        System.getProperty("os.name"),
+        System.getProperty("os.version"),
+        Runtime.version(),
+        Files.getFileStore(directory).type(),
+        String.join(" ", ServerFlags.broker()));
+  }
+
+  public String option(String name, String defaultValue) {
+    return options.getOrDefault(name, defaultValue);
+  }
+
+  public int number(String name, int defaultValue) {
+    return Integer.parseInt(option(name, Integer.toString(defaultValue)));
+  }
+
+  /** Returns the path of a new, unused directory. */
+  public Path folder(String purpose) {
+    return directory.resolve(purpose + "-" + System.nanoTime());
+  }
+
+  public static Path serverJar() {
+    return Path.of(System.getProperty("escrowmq.server.jar"));
+  }
+
+  /** Starts an EscrowMQ server. */
+  public static ServerProcess server(Path data, List<String> flags, List<String> settings) {
+    return ServerProcess.start(serverJar(), data, flags, settings);
+  }
+}

@@ -1,0 +1,184 @@
+package io.escrowmq.benchmarks.streams;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.benchmarks.streams.shared.Job;
+import io.escrowmq.benchmarks.streams.shared.Payment;
+import io.escrowmq.benchmarks.streams.shared.Results;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies results against the events that were sent. A cell is the unit that has one count: a
+ * card, a card in a window, or a payment with its single fee. Every result must increase the count
+ * of its cell, and never beyond the cell's number of events. Thread-safe.
+ */
+final class ResultVerifier implements Results {
+  private static final int ID_AT = "{\"id\":".length();
+
+  private final PaymentGenerator paymentGenerator;
+  private final Job.Shape shape;
+  private final int[] expected;
+  private final int[] seen;
+  private final int[] feeHashes;
+  private final Map<Integer, Queue<Awaited>> awaited = new HashMap<>();
+  private long missing;
+  private long results;
+  private @Nullable Throwable failure;
+
+  private record Awaited(int count, LongConsumer readAtNanos) {}
+
+  /** All event numbers must be less than {@code maxEvents}. */
+  ResultVerifier(PaymentGenerator paymentGenerator, Job.Shape shape, int maxEvents) {
+    this.paymentGenerator = paymentGenerator;
+    this.shape = shape;
+    int cells =
+        switch (shape) {
+          case STATELESS -> maxEvents;
+          case COUNT -> paymentGenerator.cards();
+          case WINDOWED ->
+              Math.multiplyExact(
+                  paymentGenerator.cards(),
+                  paymentGenerator.window(paymentGenerator.get(maxEvents).atMs()) + 1);
+        };
+    this.expected = new int[cells];
+    this.seen = new int[cells];
+    this.feeHashes = new int[shape == Job.Shape.STATELESS ? cells : 0];
+  }
+
+  /** Registers that the given number of events, starting with the first, are in the input. */
+  synchronized ResultVerifier expectFirst(int events) {
+    for (int number = 0; number < events; number++) {
+      add(paymentGenerator.get(number));
+    }
+    return this;
+  }
+
+  /**
+   * Registers an event that is about to be sent. The callback receives the time at which a result
+   * includes the event, unless the event is filtered out.
+   */
+  synchronized void expect(int number, LongConsumer readAtNanos) {
+    int cell = add(paymentGenerator.get(number));
+    if (cell >= 0) {
+      awaited
+          .computeIfAbsent(cell, _ -> new ArrayDeque<>())
+          .add(new Awaited(expected[cell], readAtNanos));
+    }
+  }
+
+  /**
+   * Registers the payment and returns its cell, or a negative value if the payment produces no
+   * result.
+   */
+  private int add(Payment payment) {
+    int cell;
+    if (shape != Job.Shape.STATELESS) {
+      cell = cellOf(payment.card(), payment.atMs());
+    } else if (payment.costsFee()) {
+      cell = (int) payment.id();
+      feeHashes[cell] = Arrays.hashCode(payment.fee().json());
+    } else {
+      return -1;
+    }
+    expected[cell]++;
+    missing++;
+    return cell;
+  }
+
+  private int cellOf(String card, long timeMs) {
+    int window = shape == Job.Shape.WINDOWED ? paymentGenerator.window(timeMs) : 0;
+    return window * paymentGenerator.cards() + PaymentGenerator.numberOf(card);
+  }
+
+  /**
+   * Parses only the ID, because this process shares the CPU cores with the processes under test.
+   */
+  @Override
+  public synchronized void fee(byte[] json) {
+    int id = 0;
+    for (int at = ID_AT; at < json.length && json[at] != ','; at++) {
+      id = id * 10 + json[at] - '0';
+    }
+    if (id < 0 || id >= feeHashes.length || feeHashes[id] != Arrays.hashCode(json)) {
+      reportWrongResult("no payment has the fee " + new String(json, UTF_8));
+    } else if (!raise(id, 1)) {
+      reportWrongResult("a fee came twice: " + new String(json, UTF_8));
+    }
+  }
+
+  @Override
+  public synchronized void count(String card, long windowStartMs, long count) {
+    int cell = cellOf(card, windowStartMs);
+    if (cell < 0 || cell >= seen.length) {
+      reportWrongResult(card + " has no events in the window at " + windowStartMs);
+    } else if (!raise(cell, count)) {
+      reportWrongResult(
+          card
+              + " has the count "
+              + count
+              + " after "
+              + seen[cell]
+              + ", and "
+              + expected[cell]
+              + " events");
+    }
+  }
+
+  private boolean raise(int cell, long count) {
+    if (count <= seen[cell] || count > expected[cell]) {
+      return false;
+    }
+    missing -= count - seen[cell];
+    seen[cell] = (int) count;
+    results++;
+    Queue<Awaited> waiting = awaited.isEmpty() ? null : awaited.get(cell);
+    while (waiting != null && !waiting.isEmpty() && waiting.element().count() <= count) {
+      waiting.remove().readAtNanos().accept(System.nanoTime());
+    }
+    if (missing == 0) {
+      notifyAll();
+    }
+    return true;
+  }
+
+  private void reportWrongResult(String what) {
+    failed(new IllegalStateException("wrong result: " + what));
+  }
+
+  @Override
+  public synchronized void failed(Throwable cause) {
+    if (failure == null) {
+      failure = cause;
+      notifyAll();
+    }
+  }
+
+  /**
+   * Waits until the results include all events or the timeout elapses.
+   *
+   * @return the number of events that the results do not include yet
+   * @throws IllegalStateException if a result was wrong, or if sending or reading failed
+   */
+  synchronized long await(Duration timeout) throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (missing > 0 && failure == null && deadline - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+    }
+    if (failure != null) {
+      throw new IllegalStateException(failure.getMessage(), failure);
+    }
+    return missing;
+  }
+
+  synchronized long results() {
+    return results;
+  }
+}

@@ -1,0 +1,367 @@
+package io.escrowmq.benchmarks.streams;
+
+import io.escrowmq.benchmarks.streams.shared.Contender;
+import io.escrowmq.benchmarks.streams.shared.Job;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.SynchronizedHistogram;
+
+/**
+ * The backlog, latency and kill measurements, which use the same code for both sides. Not
+ * thread-safe.
+ */
+final class StreamsMeasurements {
+  private static final int SEND_BATCH_SIZE = 4_000;
+
+  /**
+   * The maximum size of the backlog that warms up the application before its latency is measured.
+   */
+  private static final int MAX_WARM_UP_EVENTS = 200_000;
+
+  private static final int SECONDS_BEFORE_KILL = 2;
+
+  /**
+   * How long the consumer keeps reading after the application has stopped, to detect surplus
+   * results.
+   */
+  private static final Duration SURPLUS_RESULT_WAIT = Duration.ofMillis(200);
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  private static final int MAX_IDLE_POLLS = 25;
+  private static final String BACKLOG = "backlog";
+
+  private final Contender side;
+  private final Sizes sizes;
+  private final Path log;
+  private boolean hasBacklog;
+  private int jobs;
+
+  /**
+   * The sizes of the measurements.
+   *
+   * @param events the number of events in the backlog
+   * @param stateKeys the number of keys in the state when the application is killed
+   * @param rate the events per second, except in the backlog measurement
+   */
+  record Sizes(
+      PaymentGenerator paymentGenerator,
+      int events,
+      int stateKeys,
+      int rate,
+      Duration warming,
+      Duration length) {}
+
+  record Figure(String what, double value) {}
+
+  /** The elapsed time and the CPU time of three processes, in nanoseconds. */
+  private record TimeUsage(long time, long application, long server, long clients) {
+    static final TimeUsage ZERO = new TimeUsage(0, 0, 0, 0);
+
+    TimeUsage plus(TimeUsage from, TimeUsage to) {
+      return new TimeUsage(
+          time + to.time - from.time,
+          application + to.application - from.application,
+          server + to.server - from.server,
+          clients + to.clients - from.clients);
+    }
+
+    List<Figure> perEvent(long events) {
+      return List.of(
+          new Figure("processor us/event, application", application / 1e3 / events),
+          new Figure("processor us/event, server", server / 1e3 / events),
+          new Figure("processor us/event, clients", clients / 1e3 / events));
+    }
+  }
+
+  /** All application processes write to {@code log}. */
+  StreamsMeasurements(Contender side, Sizes sizes, Path log) {
+    this.side = side;
+    this.sizes = sizes;
+    this.log = log;
+  }
+
+  /** Starts the application's JVM and warms it up. */
+  Backlog backlog(Job.Shape shape) throws Exception {
+    if (!hasBacklog) {
+      fill(BACKLOG, sizes.paymentGenerator(), sizes.events());
+      hasBacklog = true;
+    }
+    ApplicationProcess application = launch();
+    try {
+      warmUp(application, shape);
+      awaitIdle(application);
+    } catch (Exception e) {
+      try (application) {
+        throw e;
+      }
+    }
+    return new Backlog(application, shape);
+  }
+
+  /** Runs passes over the backlog, each as a new application in the same JVM. */
+  final class Backlog implements AutoCloseable {
+    private final ApplicationProcess application;
+    private final Job.Shape shape;
+    private TimeUsage timeUsage = TimeUsage.ZERO;
+    private long events;
+    private long results;
+
+    private Backlog(ApplicationProcess application, Job.Shape shape) {
+      this.application = application;
+      this.shape = shape;
+    }
+
+    void pass() throws Exception {
+      Job job = job(BACKLOG, shape, Job.Part.BACKLOG);
+      ResultVerifier resultVerifier = backlogVerifier(shape);
+      try (AutoCloseable _ = side.read(job, resultVerifier)) {
+        application.start(job);
+        application.awaitBegin();
+        TimeUsage before = spent(application);
+        awaitAll(resultVerifier, application);
+        timeUsage = timeUsage.plus(before, spent(application));
+        finish(resultVerifier, application);
+      }
+      events += sizes.events();
+      results += resultVerifier.results();
+      awaitIdle(application);
+    }
+
+    boolean isLongEnough() {
+      return timeUsage.time() >= sizes.length().toNanos();
+    }
+
+    List<Figure> figures() {
+      List<Figure> figures = new ArrayList<>();
+      figures.add(new Figure("events/s", events * 1e9 / timeUsage.time()));
+      figures.addAll(timeUsage.perEvent(events));
+      figures.add(new Figure("results/event", (double) results / events));
+      return figures;
+    }
+
+    @Override
+    public void close() throws Exception {
+      application.close();
+    }
+  }
+
+  /**
+   * Waits until this side is nearly idle, so that its background work does not slow down the other
+   * side.
+   */
+  private void awaitIdle(ApplicationProcess application) throws InterruptedException {
+    for (int poll = 0; poll < MAX_IDLE_POLLS; poll++) {
+      TimeUsage before = spent(application);
+      Thread.sleep(POLL_INTERVAL);
+      TimeUsage since = TimeUsage.ZERO.plus(before, spent(application));
+      if (since.application() + since.server() < since.time() / 5) {
+        return;
+      }
+    }
+  }
+
+  private void warmUp(ApplicationProcess application, Job.Shape shape) throws Exception {
+    Duration left = sizes.warming();
+    while (left.isPositive()) {
+      Job job = job(BACKLOG, shape, Job.Part.BACKLOG);
+      ResultVerifier resultVerifier = backlogVerifier(shape);
+      try (AutoCloseable _ = side.read(job, resultVerifier)) {
+        application.start(job);
+        application.awaitBegin();
+        long beginNanos = System.nanoTime();
+        resultVerifier.await(left);
+        left = left.minusNanos(System.nanoTime() - beginNanos);
+        application.stop();
+      }
+    }
+  }
+
+  private ResultVerifier backlogVerifier(Job.Shape shape) {
+    return new ResultVerifier(sizes.paymentGenerator(), shape, sizes.events())
+        .expectFirst(sizes.events());
+  }
+
+  /**
+   * Measures latency from the due time of each event, so that a stalled sender does not hide
+   * delays.
+   */
+  List<Figure> latency(Job.Shape shape) throws Exception {
+    int waiting = Math.min(sizes.events(), MAX_WARM_UP_EVENTS);
+    int warming = eventsIn(sizes.warming().dividedBy(2));
+    int measured = eventsIn(sizes.length());
+    Job job = job("paced-" + jobs, shape, Job.Part.LATENCY);
+    fill(job.input(), sizes.paymentGenerator(), waiting);
+    ResultVerifier resultVerifier =
+        new ResultVerifier(sizes.paymentGenerator(), shape, waiting + warming + measured)
+            .expectFirst(waiting);
+    Histogram nanos = new SynchronizedHistogram(3);
+    try (ApplicationProcess application = launch();
+        AutoCloseable _ = side.read(job, resultVerifier)) {
+      application.start(job);
+      awaitAll(resultVerifier, application);
+      PacedSender pacedSender =
+          new PacedSender(job, sizes.paymentGenerator(), resultVerifier, waiting);
+      for (int i = 0; i < warming; i++) {
+        pacedSender.send(_ -> {});
+      }
+      TimeUsage before = spent(application);
+      for (int i = 0; i < measured; i++) {
+        long dueNanos = pacedSender.dueNanos();
+        pacedSender.send(readNanos -> nanos.recordValue(readNanos - dueNanos));
+      }
+      awaitAll(resultVerifier, application);
+      List<Figure> figures = new ArrayList<>();
+      figures.add(new Figure("p50 ms", nanos.getValueAtPercentile(50) / 1e6));
+      figures.add(new Figure("p99 ms", nanos.getValueAtPercentile(99) / 1e6));
+      figures.addAll(TimeUsage.ZERO.plus(before, spent(application)).perEvent(measured));
+      finish(resultVerifier, application);
+      return figures;
+    }
+  }
+
+  /**
+   * Measures recovery after a kill. Events are sent continuously from before the kill until the
+   * first result for an event sent after it.
+   */
+  List<Figure> kill() throws Exception {
+    int keys = sizes.stateKeys();
+    PaymentGenerator paymentGenerator =
+        new PaymentGenerator(
+            keys, sizes.paymentGenerator().firstMs(), sizes.paymentGenerator().rekey());
+    Job job = job("many-keys", Job.Shape.COUNT, Job.Part.KILL);
+    fill(job.input(), paymentGenerator, keys);
+    ResultVerifier resultVerifier =
+        new ResultVerifier(paymentGenerator, job.shape(), Integer.MAX_VALUE).expectFirst(keys);
+    try (ApplicationProcess victim = launch();
+        AutoCloseable _ = side.read(job, resultVerifier)) {
+      victim.start(job);
+      awaitAll(resultVerifier, victim);
+      PacedSender pacedSender = new PacedSender(job, paymentGenerator, resultVerifier, keys);
+      for (int i = 0; i < SECONDS_BEFORE_KILL * sizes.rate(); i++) {
+        pacedSender.send(_ -> {});
+      }
+      long killNanos = System.nanoTime();
+      victim.kill();
+      try (ApplicationProcess replacement = launch()) {
+        replacement.start(job);
+        AtomicLong firstNanos = new AtomicLong(-1);
+        while (firstNanos.get() < 0) {
+          pacedSender.send(readNanos -> firstNanos.compareAndSet(-1, readNanos - killNanos));
+          resultVerifier.await(Duration.ZERO);
+          replacement.checkAliveAndInTime(killNanos, "a result after the kill");
+        }
+        awaitAll(resultVerifier, replacement);
+        long allNanos = System.nanoTime() - killNanos;
+        finish(resultVerifier, replacement);
+        return List.of(
+            new Figure("first result ms", firstNanos.get() / 1e6),
+            new Figure("all results ms", allNanos / 1e6));
+      }
+    }
+  }
+
+  /** Sends events at the configured rate without waiting for their results. */
+  private final class PacedSender {
+    private final Job job;
+    private final PaymentGenerator paymentGenerator;
+    private final ResultVerifier resultVerifier;
+    private final int first;
+    private final long beginNanos = System.nanoTime();
+    private int sent;
+
+    PacedSender(
+        Job job, PaymentGenerator paymentGenerator, ResultVerifier resultVerifier, int first) {
+      this.job = job;
+      this.paymentGenerator = paymentGenerator;
+      this.resultVerifier = resultVerifier;
+      this.first = first;
+    }
+
+    /** Returns the due time of the next event. */
+    long dueNanos() {
+      return beginNanos + sent * 1_000_000_000L / sizes.rate();
+    }
+
+    void send(LongConsumer readAtNanos) {
+      while (dueNanos() - System.nanoTime() > 0) {
+        LockSupport.parkNanos(dueNanos() - System.nanoTime());
+      }
+      int number = first + sent++;
+      resultVerifier.expect(number, readAtNanos);
+      side.send(job.input(), paymentGenerator.message(number), resultVerifier::failed);
+    }
+  }
+
+  private int eventsIn(Duration time) {
+    return Math.toIntExact(time.toMillis() * sizes.rate() / 1_000);
+  }
+
+  private ApplicationProcess launch() throws IOException {
+    return new ApplicationProcess(side.application(), log);
+  }
+
+  private Job job(String input, Job.Shape shape, Job.Part part) throws Exception {
+    String name = (part + "-" + shape + "-" + jobs++).toLowerCase(Locale.ROOT);
+    Job job = new Job(name, input, shape, part, sizes.paymentGenerator().rekey());
+    side.createTopic(job.output());
+    return job;
+  }
+
+  private void fill(String topic, PaymentGenerator paymentGenerator, int events) throws Exception {
+    side.createTopic(topic);
+    for (int first = 0; first < events; first += SEND_BATCH_SIZE) {
+      side.sendAll(
+          topic,
+          IntStream.range(first, Math.min(events, first + SEND_BATCH_SIZE))
+              .mapToObj(paymentGenerator::message)
+              .toList());
+    }
+  }
+
+  private static void awaitAll(ResultVerifier resultVerifier, ApplicationProcess application)
+      throws InterruptedException {
+    long progressNanos = System.nanoTime();
+    long before = Long.MAX_VALUE;
+    for (long missing = resultVerifier.await(POLL_INTERVAL);
+        missing > 0;
+        missing = resultVerifier.await(POLL_INTERVAL)) {
+      if (missing < before) {
+        before = missing;
+        progressNanos = System.nanoTime();
+      }
+      application.checkAliveAndInTime(progressNanos, "the results of " + missing + " events");
+    }
+  }
+
+  private static void finish(ResultVerifier resultVerifier, ApplicationProcess application)
+      throws IOException, InterruptedException {
+    application.stop();
+    Thread.sleep(SURPLUS_RESULT_WAIT);
+    resultVerifier.await(Duration.ZERO);
+  }
+
+  private TimeUsage spent(ApplicationProcess application) {
+    return new TimeUsage(
+        System.nanoTime(),
+        cpuNanos(application.handle()),
+        cpuNanos(side.server()),
+        cpuNanos(ProcessHandle.current()));
+  }
+
+  private static long cpuNanos(ProcessHandle process) {
+    return process
+        .info()
+        .totalCpuDuration()
+        .orElseThrow(() -> new IllegalStateException("process " + process.pid() + " has exited"))
+        .toNanos();
+  }
+}

@@ -1,0 +1,24 @@
+package io.escrowmq.inbox;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values of a message's row in the inbox.
+ *
+ * @param contentHash the SHA-256 of the message's content in hexadecimal; null if the caller gave
+ *     no content
+ */
+record InboxEntry(String group, String messageKey, @Nullable String contentHash) {
+
+  static InboxEntry of(String group, String messageKey, byte[] content) {
+    try {
+      byte[] hash = MessageDigest.getInstance("SHA-256").digest(content);
+      return new InboxEntry(group, messageKey, HexFormat.of().formatHex(hash));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("the Java platform lacks SHA-256", e);
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package io.escrowmq.light;
+
+import io.escrowmq.light.internal.ClientClock;
+import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.LeaseReceipt;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.ProtocolCodes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends acknowledgements and lease changes for the messages that a subscription popped from one
+ * broker. Acknowledgements that arrive while a request is in flight are batched into the next
+ * request. Thread-safe and non-blocking.
+ */
+final class AckBatcher {
+
+  private static final Logger log = LoggerFactory.getLogger(AckBatcher.class);
+
+  private static final int MAX_BATCH_SIZE = 1_024;
+
+  private final ClientContext clientContext;
+  private final Listening listening;
+  private final String topic;
+  private final ServerChannel channel;
+  private final AtomicInteger unsettled;
+  private final Queue<LeaseReceipt> pendingAcks = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean flushing = new AtomicBoolean();
+
+  /**
+   * Creates a batcher for one broker.
+   *
+   * @param unsettled decremented when a message is acknowledged, returned or dropped
+   */
+  AckBatcher(
+      ClientContext clientContext,
+      Listening listening,
+      String topic,
+      ServerChannel channel,
+      AtomicInteger unsettled) {
+    this.clientContext = clientContext;
+    this.listening = listening;
+    this.topic = topic;
+    this.channel = channel;
+    this.unsettled = unsettled;
+  }
+
+  Listening listening() {
+    return listening;
+  }
+
+  ClientClock clock() {
+    return clientContext.clock();
+  }
+
+  ServerChannel channel() {
+    return channel;
+  }
+
+  void acknowledge(LeaseReceipt leaseReceipt) {
+    pendingAcks.add(leaseReceipt);
+    flushAcks();
+  }
+
+  private void flushAcks() {
+    while (!flushing.get() && !pendingAcks.isEmpty() && flushing.compareAndSet(false, true)) {
+      List<LeaseReceipt> batch = new ArrayList<>();
+      while (batch.size() < MAX_BATCH_SIZE && !pendingAcks.isEmpty()) {
+        batch.add(pendingAcks.remove());
+      }
+      if (batch.isEmpty()) {
+        flushing.set(false);
+      } else {
+        OutboundRequest outboundRequest =
+            LeaseReceipt.acknowledgement(
+                listening.consumerGroupSpec().name(), topic, channel.name(), batch);
+        ClientFutures.whenComplete(
+            clientContext.send(
+                channel, outboundRequest, "acknowledging " + batch.size() + " messages"),
+            (response, failure) -> onAckResponse(batch.size(), response, failure));
+      }
+    }
+  }
+
+  private void onAckResponse(
+      int count, @Nullable InboundFrame response, @Nullable ClientException failure) {
+    if (failure != null) {
+      log.warn("Messages may be redelivered to {}: {}", listening, failure.getMessage());
+    } else if (response != null && !response.remark().isEmpty()) {
+      log.warn("Messages will be redelivered to {}: {}", listening, response.remark());
+    }
+    unsettled.addAndGet(-count);
+    flushing.set(false);
+    flushAcks();
+  }
+
+  /**
+   * Changes a lease. Returns the new receipt, or empty if the message is no longer leased to this
+   * client.
+   */
+  CompletableFuture<Optional<LeaseReceipt>> changeLease(
+      LeaseReceipt leaseReceipt, Duration invisible) {
+    OutboundRequest outboundRequest =
+        leaseReceipt.change(
+            listening.consumerGroupSpec().name(), topic, channel.name(), invisible.toMillis());
+    RetryingRequest.FixedOperation fixedOperation =
+        new RetryingRequest.FixedOperation(
+            channel,
+            outboundRequest,
+            "changing a lease",
+            Set.of(ProtocolCodes.NO_MESSAGE),
+            () -> true);
+    return RetryingRequest.begin(clientContext.clientTransport(), fixedOperation)
+        .thenApply(response ->
+            response.code() == ProtocolCodes.SUCCESS
+                ? Optional.of(leaseReceipt.changedBy(response, clientContext.clock().nanos()))
+                : Optional.empty());
+  }
+
+  void redeliverAfter(LeaseReceipt leaseReceipt, Duration pause) {
+    ClientFutures.whenComplete(
+        changeLease(leaseReceipt, pause),
+        (changed, failure) -> {
+          if (failure != null) {
+            log.debug(
+                "Could not return a message; it will be redelivered when its lease expires",
+                failure);
+          }
+          dropped();
+        });
+  }
+
+  void dropped() {
+    unsettled.decrementAndGet();
+  }
+}

@@ -1,0 +1,124 @@
+package io.escrowmq.light;
+
+import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.PropertyCodec;
+import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.light.internal.StoredMessage;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes the check-backs of brokers to the application and sends the outcomes back. Thread-safe.
+ */
+final class CheckBackDispatcher {
+
+  private static final Logger log = LoggerFactory.getLogger(CheckBackDispatcher.class);
+
+  private static final int THREADS = 4;
+
+  /** Check-backs beyond this limit are dropped; the broker repeats them. */
+  private static final int MAX_QUEUED_CHECKS = 2_000;
+
+  private final ClientTransport clientTransport;
+  private final Map<String, OutcomeResolver> byGroup = new ConcurrentHashMap<>();
+  private final ThreadPoolExecutor threads =
+      new ThreadPoolExecutor(
+          THREADS,
+          THREADS,
+          1,
+          TimeUnit.MINUTES,
+          new LinkedBlockingQueue<>(MAX_QUEUED_CHECKS),
+          ClientTransport.daemonThreadFactory("check-back"),
+          (request, pool) -> log.debug("Dropped a check-back; the broker will repeat it"));
+
+  /** Resolves the transaction outcomes of one producer group. May block. */
+  @FunctionalInterface
+  interface OutcomeResolver {
+    Outcome outcomeOf(String key, StoredMessage held) throws Exception;
+  }
+
+  CheckBackDispatcher(ClientTransport clientTransport) {
+    this.clientTransport = clientTransport;
+    threads.allowCoreThreadTimeOut(true);
+  }
+
+  /**
+   * Registers a group's resolver. Throws {@link IllegalStateException} if the group already has
+   * one.
+   */
+  void add(String group, OutcomeResolver resolver) {
+    if (byGroup.putIfAbsent(group, resolver) != null) {
+      throw new IllegalStateException(
+          "this client answers for producer group " + group + " already");
+    }
+  }
+
+  /** Queues a check-back. Does not block. */
+  void dispatch(ServerChannel broker, InboundFrame request) {
+    threads.execute(() -> answer(broker, request));
+  }
+
+  private void answer(ServerChannel broker, InboundFrame request) {
+    String key = request.field("transactionId");
+    StoredMessage held = StoredMessage.allOf(request.body()).get(0);
+    String group = held.property(PropertyCodec.PRODUCER_GROUP).orElse("");
+    OutcomeResolver resolver = byGroup.get(group);
+    if (resolver == null) {
+      return;
+    }
+    OutboundRequest end =
+        new OutboundRequest(ProtocolCodes.END_TRANSACTION)
+            .with("producerGroup", group)
+            .with("topic", held.topic())
+            .with("tranStateTableOffset", request.field("tranStateTableOffset"))
+            .with("commitLogOffset", request.field("commitLogOffset"))
+            .with("msgId", request.field("msgId"))
+            .with("transactionId", key)
+            .with("fromTransactionCheck", true)
+            .with("commitOrRollback", numberOf(outcomeOf(resolver, key, held)));
+    ClientFutures.whenComplete(
+        RetryingRequest.begin(
+            clientTransport,
+            new RetryingRequest.FixedOperation(
+                broker, end, "answering the check-back for transaction " + key)),
+        (answer, failure) -> {
+          if (failure != null) {
+            log.warn(
+                "{}; the broker will check back again unless the transaction is decided",
+                failure.getMessage());
+          }
+        });
+  }
+
+  private static Outcome outcomeOf(OutcomeResolver resolver, String key, StoredMessage held) {
+    try {
+      return Objects.requireNonNull(resolver.outcomeOf(key, held), "the outcome is null");
+    } catch (Exception e) { // any exception from application code
+      log.warn("The check-back failed for transaction {}; the broker will retry later", key, e);
+      return Outcome.UNKNOWN;
+    }
+  }
+
+  private static int numberOf(Outcome outcome) {
+    return switch (outcome) {
+      case COMMIT -> ProtocolCodes.COMMIT;
+      case ROLLBACK -> ProtocolCodes.ROLLBACK;
+      case UNKNOWN -> 0;
+    };
+  }
+
+  /**
+   * Drops queued check-backs and interrupts running ones. Brokers then check back with another
+   * client.
+   */
+  void close() {
+    threads.shutdownNow();
+  }
+}

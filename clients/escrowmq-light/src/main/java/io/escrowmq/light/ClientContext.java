@@ -1,0 +1,107 @@
+package io.escrowmq.light;
+
+import io.escrowmq.light.internal.ClientClock;
+import io.escrowmq.light.internal.ConsumerGroupSpec;
+import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.OutboundRequest;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The state shared by the components of one client.
+ *
+ * @param clientId the id by which brokers know the client
+ * @param producerGroup the producer group of the client's messages
+ * @param rebalancers the rebalancers by consumer group
+ */
+record ClientContext(
+    ClientTransport clientTransport,
+    TopicRouteCache topicRouteCache,
+    IdGenerator idGenerator,
+    String clientId,
+    String producerGroup,
+    Map<String, QueueRebalancer> rebalancers,
+    ReplyCorrelator replyCorrelator) {
+
+  /** Generates unique message ids from 64 random bits and a counter. Thread-safe. */
+  static final class IdGenerator {
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+    private final String prefix;
+    private final AtomicLong counter;
+
+    IdGenerator() {
+      SecureRandom random = new SecureRandom();
+      this.prefix = HEX.toHexDigits(random.nextLong());
+      this.counter = new AtomicLong(random.nextLong());
+    }
+
+    String next() {
+      return prefix.concat(HEX.toHexDigits(counter.incrementAndGet()));
+    }
+  }
+
+  ClientClock clock() {
+    return clientTransport.clock();
+  }
+
+  /** Sends a request with retries. Does not block. */
+  CompletableFuture<InboundFrame> send(
+      ServerChannel broker, OutboundRequest outboundRequest, String description) {
+    return RetryingRequest.begin(
+        clientTransport, new RetryingRequest.FixedOperation(broker, outboundRequest, description));
+  }
+
+  /**
+   * Sends a long poll, with the deadline extended by the time for which the broker may suspend the
+   * request.
+   */
+  CompletableFuture<InboundFrame> sendLongPoll(RetryingRequest.FixedOperation fixedOperation) {
+    return RetryingRequest.begin(
+        clientTransport,
+        fixedOperation,
+        clientTransport.deadline() + TimeUnit.MILLISECONDS.toNanos(ConsumerGroupSpec.LONG_POLL_MS),
+        false);
+  }
+
+  /**
+   * Sends a request with a short deadline. For requests that are repeated anyway and that other
+   * work waits for.
+   */
+  CompletableFuture<InboundFrame> sendWithShortTimeout(
+      RetryingRequest.FixedOperation fixedOperation) {
+    return RetryingRequest.begin(
+        clientTransport,
+        fixedOperation,
+        clock().nanos() + TimeUnit.MILLISECONDS.toNanos(2 * OutboundRequest.DEFAULT_TIMEOUT_MS),
+        false);
+  }
+
+  /** Sends a best-effort request, which is abandoned if the broker is not connected. */
+  CompletableFuture<InboundFrame> sendIfConnected(
+      ServerChannel broker, OutboundRequest outboundRequest) {
+    return sendWithShortTimeout(
+        new RetryingRequest.FixedOperation(
+            broker,
+            outboundRequest,
+            "notifying a broker",
+            Set.of(),
+            () -> broker.readyConnection() != null));
+  }
+
+  /** Runs a non-blocking task after a delay, unless the client is closed by then. */
+  void schedule(long delayMs, Runnable task) {
+    clientTransport.runLater(
+        delayMs,
+        () -> {
+          if (!clientTransport.isClosed()) {
+            task.run();
+          }
+        });
+  }
+}

@@ -1,0 +1,234 @@
+package io.escrowmq.light;
+
+import io.escrowmq.light.internal.ClientFrameCodec;
+import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.RequestAttempt;
+import io.escrowmq.light.internal.ServerEndpoint;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A TCP connection with one thread that connects and then reads. Closing the connection fails all
+ * its in-flight calls. Thread-safe; only {@link #flush} blocks.
+ *
+ * <p>Socket streams are used because a channel would be closed for all threads as soon as one
+ * writing thread is interrupted.
+ */
+final class ClientTcpConnection {
+
+  private static final Logger log = LoggerFactory.getLogger(ClientTcpConnection.class);
+
+  private static final int CONNECT_TIMEOUT_MS = 3_000;
+  private static final int READ_BUFFER_BYTES = 64 << 10;
+
+  /**
+   * The connection is closed when a request has timed out and nothing has been received for this
+   * long.
+   */
+  private static final long SILENCE_TIMEOUT_NANOS =
+      TimeUnit.MILLISECONDS.toNanos(OutboundRequest.DEFAULT_TIMEOUT_MS);
+
+  /** After this long without a response, the client checks whether the broker has moved. */
+  private static final long SUSPECT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final ServerEndpoint serverEndpoint;
+  private final ClientTransport clientTransport;
+  private final ConnectionListener connectionListener;
+  private final Socket socket = new Socket();
+  private final WriteQueue writeQueue;
+  private final Map<Integer, RequestAttempt> inFlight = new ConcurrentHashMap<>();
+  private final AtomicInteger opaques = new AtomicInteger();
+  private final AtomicReference<@Nullable IOException> closeCause = new AtomicReference<>();
+  private volatile long lastReceivedNanos;
+
+  /**
+   * The start of the silence in which a request timed out; obsolete once a later frame is received.
+   * Used only by the timer thread.
+   */
+  private long missedSinceNanos;
+
+  /** Receives server-initiated requests and the close event. Must not block. */
+  interface ConnectionListener {
+    /**
+     * Handles a request from the server and returns the response code, which is sent unless the
+     * request is one-way.
+     */
+    int onServerRequest(InboundFrame request);
+
+    void onClosed(ClientTcpConnection clientTcpConnection, IOException cause);
+  }
+
+  ClientTcpConnection(
+      ServerEndpoint serverEndpoint,
+      ClientTransport clientTransport,
+      ConnectionListener connectionListener) {
+    this.serverEndpoint = serverEndpoint;
+    this.clientTransport = clientTransport;
+    this.connectionListener = connectionListener;
+    this.writeQueue = new WriteQueue(clientTransport, this::close);
+    this.lastReceivedNanos = clientTransport.clock().nanos();
+    this.missedSinceNanos = lastReceivedNanos - 1;
+  }
+
+  /** Starts connecting. Calls are queued until the connection is established. */
+  void start() {
+    ClientTransport.daemonThreadFactory("reader-" + serverEndpoint).newThread(this::run).start();
+  }
+
+  private void run() {
+    try {
+      socket.setTcpNoDelay(true);
+      // Discard unsent data on close, so that it cannot reach the server minutes later.
+      socket.setSoLinger(true, 0);
+      socket.connect(
+          new InetSocketAddress(serverEndpoint.host(), serverEndpoint.port()), CONNECT_TIMEOUT_MS);
+      Socket secured = clientTransport.secured(socket, serverEndpoint);
+      writeQueue.open(secured.getOutputStream());
+      InputStream in = new BufferedInputStream(secured.getInputStream(), READ_BUFFER_BYTES);
+      while (isOpen()) {
+        handleFrame(ClientFrameCodec.read(in));
+      }
+    } catch (IOException e) {
+      close(e);
+    } catch (RuntimeException | Error e) {
+      log.error("The connection to {} failed inside the client", serverEndpoint, e);
+      close(new IOException("the connection failed inside the client: " + e, e));
+    }
+  }
+
+  private void handleFrame(InboundFrame inboundFrame) {
+    lastReceivedNanos = clientTransport.clock().nanos();
+    if (inboundFrame.isResponse()) {
+      RequestAttempt requestAttempt = inFlight.remove(inboundFrame.opaque());
+      if (requestAttempt != null) {
+        requestAttempt.onResponse(inboundFrame);
+      }
+      return;
+    }
+    int code = connectionListener.onServerRequest(inboundFrame);
+    if (inboundFrame.expectsResponse()) {
+      ByteBuffer head =
+          ClientFrameCodec.head(code, inboundFrame.opaque(), InboundFrame.RESPONSE, List.of(), 0);
+      writeQueue.add(() -> new RequestAttempt.EncodedFrame(head, ByteBuffer.allocate(0)));
+      writeQueue.flushLater();
+    }
+  }
+
+  /** Queues a request, which the next flush writes. */
+  void call(
+      OutboundRequest outboundRequest,
+      long timeoutNanos,
+      RequestAttempt.ResponseHandler responseHandler) {
+    int opaque = opaques.incrementAndGet();
+    byte[] body = outboundRequest.body();
+    ByteBuffer head =
+        ClientFrameCodec.head(
+            outboundRequest.code(),
+            opaque,
+            0,
+            clientTransport.fieldsOf(outboundRequest),
+            body.length);
+    RequestAttempt requestAttempt =
+        new RequestAttempt(
+            new RequestAttempt.EncodedFrame(head, ByteBuffer.wrap(body)),
+            clientTransport.clock().nanos(),
+            timeoutNanos,
+            responseHandler);
+    inFlight.put(opaque, requestAttempt);
+    writeQueue.add(requestAttempt::take);
+    IOException ended = closeCause.get();
+    if (ended != null) {
+      failCall(opaque, ended);
+    }
+  }
+
+  /** Writes the queued frames on the calling thread, which may block on the socket. */
+  void flush() {
+    writeQueue.flush(inFlight.size() > 1);
+  }
+
+  void flushLater() {
+    writeQueue.flushLater();
+  }
+
+  /**
+   * Fails the calls that have timed out, and closes the connection if the server has stopped
+   * responding altogether.
+   *
+   * @return true if the server has been silent long enough to be suspect
+   */
+  boolean sweep(long nowNanos) {
+    long lastReceived = lastReceivedNanos;
+    boolean suspect = false;
+    boolean missed = missedSinceNanos - lastReceived >= 0;
+    for (Map.Entry<Integer, RequestAttempt> entry : inFlight.entrySet()) {
+      RequestAttempt requestAttempt = entry.getValue();
+      long age = requestAttempt.ageNanos(nowNanos);
+      long silence = Math.min(age, nowNanos - lastReceived);
+      suspect |= silence >= SUSPECT_NANOS && requestAttempt.timeoutNanos() <= SILENCE_TIMEOUT_NANOS;
+      if (age >= requestAttempt.timeoutNanos()) {
+        missedSinceNanos = missed ? missedSinceNanos : nowNanos - silence;
+        missed = true;
+        closeIfDead(nowNanos);
+        failCall(entry.getKey(), timeoutException(age));
+      }
+    }
+    if (missed) {
+      closeIfDead(nowNanos);
+    }
+    return suspect;
+  }
+
+  private void closeIfDead(long nowNanos) {
+    if (nowNanos - missedSinceNanos >= SILENCE_TIMEOUT_NANOS) {
+      close(timeoutException(nowNanos - missedSinceNanos));
+    }
+  }
+
+  private static IOException timeoutException(long nanos) {
+    return new SocketTimeoutException(
+        "no answer within " + TimeUnit.NANOSECONDS.toMillis(nanos) + " ms");
+  }
+
+  private void failCall(int opaque, IOException cause) {
+    RequestAttempt requestAttempt = inFlight.remove(opaque);
+    if (requestAttempt != null) {
+      requestAttempt.onFailure(cause);
+    }
+  }
+
+  boolean isOpen() {
+    return closeCause.get() == null;
+  }
+
+  /**
+   * Closes the underlying plain socket, because closing the TLS socket would wait for a stalled
+   * write.
+   */
+  void close(IOException cause) {
+    if (closeCause.compareAndSet(null, cause)) {
+      try {
+        socket.close();
+      } catch (IOException e) {
+        cause.addSuppressed(e);
+      }
+      connectionListener.onClosed(this, cause);
+      inFlight.keySet().forEach(opaque -> failCall(opaque, cause));
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package io.escrowmq.light;
+
+import io.escrowmq.light.internal.ClientClock;
+import java.util.concurrent.TimeUnit;
+
+/** Runs the shutdown of a client or a subscription with a deadline. */
+final class GracefulShutdown {
+
+  /** Less than the 30 s shutdown grace period of Kubernetes and Spring Boot. */
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+  private GracefulShutdown() {}
+
+  /**
+   * Shutdown work that is bounded by a deadline. Must clean up even if the thread is interrupted.
+   */
+  @FunctionalInterface
+  interface ShutdownTask {
+    void runUntil(long deadlineNanos) throws InterruptedException;
+  }
+
+  /**
+   * Runs the task on the calling thread. A listener thread would wait for itself, so its task runs
+   * on a new thread.
+   */
+  static void run(ClientClock clock, ShutdownTask shutdownTask) {
+    if (Thread.currentThread() instanceof ListenerPool.ListenerThread) {
+      new Thread(() -> run(clock, shutdownTask), "escrowmq-closing").start();
+      return;
+    }
+    try {
+      shutdownTask.runUntil(clock.nanos() + TIMEOUT_NANOS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

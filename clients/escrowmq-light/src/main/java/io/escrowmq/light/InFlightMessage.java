@@ -1,0 +1,50 @@
+package io.escrowmq.light;
+
+import io.escrowmq.light.internal.StoredMessage;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A message that a subscription has fetched. The message is settled exactly once: by {@link
+ * #acknowledge}, {@link #drop}, {@link #redeliverNow} or a successful {@link #retryLater}. Accessed
+ * by one thread at a time, except for lease renewals.
+ */
+interface InFlightMessage {
+
+  StoredMessage message();
+
+  ServerChannel broker();
+
+  /** Returns false if the message may have been delivered to another consumer in the meantime. */
+  boolean isValid();
+
+  /**
+   * Called before the message is passed to the listener. Returns false if the message must not be
+   * processed.
+   */
+  default boolean begin() {
+    return isValid();
+  }
+
+  /** Extends the message's lease. Does nothing for pulled messages. Does not block. */
+  default void renew(Duration time) {}
+
+  /** Acknowledges the message as processed. */
+  void acknowledge();
+
+  /** Abandons the message without a request; the broker redelivers it later. */
+  void drop();
+
+  /** Returns the message for immediate redelivery. */
+  default void redeliverNow() {
+    drop();
+  }
+
+  /**
+   * Schedules redelivery after the given backoff, or after the default backoff. May block on the
+   * broker.
+   *
+   * @return false if the broker did not take the message back; the message is then still in flight
+   */
+  boolean retryLater(int attempt, Optional<Duration> pause);
+}

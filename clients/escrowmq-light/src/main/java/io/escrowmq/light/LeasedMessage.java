@@ -1,0 +1,107 @@
+package io.escrowmq.light;
+
+import io.escrowmq.light.internal.LeaseReceipt;
+import io.escrowmq.light.internal.StoredMessage;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A popped message that is leased to this client. A renewal replaces the receipt, so the next
+ * request about the message waits for a pending renewal. Thread-safe and non-blocking.
+ */
+final class LeasedMessage implements InFlightMessage {
+
+  /** Not 0, which a broker interprets as the backoff of the group's retry policy. */
+  private static final Duration IMMEDIATE_REDELIVERY = Duration.ofMillis(1);
+
+  private final StoredMessage message;
+  private final AckBatcher broker;
+
+  /** The latest receipt that the broker has confirmed. */
+  private volatile LeaseReceipt leaseReceipt;
+
+  private volatile boolean lost;
+
+  /** This field and the next are guarded by {@code this}. */
+  private CompletableFuture<?> renewal = ClientFutures.DONE;
+
+  private boolean settled;
+
+  LeasedMessage(StoredMessage message, LeaseReceipt leaseReceipt, AckBatcher broker) {
+    this.message = message;
+    this.leaseReceipt = leaseReceipt;
+    this.broker = broker;
+  }
+
+  @Override
+  public StoredMessage message() {
+    return message;
+  }
+
+  @Override
+  public ServerChannel broker() {
+    return broker.channel();
+  }
+
+  @Override
+  public boolean isValid() {
+    return !lost && leaseReceipt.expiryNanos() - broker.clock().nanos() > 0;
+  }
+
+  @Override
+  public void renew(Duration time) {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    synchronized (this) {
+      if (settled || lost || !renewal.isDone()) {
+        return;
+      }
+      renewal = done;
+    }
+    // Without a response, the lease keeps its previous expiry, and the next renewal may succeed.
+    ClientFutures.whenComplete(
+        broker.changeLease(leaseReceipt, time),
+        (changed, failure) -> {
+          if (changed != null) {
+            changed.ifPresentOrElse(fresh -> leaseReceipt = fresh, () -> lost = true);
+          }
+          done.complete(true);
+        });
+  }
+
+  @Override
+  public void acknowledge() {
+    settle(() -> broker.acknowledge(leaseReceipt));
+  }
+
+  @Override
+  public void redeliverNow() {
+    settle(() -> broker.redeliverAfter(leaseReceipt, IMMEDIATE_REDELIVERY));
+  }
+
+  @Override
+  public boolean retryLater(int attempt, Optional<Duration> pause) {
+    settle(() ->
+        broker.redeliverAfter(
+            leaseReceipt, pause.orElseGet(() -> broker.listening().defaultBackoffAfter(attempt))));
+    return true;
+  }
+
+  @Override
+  public void drop() {
+    settle(broker::dropped);
+  }
+
+  private void settle(Runnable action) {
+    CompletableFuture<?> last;
+    synchronized (this) {
+      settled = true;
+      last = renewal;
+    }
+    if (last.isDone()) {
+      action.run();
+    } else {
+      ClientFutures.whenComplete(last, (done, failure) -> action.run());
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package io.escrowmq.light;
+
+import io.escrowmq.light.internal.DelayLevels;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes messages to the listener in consecutive calls on one thread. A job covers a single
+ * message, a batch or, for ordered consumption, all messages fetched from one queue. Accessed by
+ * one thread at a time.
+ */
+final class ListenerJob {
+
+  private static final Logger log = LoggerFactory.getLogger(ListenerJob.class);
+
+  /** The backoff before a local retry of a message that the broker did not take back. */
+  private static final Duration LOCAL_RETRY_BACKOFF = Duration.ofSeconds(5);
+
+  private final ListenerPool listenerPool;
+  private final FetchedBatch fetchedBatch;
+  private final List<InFlightMessage> inFlight;
+  private int next;
+  private int batchSize;
+
+  /** The number of local failures of the next message. */
+  private int failures;
+
+  private long resumeNanos;
+
+  ListenerJob(
+      ListenerPool listenerPool,
+      FetchedBatch fetchedBatch,
+      List<InFlightMessage> inFlight,
+      int batchSize) {
+    this.listenerPool = listenerPool;
+    this.fetchedBatch = fetchedBatch;
+    this.inFlight = inFlight;
+    this.batchSize = batchSize;
+  }
+
+  int remaining() {
+    return inFlight.size() - next;
+  }
+
+  /**
+   * Whether the backoff has elapsed or the next message is no longer valid. A backoff of any length
+   * does not count as a stall.
+   */
+  boolean isDue(long nowNanos) {
+    fetchedBatch.recordProgress(nowNanos);
+    return nowNanos - resumeNanos >= 0 || !inFlight.get(next).isValid();
+  }
+
+  /** Processes messages until none remain or a message has to wait for a local retry. */
+  void run() {
+    boolean proceed = true;
+    while (proceed && remaining() > 0) {
+      List<InFlightMessage> slice = inFlight.subList(next, next + Math.min(batchSize, remaining()));
+      if (listenerPool.isAbandoned() || (failures > 0 && listenerPool.isClosing())) {
+        settle(remaining(), InFlightMessage::redeliverNow);
+      } else if (slice.stream().allMatch(InFlightMessage::begin)) {
+        proceed = process(slice);
+      } else {
+        if (listenerPool.listening().isPop()) {
+          log.warn(
+              "{} skips {} messages, which will be redelivered: their lease has ended",
+              listenerPool,
+              remaining());
+        }
+        settle(remaining(), InFlightMessage::drop);
+      }
+    }
+  }
+
+  private boolean process(List<InFlightMessage> slice) {
+    List<Received> messages = new ArrayList<>(slice.size());
+    slice.forEach(lease -> messages.add(listenerPool.received(lease, failures)));
+    Throwable failure = listenerPool.call(messages, fetchedBatch);
+    if (failure == null) {
+      failures = 0;
+      boolean willBeRedelivered = !slice.stream().allMatch(InFlightMessage::isValid);
+      settle(slice.size(), InFlightMessage::acknowledge);
+      if (willBeRedelivered && listenerPool.listening().isOrdered()) {
+        settle(
+            remaining(), InFlightMessage::drop); // so that they are redelivered after it, in order
+      }
+      return true;
+    }
+    if (listenerPool
+        .isAbandoned()) { // the listener was interrupted, which is not a failure of the messages
+      return true;
+    }
+    if (slice.size() > 1) {
+      log.warn(
+          "{} failed on a batch of {} messages; retrying them one by one",
+          listenerPool,
+          slice.size(),
+          failure);
+      batchSize = 1;
+      return true;
+    }
+    return handleFailure(slice.get(0), messages.get(0), failure);
+  }
+
+  private boolean handleFailure(
+      InFlightMessage inFlightMessage, Received message, Throwable failure) {
+    Listening listening = listenerPool.listening();
+    Verdict verdict = verdictOn(message, failure);
+    int attempt = message.attempt();
+    Optional<Duration> pause = verdict.pause().or(() -> listening.backoffAfter(attempt));
+    boolean dead =
+        verdict.kind() == Verdict.Kind.DEAD_LETTER
+            || attempt >= listening.failurePolicy().attempts().orElse(Integer.MAX_VALUE);
+    if (verdict.kind() == Verdict.Kind.DONE
+        || (dead && sendToDeadLetters(inFlightMessage, attempt))) {
+      settle(1, InFlightMessage::acknowledge);
+    } else if (dead) {
+      return pause(LOCAL_RETRY_BACKOFF);
+    } else if (listening.isOrdered()) {
+      return pause(pause.orElseGet(() -> listening.defaultBackoffAfter(attempt)));
+    } else if (inFlightMessage.retryLater(attempt, pause)) {
+      settle(1, ended -> {});
+    } else {
+      return pause(pause.orElse(LOCAL_RETRY_BACKOFF));
+    }
+    failures = 0;
+    return true;
+  }
+
+  private boolean sendToDeadLetters(InFlightMessage inFlightMessage, int attempt) {
+    return listenerPool.listening().isBroadcast()
+        || listenerPool.sendBack(inFlightMessage, DelayLevels.NEVER, attempt);
+  }
+
+  private Verdict verdictOn(Received message, Throwable failure) {
+    Optional<FailureHandler> handler = listenerPool.listening().failurePolicy().handler();
+    try {
+      if (handler.isPresent()) {
+        return Objects.requireNonNull(
+            handler.get().failed(message, failure), "the verdict is null");
+      }
+    } catch (RuntimeException | Error e) { // any exception from application code
+      log.error("The failure handler of {} threw an exception", listenerPool.listening(), e);
+    }
+    log.warn("{} failed on {}, attempt {}", listenerPool, message, message.attempt(), failure);
+    return listenerPool.listening().isBroadcast() ? Verdict.done() : Verdict.retry();
+  }
+
+  /** Schedules a local retry of the next message. */
+  private boolean pause(Duration time) {
+    failures++;
+    resumeNanos = listenerPool.clock().nanos() + time.toNanos();
+    return listenerPool.isClosing();
+  }
+
+  private void settle(int count, Consumer<InFlightMessage> action) {
+    for (int i = 0; i < count; i++) {
+      action.accept(inFlight.get(next++));
+      listenerPool.onSettled(fetchedBatch);
+    }
+  }
+}

@@ -1,0 +1,306 @@
+package io.escrowmq.light;
+
+import io.escrowmq.light.internal.ClientClock;
+import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.PropertyCodec;
+import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.light.internal.StoredMessage;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a subscription's listener on a thread pool and tracks the in-flight messages. Thread-safe.
+ */
+final class ListenerPool {
+
+  private static final Logger log = LoggerFactory.getLogger(ListenerPool.class);
+
+  /** The interval between checks whether all messages are settled. */
+  private static final long POLL_INTERVAL_MS = 5;
+
+  private final ClientContext clientContext;
+  private final Listening listening;
+  private final BatchListener batchListener;
+  private final PrefetchLimiter prefetchLimiter;
+  private final ThreadPoolExecutor threads;
+  private final Set<FetchedBatch> deliveries = ConcurrentHashMap.newKeySet();
+  private final Queue<ListenerJob> backingOff = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger unsettled = new AtomicInteger();
+  private final Runnable onCapacity;
+  private volatile boolean closing;
+  private volatile boolean abandoned;
+
+  /** The application's listener and its maximum batch size. */
+  record BatchListener(Listener<List<Received>> listener, int batchSize) {}
+
+  /**
+   * A thread that calls listeners. Not a daemon, so that an open subscription keeps the JVM
+   * running.
+   */
+  static final class ListenerThread extends Thread {
+    private ListenerThread(Runnable task, String group) {
+      super(task, "escrowmq-listener-" + group);
+      setDaemon(false);
+    }
+  }
+
+  /**
+   * Creates the pool without starting a thread.
+   *
+   * @param onCapacity called when the pool may accept more messages
+   */
+  ListenerPool(
+      ClientContext clientContext,
+      Listening listening,
+      BatchListener batchListener,
+      Runnable onCapacity) {
+    this.clientContext = clientContext;
+    this.listening = listening;
+    this.batchListener = batchListener;
+    this.onCapacity = onCapacity;
+    this.prefetchLimiter = new PrefetchLimiter(listening, batchListener.batchSize());
+    ClassLoader application = Thread.currentThread().getContextClassLoader();
+    this.threads =
+        new ThreadPoolExecutor(
+            listening.threads(),
+            listening.threads(),
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(), // bounded by the prefetch limit
+            task -> {
+              Thread worker = new ListenerThread(task, listening.consumerGroupSpec().name());
+              worker.setContextClassLoader(application);
+              return worker;
+            },
+            (task, closed) -> task.run()); // after shutdown, a job only returns its messages
+  }
+
+  /** Starts one thread. The others start when messages arrive. */
+  void start() {
+    threads.prestartCoreThread();
+  }
+
+  ClientClock clock() {
+    return clientContext.clock();
+  }
+
+  Listening listening() {
+    return listening;
+  }
+
+  int batchSize() {
+    return batchListener.batchSize();
+  }
+
+  int demand() {
+    return prefetchLimiter.demand();
+  }
+
+  /** Returns the counter of unsettled messages and in-flight pops. */
+  AtomicInteger unsettled() {
+    return unsettled;
+  }
+
+  boolean isClosing() {
+    return closing;
+  }
+
+  /** Whether no further listener call may start. */
+  boolean isAbandoned() {
+    return abandoned;
+  }
+
+  /** Submits the messages of one response for processing. Does not block. */
+  void accept(List<InFlightMessage> leases, int bytes) {
+    FetchedBatch fetchedBatch = new FetchedBatch(leases, clientContext.clock().nanos());
+    unsettled.addAndGet(leases.size());
+    deliveries.add(fetchedBatch);
+    prefetchLimiter.onFetched(leases.size(), bytes);
+    int batch = batchListener.batchSize();
+    if (listening.isOrdered()) {
+      leases.stream()
+          .collect(Collectors.groupingBy(lease -> lease.message().queue()))
+          .values()
+          .forEach(queue -> submit(new ListenerJob(this, fetchedBatch, queue, batch)));
+      return;
+    }
+    for (int from = 0; from < leases.size(); from += batch) {
+      submit(
+          new ListenerJob(
+              this,
+              fetchedBatch,
+              leases.subList(from, Math.min(leases.size(), from + batch)),
+              batch));
+    }
+  }
+
+  private void submit(ListenerJob listenerJob) {
+    int count = listenerJob.remaining();
+    prefetchLimiter.onQueued(count);
+    threads.execute(() -> {
+      listenerJob.run();
+      prefetchLimiter.onDequeued(count);
+      if (listenerJob.remaining() > 0) {
+        backingOff.add(listenerJob);
+      }
+      onCapacity.run();
+    });
+  }
+
+  Received received(InFlightMessage inFlightMessage, int localFailures) {
+    StoredMessage message = inFlightMessage.message();
+    boolean isCopy =
+        message.topic().startsWith("%")
+            && message.topic().equals(listening.consumerGroupSpec().retryTopic());
+    String topic =
+        isCopy
+            ? message.property(PropertyCodec.RETRY_TOPIC).orElse(message.topic())
+            : message.topic();
+    return new Received(
+        message,
+        topic,
+        1 + message.earlierAttempts() + localFailures,
+        new Received.Origin(clientContext, inFlightMessage.broker()));
+  }
+
+  /**
+   * Sends a failed message back to the broker for a retry or as a dead letter, and waits. Returns
+   * false if the broker did not take the message.
+   */
+  boolean sendBack(InFlightMessage inFlightMessage, int delayLevel, int attempt) {
+    if (listening.isBroadcast()) {
+      return false;
+    }
+    StoredMessage message = inFlightMessage.message();
+    OptionalInt maxAttempts = listening.failurePolicy().attempts();
+    boolean isLast = attempt >= maxAttempts.orElse(Integer.MAX_VALUE);
+    OutboundRequest back = listening.consumerGroupSpec().sendBack(message, delayLevel);
+    maxAttempts.ifPresent(limit -> back.with("maxReconsumeTimes", limit - 1));
+    try {
+      // The broker does not count local attempts of ordered consumption, and may already have
+      // deleted the message.
+      if ((isLast && attempt > message.earlierAttempts() + 1)
+          || send(inFlightMessage, back, Set.of(ProtocolCodes.SYSTEM_ERROR)).code()
+              != ProtocolCodes.SUCCESS) {
+        send(
+            inFlightMessage,
+            listening.consumerGroupSpec().copy(message, delayLevel, attempt, maxAttempts),
+            Set.of());
+      }
+      return true;
+    } catch (ClientException e) {
+      log.warn("{}; retrying the message locally", e.getMessage());
+      return false;
+    }
+  }
+
+  private InboundFrame send(
+      InFlightMessage inFlightMessage,
+      OutboundRequest outboundRequest,
+      Set<Integer> acceptedCodes) {
+    String description = "giving back message " + inFlightMessage.message().id();
+    return ClientFutures.await(
+        RetryingRequest.begin(
+            clientContext.clientTransport(),
+            new RetryingRequest.FixedOperation(
+                inFlightMessage.broker(), outboundRequest, description, acceptedCodes, () -> true)),
+        () -> description);
+  }
+
+  /** Calls the listener. Returns the exception that the listener threw, or null. */
+  @Nullable Throwable call(List<Received> messages, FetchedBatch fetchedBatch) {
+    long before = clientContext.clock().nanos();
+    Throwable failure = failureOf(messages);
+    long after = clientContext.clock().nanos();
+    fetchedBatch.recordProgress(after);
+    prefetchLimiter.onHandled(messages.size(), after - before);
+    clientContext
+        .clientTransport()
+        .emit(events ->
+            events.handled(
+                messages.get(0).topic(),
+                listening.consumerGroupSpec().name(),
+                messages.size(),
+                after - before,
+                failure != null));
+    return failure;
+  }
+
+  private @Nullable Throwable failureOf(List<Received> messages) {
+    try {
+      batchListener.listener().handle(Collections.unmodifiableList(messages));
+      return null;
+    } catch (Throwable e) { // for application code, this is the top of the thread
+      return e;
+    }
+  }
+
+  /** Records that one message of the batch needs no further renewal. */
+  void onSettled(FetchedBatch fetchedBatch) {
+    if (fetchedBatch.completeOne()) {
+      deliveries.remove(fetchedBatch);
+    }
+  }
+
+  /** Renews leases and resubmits the jobs whose backoff has elapsed. Called on the timer thread. */
+  void tick() {
+    long now = clientContext.clock().nanos();
+    deliveries.forEach(fetchedBatch -> fetchedBatch.renewIfDue(listening.leaseTime(), now));
+    for (ListenerJob listenerJob : List.copyOf(backingOff)) {
+      if ((closing || listenerJob.isDue(now)) && backingOff.remove(listenerJob)) {
+        submit(listenerJob);
+      }
+    }
+  }
+
+  /**
+   * Whether the listener has made no progress for so long that its leases are no longer renewed.
+   */
+  boolean isStalled() {
+    long now = clientContext.clock().nanos();
+    return deliveries.stream().anyMatch(fetchedBatch -> fetchedBatch.isStalled(now));
+  }
+
+  /** Stops fetching messages. */
+  void beginToClose() {
+    closing = true;
+  }
+
+  /** Waits until all messages are settled. Returns false if the deadline passes first. */
+  boolean awaitSettled(long deadlineNanos) throws InterruptedException {
+    while (unsettled.get() > 0 && deadlineNanos - clientContext.clock().nanos() > 0) {
+      TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
+    }
+    return unsettled.get() == 0;
+  }
+
+  /** Interrupts the listeners and returns the messages that no listener has started. */
+  void abandon() {
+    abandoned = true;
+    threads.shutdownNow().forEach(Runnable::run);
+    for (ListenerJob listenerJob = backingOff.poll();
+        listenerJob != null;
+        listenerJob = backingOff.poll()) {
+      listenerJob.run();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "The listener of " + listening;
+  }
+}

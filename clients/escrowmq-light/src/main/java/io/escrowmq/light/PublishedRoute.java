@@ -1,0 +1,207 @@
+package io.escrowmq.light;
+
+import io.escrowmq.light.internal.JsonElement;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.light.internal.QueueName;
+import io.escrowmq.light.internal.ServerEndpoint;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+
+/**
+ * The brokers and queues of a topic. Immutable.
+ *
+ * @param brokerQueues the queues of each broker, sorted by broker name
+ * @param writableBrokers the brokers that accept messages
+ * @param cluster the cluster name
+ * @param exists false if the topic does not exist, even if a send is about to create it
+ */
+record PublishedRoute(
+    List<BrokerQueues> brokerQueues,
+    List<ServerChannel> writableBrokers,
+    String cluster,
+    boolean exists) {
+
+  static final PublishedRoute NONE = of(List.of(), "");
+
+  private static final int WRITE = 2;
+  private static final int READ = 4;
+
+  /**
+   * How long a missing broker stays in the route. Apache RocketMQ omits a broker that is down from
+   * its routes.
+   */
+  private static final long MAX_MISSING_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+  /**
+   * The queues of one broker.
+   *
+   * @param writeQueues 0 if the topic is not writable on this broker
+   * @param readQueues 0 if the topic is not readable on this broker
+   * @param listed false if the latest route omits the broker
+   * @param listedNanos when a route last listed the broker
+   */
+  record BrokerQueues(
+      ServerChannel broker, int writeQueues, int readQueues, boolean listed, long listedNanos) {}
+
+  /** One queue of one broker. */
+  record TargetQueue(ServerChannel broker, int queue) {}
+
+  private static PublishedRoute of(List<BrokerQueues> shares, String cluster) {
+    List<BrokerQueues> sorted =
+        shares.stream().sorted(Comparator.comparing(share -> share.broker().name())).toList();
+    List<ServerChannel> senders =
+        sorted.stream()
+            .filter(it -> it.listed() && it.writeQueues() > 0)
+            .map(BrokerQueues::broker)
+            .toList();
+    return new PublishedRoute(sorted, senders, cluster, !shares.isEmpty());
+  }
+
+  /** Parses a name server's response and records the broker addresses in {@code brokerRegistry}. */
+  static PublishedRoute parse(
+      String topic, JsonElement route, BrokerRegistry brokerRegistry, long nowNanos) {
+    Map<String, ServerChannel> serverChannels = new HashMap<>();
+    String cluster = "";
+    for (JsonElement broker : route.get("brokerDatas").items()) {
+      String name = broker.get("brokerName").text();
+      String leader = broker.get("brokerAddrs").get("0").text();
+      if (!leader.isEmpty()) {
+        serverChannels.put(
+            name, brokerRegistry.register(name, ServerEndpoint.parse(leader), topic));
+        cluster = broker.get("cluster").text();
+      }
+    }
+    List<BrokerQueues> shares = new ArrayList<>();
+    for (JsonElement queues : route.get("queueDatas").items()) {
+      ServerChannel broker = serverChannels.get(queues.get("brokerName").text());
+      int permission = queues.get("perm").number();
+      if (broker != null) {
+        int write = (permission & WRITE) == 0 ? 0 : queues.get("writeQueueNums").number();
+        int read = (permission & READ) == 0 ? 0 : queues.get("readQueueNums").number();
+        shares.add(new BrokerQueues(broker, Math.max(0, write), Math.max(0, read), true, nowNanos));
+      }
+    }
+    return of(shares, cluster);
+  }
+
+  /**
+   * Returns this route plus the brokers that have recently gone missing. Those brokers keep their
+   * positions, so that no key moves to another queue.
+   */
+  PublishedRoute retainingMissingBrokers(PublishedRoute before, long nowNanos) {
+    List<BrokerQueues> all = new ArrayList<>(brokerQueues);
+    for (BrokerQueues old : before.brokerQueues) {
+      boolean missing = brokerQueues.stream().noneMatch(it -> it.broker().equals(old.broker()));
+      if (exists() && missing && nowNanos - old.listedNanos() < MAX_MISSING_NANOS) {
+        all.add(
+            new BrokerQueues(
+                old.broker(), old.writeQueues(), old.readQueues(), false, old.listedNanos()));
+      }
+    }
+    return of(all, cluster);
+  }
+
+  /**
+   * Derives, from the template topic's route, the route of a topic that a send will create. All
+   * clients choose the same broker, because keys would move whenever another broker also created
+   * the topic.
+   */
+  PublishedRoute forNewTopic(String topic) {
+    if (writableBrokers.isEmpty()) {
+      return NONE;
+    }
+    BrokerQueues template = brokerQueuesOf(topic);
+    int queues = Math.min(OutboundRequest.NEW_TOPIC_QUEUES, template.writeQueues());
+    BrokerQueues only =
+        new BrokerQueues(template.broker(), queues, queues, true, template.listedNanos());
+    return new PublishedRoute(List.of(only), List.of(only.broker()), cluster, false);
+  }
+
+  /** Returns the brokers that have readable queues. */
+  List<ServerChannel> readableBrokers() {
+    return brokerQueues.stream()
+        .filter(it -> it.readQueues() > 0)
+        .map(BrokerQueues::broker)
+        .toList();
+  }
+
+  /**
+   * Returns the readable queues, sorted. Omits missing brokers, which official consumers no longer
+   * see either.
+   */
+  List<QueueName> readQueues(String topic) {
+    return queues(topic, share -> share.listed() ? share.readQueues() : 0);
+  }
+
+  /** Returns the writable queues, sorted. */
+  List<QueueName> writeQueues(String topic) {
+    return queues(topic, BrokerQueues::writeQueues);
+  }
+
+  private List<QueueName> queues(String topic, Function<BrokerQueues, Integer> count) {
+    return brokerQueues.stream()
+        .flatMap(share ->
+            IntStream.range(0, count.apply(share))
+                .mapToObj(id -> new QueueName(topic, share.broker().name(), id)))
+        .toList();
+  }
+
+  /**
+   * Returns the queue for an ordering key, using the same hash as SelectMessageQueueByHash in
+   * official producers.
+   */
+  TargetQueue selectQueue(String orderingKey) {
+    return selectQueue(queues -> Math.abs(orderingKey.hashCode() % queues));
+  }
+
+  /**
+   * Returns the queue whose index {@code choice} selects, given the number of writable queues on
+   * all brokers.
+   */
+  TargetQueue selectQueue(IntUnaryOperator choice) {
+    int queues = brokerQueues.stream().mapToInt(BrokerQueues::writeQueues).sum();
+    int chosen = choice.applyAsInt(queues);
+    int index = chosen;
+    for (BrokerQueues share : brokerQueues) {
+      if (index < share.writeQueues()) {
+        return new TargetQueue(share.broker(), index);
+      }
+      index -= share.writeQueues();
+    }
+    throw new ClientException(
+        ClientException.Kind.REFUSED,
+        ProtocolCodes.MESSAGE_ILLEGAL,
+        "the message selects queue %s, but its topic has %s, counted from 0"
+            .formatted(chosen, queues),
+        null);
+  }
+
+  /** Maps a key to a fixed broker, because only that broker remembers the key. */
+  ServerChannel brokerOf(String key) {
+    return brokerQueuesOf(key).broker();
+  }
+
+  /**
+   * Like {@link #brokerOf}, but chooses another broker if that broker no longer accepts the topic's
+   * messages.
+   */
+  ServerChannel writableBrokerOf(String key) {
+    ServerChannel preferred = brokerOf(key);
+    return writableBrokers.contains(preferred)
+        ? preferred
+        : writableBrokers.get(Math.floorMod(key.hashCode(), writableBrokers.size()));
+  }
+
+  private BrokerQueues brokerQueuesOf(String key) {
+    List<BrokerQueues> all = brokerQueues.stream().filter(it -> it.writeQueues() > 0).toList();
+    return all.get(Math.floorMod(key.hashCode(), all.size()));
+  }
+}

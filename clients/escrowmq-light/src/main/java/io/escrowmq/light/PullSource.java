@@ -1,0 +1,166 @@
+package io.escrowmq.light;
+
+import io.escrowmq.light.internal.ConsumerGroupSpec;
+import io.escrowmq.light.internal.QueueName;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * A message source that pulls from the queues assigned to this member, or from all queues for a
+ * broadcast.
+ */
+final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceListener {
+
+  /** The tolerated clock skew between client and broker. */
+  private static final long MAX_CLOCK_SKEW_MS = 60_000;
+
+  private final ClientContext clientContext;
+  private final ListenerPool listenerPool;
+  private final QueueRebalancer queueRebalancer;
+  private final String owner;
+  private final QueueOwnership.StartPosition sinceTheStart;
+
+  /** The assigned queues by topic. */
+  private final Map<String, List<QueueName>> assignments = new ConcurrentHashMap<>();
+
+  /** A queue gets a new reader only after the previous reader has ended. */
+  private final Map<QueueName, QueueReader> readers = new ConcurrentHashMap<>();
+
+  /** The readers that are waiting for the workers to have capacity. */
+  private final Queue<QueueReader> idleReaders = new ConcurrentLinkedQueue<>();
+
+  /**
+   * The position at which a broadcast resumes in each queue. Brokers do not store broadcast
+   * offsets.
+   */
+  private final Map<QueueName, QueueOwnership.StartPosition> startPositions =
+      new ConcurrentHashMap<>();
+
+  PullSource(ClientContext clientContext, ListenerPool listenerPool) {
+    this.clientContext = clientContext;
+    this.listenerPool = listenerPool;
+    this.sinceTheStart =
+        new QueueOwnership.StartPosition(
+            ConsumerGroupSpec.NO_OFFSET, clientContext.clock().nowMs() - MAX_CLOCK_SKEW_MS);
+    this.owner = clientContext.clientId() + "#" + clientContext.idGenerator().next();
+    this.queueRebalancer =
+        new QueueRebalancer(clientContext, listenerPool.listening().consumerGroupSpec(), this);
+  }
+
+  @Override
+  public void onAssigned(String topic, List<QueueName> all, List<QueueName> assigned) {
+    // A queue that appears later may be new and contain messages sent since this member started.
+    QueueOwnership.StartPosition start =
+        assignments.containsKey(topic) ? sinceTheStart : QueueOwnership.StartPosition.END;
+    all.forEach(queue -> startPositions.putIfAbsent(queue, start));
+    assignments.put(topic, assigned);
+    for (QueueReader reader : readers.values()) {
+      if (reader.queue().topic().equals(topic) && !assigned.contains(reader.queue())) {
+        reader.handOver();
+      }
+    }
+    startReading();
+  }
+
+  private void startReading() {
+    for (List<QueueName> assignment : assignments.values()) {
+      for (QueueName queue : assignment) {
+        if (!listenerPool.isClosing() && !readers.containsKey(queue)) {
+          startReading(queue);
+        }
+      }
+    }
+  }
+
+  private void startReading(QueueName queue) {
+    QueueReader reader =
+        new QueueReader(
+            clientContext,
+            listenerPool,
+            new QueueOwnership(clientContext, listenerPool.listening(), queue, owner),
+            idleReaders::add);
+    if (readers.putIfAbsent(queue, reader) == null) {
+      reader.start(startPositions.getOrDefault(queue, QueueOwnership.StartPosition.END));
+      ClientFutures.whenComplete(
+          reader.ended(),
+          (offset, failure) -> {
+            if (offset != null && offset != ConsumerGroupSpec.NO_OFFSET) {
+              startPositions.put(queue, new QueueOwnership.StartPosition(offset, 0));
+            }
+            readers.remove(queue);
+          });
+      if (listenerPool.isClosing()
+          || !assignments.getOrDefault(queue.topic(), List.of()).contains(queue)) {
+        reader.handOver(); // the assignment changed or closing began in the meantime
+      }
+    }
+  }
+
+  @Override
+  public void onOffsetReset(QueueName queue, long offset) {
+    QueueReader reader = readers.get(queue);
+    if (reader != null) {
+      reader.moveTo(offset);
+    }
+  }
+
+  @Override
+  public void tick(long nowNanos) {
+    queueRebalancer.tick(nowNanos);
+    readers.values().forEach(reader -> reader.tick(nowNanos));
+    startReading();
+    resume();
+  }
+
+  @Override
+  public void resume() {
+    while (!idleReaders.isEmpty() && listenerPool.demand() > 0) {
+      QueueReader reader = idleReaders.poll();
+      if (reader != null) {
+        reader.pull();
+      }
+    }
+  }
+
+  @Override
+  public boolean hasStarted() {
+    ConsumerGroupSpec consumerGroupSpec = listenerPool.listening().consumerGroupSpec();
+    return consumerGroupSpec.subscriptionFilters().stream()
+            .allMatch(it -> assignments.containsKey(it.topic()))
+        && (consumerGroupSpec.mode() != ConsumerGroupSpec.ConsumeMode.BROADCAST
+            || assignments.values().stream()
+                .flatMap(List::stream)
+                .map(readers::get)
+                .allMatch(it -> it != null && it.hasStarted()));
+  }
+
+  @Override
+  public Optional<ClientException> currentFailure() {
+    return queueRebalancer
+        .lastFailure()
+        .or(() -> readers.values().stream().flatMap(it -> it.lastFailure().stream()).findFirst());
+  }
+
+  @Override
+  public void beginToClose() {
+    queueRebalancer.prepareToLeave();
+    readers.values().forEach(QueueReader::close);
+  }
+
+  /**
+   * Commits the offsets first, because the other members take over the queues as soon as this
+   * member has left.
+   */
+  @Override
+  public CompletableFuture<?> leave() {
+    List<QueueReader> all = List.copyOf(readers.values());
+    all.forEach(QueueReader::end);
+    return ClientFutures.allCompleted(all.stream().map(QueueReader::ended).toList())
+        .thenCompose(ended -> queueRebalancer.leave());
+  }
+}

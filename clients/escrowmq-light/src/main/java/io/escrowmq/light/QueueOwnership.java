@@ -1,0 +1,259 @@
+package io.escrowmq.light;
+
+import io.escrowmq.light.internal.ConsumerGroupSpec;
+import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.light.internal.QueueName;
+import io.escrowmq.light.internal.QueueOffsetTracker;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Manages the broker-side state of one queue reader: the committed offset and, for ordered
+ * consumption, the queue lock. A broadcast reader has neither. Thread-safe and non-blocking.
+ */
+final class QueueOwnership {
+
+  private static final Logger log = LoggerFactory.getLogger(QueueOwnership.class);
+
+  /** Messages processed within this interval are redelivered if the client crashes. */
+  private static final long COMMIT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** How long the client relies on a lock. Brokers keep a lock for one minute. */
+  private static final long LOCK_VALIDITY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private static final long RENEWAL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final ClientContext clientContext;
+  private final ConsumerGroupSpec consumerGroupSpec;
+  private final QueueName queue;
+  private final ServerChannel broker;
+
+  /** Empty if no lock is needed. */
+  private final String lockOwner;
+
+  private volatile long lockedNanos;
+
+  /** The connection on which the lock was acquired. A restarted broker has lost the lock. */
+  private volatile @Nullable ClientTcpConnection lockConnection;
+
+  private volatile long committed = ConsumerGroupSpec.NO_OFFSET;
+  private boolean released;
+  private long committedNanos;
+  private volatile CompletableFuture<?> commit = ClientFutures.DONE;
+  private volatile CompletableFuture<?> renewal = ClientFutures.DONE;
+
+  /**
+   * The position at which a broadcast reader starts.
+   *
+   * @param offset the first offset, or {@link ConsumerGroupSpec#NO_OFFSET} if unknown
+   * @param sinceMs if the offset is unknown, start with the messages stored since this time; 0 for
+   *     the end of the queue
+   */
+  record StartPosition(long offset, long sinceMs) {
+    static final StartPosition END = new StartPosition(ConsumerGroupSpec.NO_OFFSET, 0);
+  }
+
+  /**
+   * Creates the ownership without contacting the broker.
+   *
+   * @param owner the id of the lock owner. This is not the client id, because the client's previous
+   *     subscription may still be processing a message
+   */
+  QueueOwnership(ClientContext clientContext, Listening listening, QueueName queue, String owner) {
+    this.clientContext = clientContext;
+    this.consumerGroupSpec = listening.consumerGroupSpec();
+    this.queue = queue;
+    this.committedNanos = clientContext.clock().nanos();
+    this.lockedNanos = committedNanos - LOCK_VALIDITY_NANOS;
+    this.broker = clientContext.topicRouteCache().brokerRegistry().named(queue.broker());
+    this.lockOwner = listening.isOrdered() && !isBroadcast() ? owner : "";
+  }
+
+  QueueName queue() {
+    return queue;
+  }
+
+  ServerChannel broker() {
+    return broker;
+  }
+
+  private boolean isBroadcast() {
+    return consumerGroupSpec.mode() == ConsumerGroupSpec.ConsumeMode.BROADCAST;
+  }
+
+  /**
+   * Returns the start offset, or {@link ConsumerGroupSpec#NO_OFFSET} while another member holds the
+   * lock.
+   */
+  CompletableFuture<Long> acquire(StartPosition startPosition) {
+    if (!isBroadcast()) {
+      CompletableFuture<Boolean> locked = needsLock() ? lock() : ClientFutures.DONE;
+      return locked.thenCompose(acquired ->
+          acquired
+              ? offset(consumerGroupSpec.request(ProtocolCodes.COMMITTED_OFFSET, queue))
+              : CompletableFuture.completedFuture(ConsumerGroupSpec.NO_OFFSET));
+    }
+    if (startPosition.offset() != ConsumerGroupSpec.NO_OFFSET) {
+      return CompletableFuture.completedFuture(startPosition.offset());
+    }
+    return offset(
+        startPosition.sinceMs() == 0
+            ? consumerGroupSpec.request(ProtocolCodes.MAX_OFFSET, queue)
+            : consumerGroupSpec
+                .request(ProtocolCodes.OFFSET_AT_TIME, queue)
+                .with("timestamp", startPosition.sinceMs()));
+  }
+
+  private boolean needsLock() {
+    return !lockOwner.isEmpty();
+  }
+
+  /**
+   * Fetches an offset. A new group starts at 0; the response to its first pull gives the offset of
+   * the oldest message.
+   */
+  private CompletableFuture<Long> offset(OutboundRequest outboundRequest) {
+    RetryingRequest.FixedOperation fixedOperation =
+        readOnlyOperation(outboundRequest, Set.of(ProtocolCodes.NOTHING_STORED), () -> true);
+    return RetryingRequest.begin(clientContext.clientTransport(), fixedOperation)
+        .thenApply(answer -> {
+          long offset =
+              answer.code() == ProtocolCodes.SUCCESS ? Math.max(0, answer.number("offset")) : 0;
+          committed = offset;
+          return offset;
+        });
+  }
+
+  /** Acquires or renews the lock. No lock request is sent after {@link #release}. */
+  private CompletableFuture<Boolean> lock() {
+    CompletableFuture<Boolean> locked = new CompletableFuture<>();
+    synchronized (this) {
+      if (released) {
+        return CompletableFuture.completedFuture(false);
+      }
+      renewal = locked;
+    }
+    ClientFutures.whenComplete(
+        requestLock(), (acquired, failure) -> ClientFutures.complete(locked, acquired, failure));
+    return locked;
+  }
+
+  private CompletableFuture<Boolean> requestLock() {
+    long requestedNanos = clientContext.clock().nanos();
+    ClientTcpConnection connection = broker.readyConnection();
+    return clientContext
+        .sendWithShortTimeout(
+            readOnlyOperation(
+                consumerGroupSpec.lockRequest(ProtocolCodes.LOCK, queue, lockOwner),
+                Set.of(),
+                () -> true))
+        .thenApply(answer -> {
+          boolean acquired = !answer.jsonElement().get("lockOKMQSet").items().isEmpty();
+          lockedNanos = acquired ? requestedNanos : requestedNanos - LOCK_VALIDITY_NANOS;
+          lockConnection = connection;
+          return acquired;
+        });
+  }
+
+  /** Returns false if ordering is at risk because another member may hold the lock. */
+  boolean isSafe() {
+    return !needsLock() || clientContext.clock().nanos() - lockedNanos < LOCK_VALIDITY_NANOS;
+  }
+
+  /**
+   * Renews the lock when due. Called on the timer thread. Without a response, the lock keeps its
+   * previous expiry.
+   */
+  void renewIfDue(long nowNanos) {
+    ClientTcpConnection now = broker.readyConnection();
+    if (needsLock()
+        && now != null
+        && renewal.isDone()
+        && (nowNanos - lockedNanos >= RENEWAL_INTERVAL_NANOS || !now.equals(lockConnection))) {
+      Future<?> unused = lock();
+    }
+  }
+
+  CompletableFuture<InboundFrame> pull(QueueOffsetTracker queueOffsetTracker, int count) {
+    OutboundRequest outboundRequest =
+        consumerGroupSpec.pull(
+            queue,
+            queueOffsetTracker.next(),
+            count,
+            isBroadcast() ? ConsumerGroupSpec.NO_OFFSET : queueOffsetTracker.committableOffset());
+    return clientContext.sendLongPoll(
+        readOnlyOperation(
+            outboundRequest, ProtocolCodes.NOTHING_PULLED, () -> !queueOffsetTracker.isClosed()));
+  }
+
+  /**
+   * Commits the offset when due. Called on the timer thread. A failed commit is retried at the next
+   * interval, and every pull also carries the offset.
+   */
+  void commitIfDue(long offset, long nowNanos) {
+    if (!isBroadcast()
+        && offset != committed
+        && nowNanos - committedNanos >= COMMIT_INTERVAL_NANOS
+        && commit.isDone()) {
+      committedNanos = nowNanos;
+      commit =
+          clientContext
+              .sendIfConnected(broker, consumerGroupSpec.commit(queue, offset))
+              .thenRun(() -> committed = offset);
+    }
+  }
+
+  /**
+   * Commits the final offset and unlocks the queue, after any pending commit or renewal has
+   * completed.
+   *
+   * @param idle false if a listener is still processing a message; the lock is then left to expire
+   */
+  CompletableFuture<?> release(long offset, boolean idle) {
+    synchronized (this) {
+      released = true;
+    }
+    CompletableFuture<?> pending = ClientFutures.allCompleted(List.of(commit, renewal));
+    if (!isBroadcast() && offset != ConsumerGroupSpec.NO_OFFSET) {
+      pending =
+          pending
+              .thenCompose(before ->
+                  clientContext.sendIfConnected(broker, consumerGroupSpec.commit(queue, offset)))
+              .handle((answer, failure) -> {
+                if (failure != null && offset != committed) {
+                  log.warn(
+                      "Messages of {} will be redelivered to group {}: {}",
+                      queue,
+                      consumerGroupSpec.name(),
+                      ClientFutures.failureOf(failure).getMessage());
+                }
+                return true;
+              });
+    }
+    return needsLock() && idle
+        ? pending.thenCompose(before ->
+            clientContext.sendIfConnected(
+                broker, consumerGroupSpec.lockRequest(ProtocolCodes.UNLOCK, queue, lockOwner)))
+        : pending;
+  }
+
+  private RetryingRequest.FixedOperation readOnlyOperation(
+      OutboundRequest outboundRequest, Set<Integer> acceptedCodes, BooleanSupplier wanted) {
+    return new RetryingRequest.FixedOperation(
+        broker,
+        outboundRequest,
+        "receiving for group " + consumerGroupSpec.name() + " from " + queue,
+        acceptedCodes,
+        wanted,
+        true);
+  }
+}

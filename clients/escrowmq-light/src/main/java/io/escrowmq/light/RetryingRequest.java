@@ -1,0 +1,238 @@
+package io.escrowmq.light;
+
+import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.light.internal.RequestAttempt;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Retries a request until a definitive response arrives or the deadline passes. Once an attempt may
+ * have taken effect, all later attempts go to the same broker and are marked as repeated, because
+ * only that broker can detect the duplicate. Accessed by one thread at a time; no thread waits for
+ * the response.
+ */
+final class RetryingRequest implements RequestAttempt.ResponseHandler {
+
+  private static final long INITIAL_BACKOFF_MS = 25;
+  private static final int MAX_DOUBLINGS = 3;
+
+  private final ClientTransport clientTransport;
+  private final Operation operation;
+  private final long deadlineNanos;
+  private final CompletableFuture<InboundFrame> response = new CompletableFuture<>();
+  private ServerChannel channel;
+  private boolean inDoubt;
+  private int rejections;
+  private int timeouts;
+  private int errorCode = ProtocolCodes.NONE;
+  private String lastError = "the timeout expired before the request was sent";
+  private @Nullable IOException cause;
+
+  /** Supplies the request and its destination. Methods must not block. */
+  interface Operation {
+    /**
+     * Chooses the server for the next attempt. Not called once an attempt may have taken effect.
+     */
+    ServerChannel channel();
+
+    /**
+     * Builds the request for the next attempt. {@code repeated} is true if an earlier attempt may
+     * have taken effect.
+     */
+    OutboundRequest request(boolean repeated);
+
+    /** Describes the operation for error messages, for example "sending to topic orders". */
+    String description();
+
+    /**
+     * Whether the request is read-only or otherwise safe to repeat, so that a retry may go to any
+     * server.
+     */
+    default boolean isReadOnly() {
+      return false;
+    }
+
+    /** Whether a response with this code counts as success. */
+    default boolean expects(int code) {
+      return code == ProtocolCodes.SUCCESS;
+    }
+
+    /** Whether the result is still needed. If not, no further attempt is made. */
+    default boolean isWanted() {
+      return true;
+    }
+  }
+
+  /** An operation that sends the same request to the same broker on every attempt. */
+  record FixedOperation(
+      ServerChannel channel,
+      OutboundRequest outboundRequest,
+      String description,
+      Set<Integer> acceptedCodes,
+      BooleanSupplier wanted,
+      boolean isReadOnly)
+      implements Operation {
+
+    /** Creates an operation that modifies state. */
+    FixedOperation(
+        ServerChannel channel,
+        OutboundRequest outboundRequest,
+        String description,
+        Set<Integer> acceptedCodes,
+        BooleanSupplier wanted) {
+      this(channel, outboundRequest, description, acceptedCodes, wanted, false);
+    }
+
+    /** Creates an operation that modifies state and accepts only the success code. */
+    FixedOperation(ServerChannel channel, OutboundRequest outboundRequest, String description) {
+      this(channel, outboundRequest, description, Set.of(), () -> true);
+    }
+
+    @Override
+    public OutboundRequest request(boolean repeated) {
+      return outboundRequest;
+    }
+
+    @Override
+    public boolean expects(int code) {
+      return code == ProtocolCodes.SUCCESS || acceptedCodes.contains(code);
+    }
+
+    @Override
+    public boolean isWanted() {
+      return wanted.getAsBoolean();
+    }
+  }
+
+  private RetryingRequest(
+      ClientTransport clientTransport, Operation operation, long deadlineNanos) {
+    this.clientTransport = clientTransport;
+    this.operation = operation;
+    this.deadlineNanos = deadlineNanos;
+    this.channel = operation.channel();
+  }
+
+  /**
+   * Starts the request. The future completes with the response or a {@link ClientException} within
+   * the client's timeout. Does not block.
+   */
+  static CompletableFuture<InboundFrame> begin(
+      ClientTransport clientTransport, Operation operation) {
+    return begin(clientTransport, operation, clientTransport.deadline(), false);
+  }
+
+  /**
+   * Starts the request with an explicit deadline.
+   *
+   * @param mayBlock whether the caller is an application thread, which may write the first attempt
+   *     itself
+   */
+  static CompletableFuture<InboundFrame> begin(
+      ClientTransport clientTransport, Operation operation, long deadlineNanos, boolean mayBlock) {
+    RetryingRequest retryingRequest =
+        new RetryingRequest(clientTransport, operation, deadlineNanos);
+    retryingRequest.attempt(mayBlock);
+    return retryingRequest.response;
+  }
+
+  private void retry() {
+    if (!inDoubt) {
+      channel = operation.channel();
+    }
+    attempt(false);
+  }
+
+  private void attempt(boolean mayBlock) {
+    long remainingNanos = deadlineNanos - clientTransport.clock().nanos();
+    ClientTcpConnection clientTcpConnection = channel.readyConnection();
+    if (clientTcpConnection == null) {
+      recordFailure(channel.failure(), "it has not answered yet");
+    }
+    if (clientTransport.isClosed()) {
+      lastError = "the client was closed";
+      fail(ClientException.Kind.UNAVAILABLE);
+    } else if (remainingNanos <= 0 || !operation.isWanted()) {
+      fail(ClientException.Kind.UNAVAILABLE);
+    } else if (clientTcpConnection == null) {
+      channel.whenReady(this::retry);
+    } else {
+      call(clientTcpConnection, remainingNanos, mayBlock);
+    }
+  }
+
+  /** Doubles the timeout after each timed-out attempt, so that a slow server can still respond. */
+  private void call(
+      ClientTcpConnection clientTcpConnection, long remainingNanos, boolean mayBlock) {
+    OutboundRequest outboundRequest = operation.request(inDoubt);
+    long timeoutNanos =
+        TimeUnit.MILLISECONDS.toNanos(
+            outboundRequest.timeoutMs() << Math.min(timeouts, MAX_DOUBLINGS));
+    clientTcpConnection.call(outboundRequest, Math.min(timeoutNanos, remainingNanos), this);
+    if (mayBlock) {
+      clientTcpConnection.flush();
+    } else {
+      clientTcpConnection.flushLater();
+    }
+  }
+
+  @Override
+  public void onResponse(InboundFrame inboundFrame) {
+    int code = inboundFrame.code();
+    if (operation.expects(code)) {
+      response.complete(inboundFrame);
+      return;
+    }
+    recordFailure(null, inboundFrame.remark() + " (code " + code + ")");
+    errorCode = code;
+    inDoubt |= ProtocolCodes.isOutcomeUnknown(inboundFrame) && !operation.isReadOnly();
+    if (ProtocolCodes.isRetriable(code)) {
+      if (code
+          != ProtocolCodes.FLOW_CONTROL) { // flow control applies to a group, not to the broker
+        channel.markUnhealthy();
+      }
+      clientTransport.runLater(
+          INITIAL_BACKOFF_MS << Math.min(rejections++, MAX_DOUBLINGS), this::retry);
+    } else if (ProtocolCodes.isConflict(code)) {
+      inDoubt = false; // the server has reported the definitive state
+      fail(ClientException.Kind.CONFLICT);
+    } else {
+      fail(ClientException.Kind.REFUSED);
+    }
+  }
+
+  @Override
+  public void onFailure(IOException why, boolean written) {
+    recordFailure(why, "");
+    inDoubt |= written && !operation.isReadOnly();
+    timeouts += why instanceof SocketTimeoutException ? 1 : 0;
+    channel.markUnhealthy();
+    retry();
+  }
+
+  private void recordFailure(@Nullable IOException failure, String otherwise) {
+    cause = failure;
+    errorCode = ProtocolCodes.NONE;
+    lastError = failure == null ? otherwise : failure.toString();
+  }
+
+  private void fail(ClientException.Kind unlessInDoubt) {
+    ClientException.Kind kind = inDoubt ? ClientException.Kind.OUTCOME_UNKNOWN : unlessInDoubt;
+    String how =
+        inDoubt
+            ? " may have happened or not"
+            : kind == ClientException.Kind.UNAVAILABLE ? " was not possible" : " was refused";
+    response.completeExceptionally(
+        new ClientException(
+            kind,
+            errorCode,
+            operation.description() + how + "; " + channel + ": " + lastError,
+            cause));
+  }
+}

@@ -1,0 +1,302 @@
+package io.escrowmq.light;
+
+import io.escrowmq.light.internal.ClientClock;
+import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.light.internal.ServerEndpoint;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/** Looks up topic routes on the name servers and caches them. Thread-safe and non-blocking. */
+final class TopicRouteCache implements ServerChannel.ChannelOwner {
+
+  /** An older route is still used while it is refreshed in the background. */
+  private static final long REFRESH_AGE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** Short, because another name server can be tried. */
+  private static final long REQUEST_TIMEOUT_MS = 1_000;
+
+  private static final int MAX_TOPICS = 10_000;
+  private static final long SWEEP_INTERVAL_MS = 100;
+
+  private final ClientTransport clientTransport;
+  private final BrokerRegistry brokerRegistry;
+  private final List<ServerChannel> nameServers = new ArrayList<>();
+  private final Map<String, CachedRoute> cache = new ConcurrentHashMap<>();
+  private final Map<String, CompletableFuture<PublishedRoute>> pendingLookups =
+      new ConcurrentHashMap<>();
+  private volatile ServerChannel currentNameServer;
+
+  private record CachedRoute(PublishedRoute publishedRoute, long sinceNanos) {}
+
+  /**
+   * Creates the cache without connecting.
+   *
+   * @param clientId the id by which brokers know this client
+   * @param brokerRequestHandler handles requests from brokers; see {@link
+   *     ServerChannel.ChannelOwner#handleRequest}
+   */
+  TopicRouteCache(
+      ClientTransport clientTransport,
+      List<ServerEndpoint> servers,
+      String clientId,
+      BrokerRegistry.BrokerRequestHandler brokerRequestHandler) {
+    this.clientTransport = clientTransport;
+    this.brokerRegistry =
+        new BrokerRegistry(clientTransport, clientId, brokerRequestHandler, this::refresh);
+    for (ServerEndpoint server : servers) {
+      nameServers.add(new ServerChannel("name server", server, clientTransport, this));
+    }
+    this.currentNameServer =
+        nameServers.get(clientTransport.clock().random().nextInt(nameServers.size()));
+  }
+
+  /** Starts connecting, so that the first message need not wait for a connection. */
+  void start() {
+    currentNameServer.reconnect();
+    Future<?> unused = clientTransport.scheduleRepeating(SWEEP_INTERVAL_MS, this::sweep);
+  }
+
+  ClientClock clock() {
+    return clientTransport.clock();
+  }
+
+  BrokerRegistry brokerRegistry() {
+    return brokerRegistry;
+  }
+
+  /**
+   * Returns a topic's route. {@link PublishedRoute#NONE} is never cached, so it always reflects a
+   * current response of a name server.
+   */
+  CompletableFuture<PublishedRoute> of(String topic) {
+    CachedRoute found = cache.get(topic);
+    if (found == null) {
+      return query(topic);
+    }
+    if (clientTransport.clock().nanos() - found.sinceNanos() > REFRESH_AGE_NANOS) {
+      refresh(topic);
+    }
+    return CompletableFuture.completedFuture(found.publishedRoute());
+  }
+
+  /**
+   * Returns a route with a broker that accepts messages for the topic and creates the topic if
+   * necessary.
+   */
+  CompletableFuture<PublishedRoute> forSending(String topic, long deadlineNanos) {
+    CachedRoute found = cache.get(topic);
+    if (found != null && !found.publishedRoute().writableBrokers().isEmpty()) {
+      return of(topic);
+    }
+    // The lookup is shared with other callers, whose deadlines differ from this one.
+    CompletableFuture<PublishedRoute> own = new CompletableFuture<>();
+    long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - clientTransport.clock().nanos());
+    Future<?> limit =
+        clientTransport.schedule(leftMs, () -> own.completeExceptionally(lookupTimeout(topic)));
+    ClientFutures.whenComplete(
+        queryUntil(own, topic),
+        (publishedRoute, failure) -> {
+          limit.cancel(false);
+          ClientFutures.complete(own, publishedRoute, failure);
+        });
+    return own;
+  }
+
+  private ClientException lookupTimeout(String topic) {
+    ServerChannel asked = currentNameServer;
+    IOException why = asked.failure();
+    return new ClientException(
+        ClientException.Kind.UNAVAILABLE,
+        "timed out looking up the route of topic %s; %s: %s"
+            .formatted(topic, asked, why == null ? "no answer" : why),
+        why);
+  }
+
+  private CompletableFuture<PublishedRoute> queryUntil(CompletableFuture<?> givenUp, String topic) {
+    return query(topic)
+        .thenCompose(publishedRoute ->
+            publishedRoute.exists()
+                ? CompletableFuture.completedFuture(publishedRoute)
+                : of(ProtocolCodes.TEMPLATE_TOPIC)
+                    .thenApply(template -> template.forNewTopic(topic)))
+        .thenApply(publishedRoute -> requireWritable(topic, publishedRoute))
+        .exceptionallyCompose(failure -> {
+          ClientException why = ClientFutures.failureOf(failure);
+          boolean retry = !givenUp.isDone() && !clientTransport.isClosed();
+          return retry && why.kind() == ClientException.Kind.UNAVAILABLE
+              ? queryUntil(givenUp, topic)
+              : CompletableFuture.failedFuture(why);
+        });
+  }
+
+  private static PublishedRoute requireWritable(String topic, PublishedRoute publishedRoute) {
+    if (publishedRoute.writableBrokers().isEmpty()) {
+      String why =
+          publishedRoute.exists()
+              ? " is not writable: give it the write permission"
+              : " does not exist, and automatic creation is disabled: create it with ./mq"
+                  + " topic create";
+      throw new ClientException(
+          ClientException.Kind.REFUSED,
+          publishedRoute.exists() ? ProtocolCodes.NO_PERMISSION : ProtocolCodes.NO_TOPIC,
+          "topic " + topic + why,
+          null);
+    }
+    return publishedRoute;
+  }
+
+  /** Refreshes a route in the background. If no name server responds, the cached route is kept. */
+  void refresh(String topic) {
+    Future<?> unused = query(topic);
+  }
+
+  /** Fetches the current route from a name server, bypassing the cache. */
+  CompletableFuture<PublishedRoute> query(String topic) {
+    CompletableFuture<PublishedRoute> mine = new CompletableFuture<>();
+    CompletableFuture<PublishedRoute> other = pendingLookups.putIfAbsent(topic, mine);
+    if (other != null) {
+      return other;
+    }
+    ClientFutures.whenComplete(
+        query(routeRequest(topic), "asking where topic " + topic + " is", ProtocolCodes.NO_TOPIC)
+            .thenApply(response -> updateCache(topic, response)),
+        (publishedRoute, failure) -> {
+          pendingLookups.remove(topic);
+          ClientFutures.complete(mine, publishedRoute, failure);
+        });
+    return mine;
+  }
+
+  private PublishedRoute updateCache(String topic, InboundFrame response) {
+    CachedRoute before = cache.get(topic);
+    long nowNanos = clientTransport.clock().nanos();
+    PublishedRoute publishedRoute =
+        response.code() == ProtocolCodes.NO_TOPIC
+            ? PublishedRoute.NONE
+            : PublishedRoute.parse(topic, response.jsonElement(), brokerRegistry, nowNanos)
+                .retainingMissingBrokers(
+                    before == null ? PublishedRoute.NONE : before.publishedRoute(), nowNanos);
+    if (cache.size() >= MAX_TOPICS) {
+      cache.clear();
+    }
+    if (publishedRoute.exists()) {
+      cache.put(topic, new CachedRoute(publishedRoute, nowNanos));
+    } else {
+      cache.remove(topic);
+    }
+    return publishedRoute;
+  }
+
+  private static OutboundRequest routeRequest(String topic) {
+    return new OutboundRequest(ProtocolCodes.ROUTE)
+        .with("topic", topic)
+        .withTimeout(REQUEST_TIMEOUT_MS);
+  }
+
+  /**
+   * Sends a request to any name server, retrying until the client's timeout.
+   *
+   * @param other an additional response code that counts as success
+   */
+  CompletableFuture<InboundFrame> query(
+      OutboundRequest outboundRequest, String description, int other) {
+    return RetryingRequest.begin(
+        clientTransport, new NameServerQuery(outboundRequest, description, other));
+  }
+
+  /** Returns the connection failure if no name server is reachable. */
+  Optional<ClientException> outage() {
+    IOException why = currentNameServer.failure();
+    return why == null
+            || nameServers.stream().anyMatch(serverChannel -> serverChannel.failure() == null)
+        ? Optional.empty()
+        : Optional.of(
+            new ClientException(
+                ClientException.Kind.UNAVAILABLE,
+                "there is no connection to " + currentNameServer + ": " + why,
+                why));
+  }
+
+  boolean isClosed() {
+    return clientTransport.isClosed();
+  }
+
+  private final class NameServerQuery implements RetryingRequest.Operation {
+    private final OutboundRequest outboundRequest;
+    private final String what;
+    private final int acceptedCode;
+
+    NameServerQuery(OutboundRequest outboundRequest, String description, int acceptedCode) {
+      this.outboundRequest = outboundRequest;
+      this.what = description;
+      this.acceptedCode = acceptedCode;
+    }
+
+    /** Keeps the current name server while it is healthy; otherwise goes round-robin. */
+    @Override
+    public ServerChannel channel() {
+      ServerChannel last = currentNameServer;
+      ServerChannel next =
+          last.isHealthy()
+              ? last
+              : ServerChannel.choose(nameServers, nameServers.indexOf(last) + 1);
+      currentNameServer = next;
+      return next;
+    }
+
+    @Override
+    public OutboundRequest request(boolean repeated) {
+      return outboundRequest;
+    }
+
+    @Override
+    public String description() {
+      return what;
+    }
+
+    @Override
+    public boolean isReadOnly() {
+      return true;
+    }
+
+    @Override
+    public boolean expects(int code) {
+      return code == ProtocolCodes.SUCCESS || code == acceptedCode;
+    }
+  }
+
+  @Override
+  public OutboundRequest handshakeRequest() {
+    return routeRequest(ProtocolCodes.TEMPLATE_TOPIC);
+  }
+
+  @Override
+  public int handleRequest(ServerChannel from, InboundFrame request) {
+    return ProtocolCodes.NOT_SUPPORTED;
+  }
+
+  /** Does nothing, because the application configures the name server addresses. */
+  @Override
+  public void refreshAddress(ServerChannel serverChannel) {}
+
+  private void sweep() {
+    long now = clientTransport.clock().nanos();
+    nameServers.forEach(serverChannel -> serverChannel.sweep(now));
+    brokerRegistry.sweep(now);
+  }
+
+  /** Must be called after the transport is closed. */
+  void close() {
+    nameServers.forEach(ServerChannel::close);
+    brokerRegistry.close();
+  }
+}

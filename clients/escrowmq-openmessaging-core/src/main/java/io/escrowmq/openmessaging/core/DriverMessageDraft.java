@@ -1,0 +1,113 @@
+package io.escrowmq.openmessaging.core;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.PropertyCodec;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A message to be sent, in the server's model of topic, body and properties. Not thread-safe. */
+public final class DriverMessageDraft {
+
+  /** The property with the delay between storing and delivering a message, in milliseconds. */
+  public static final String DELAY = "TIMER_DELAY_MS";
+
+  private final String topic;
+  private final byte[] body;
+  private final Map<String, String> properties = new LinkedHashMap<>();
+
+  /**
+   * Creates a message without properties.
+   *
+   * @throws DriverException if the body is empty or too large
+   */
+  public DriverMessageDraft(String topic, byte @Nullable [] body) {
+    if (body == null || body.length == 0) {
+      throw new DriverException(
+          DriverErrorCode.NO_BODY,
+          "the message to " + topic + " has no body: the body must have at least one byte");
+    }
+    if (body.length > DriverSender.MAX_BODY_BYTES) {
+      throw new DriverException(
+          DriverErrorCode.BODY_TOO_LARGE,
+          ("the message to %s has %s bytes, but the maximum is %s: split it, or send a"
+                  + " reference to the data")
+              .formatted(topic, body.length, DriverSender.MAX_BODY_BYTES));
+    }
+    this.topic = topic;
+    this.body = body;
+  }
+
+  /** Returns the destination topic. */
+  public String topic() {
+    return topic;
+  }
+
+  /**
+   * Sets a property, which may have a reserved name. A null or empty value sets nothing.
+   *
+   * @throws DriverException if the name or value contains a separator character of the protocol
+   */
+  public void put(String name, @Nullable String value) {
+    if (PropertyCodec.hasSeparator(name + value)) {
+      throw new DriverException(
+          DriverErrorCode.BAD_MESSAGE,
+          "the property \""
+              + name
+              + "\" contains U+0001 or U+0002, which the protocol uses as separators: encode"
+              + " the text");
+    }
+    if (value != null && !value.isEmpty()) {
+      properties.put(name, value);
+    }
+  }
+
+  /** Returns the value of a property, or null if it is not set. */
+  public @Nullable String property(String name) {
+    return properties.get(name);
+  }
+
+  /** Returns the message id, generating one if it is not set. */
+  String id(Wire wire) {
+    return properties.computeIfAbsent(PropertyCodec.ID, name -> wire.newId());
+  }
+
+  Outgoing outgoing(PartitionSelector partitionSelector) {
+    Outgoing message = Outgoing.to(topic, body);
+    for (Map.Entry<String, String> property : properties.entrySet()) {
+      message = Wire.with(message, property.getKey(), property.getValue());
+    }
+    return partitionSelector.isAnyPartition()
+        ? message
+        : Wire.in(message, partitionSelector::select);
+  }
+
+  /** Returns the properties in the wire format. */
+  String propertiesText() {
+    return PropertyCodec.text(properties);
+  }
+
+  byte[] body() {
+    return body;
+  }
+
+  /**
+   * Encodes the message as an entry of a batch, without flag and checksum; see {@code
+   * docs/formats/remoting.md}.
+   */
+  byte[] encodeForBatch() {
+    byte[] text = propertiesText().getBytes(UTF_8);
+    if (text.length > Short.MAX_VALUE) {
+      throw new DriverException(
+          DriverErrorCode.BAD_MESSAGE,
+          "the properties of a message exceed " + Short.MAX_VALUE + " bytes");
+    }
+    int size = 5 * Integer.BYTES + body.length + Short.BYTES + text.length;
+    ByteBuffer out = ByteBuffer.allocate(size).putInt(size).position(4 * Integer.BYTES);
+    return out.putInt(body.length).put(body).putShort((short) text.length).put(text).array();
+  }
+}

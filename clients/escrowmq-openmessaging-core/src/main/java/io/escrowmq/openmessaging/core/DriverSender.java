@@ -1,0 +1,232 @@
+package io.escrowmq.openmessaging.core;
+
+import io.escrowmq.light.Outcome;
+import io.escrowmq.light.Sent;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.PropertyCodec;
+import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.light.internal.QueueName;
+import java.io.ByteArrayOutputStream;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends normal messages and the half messages of transactions. Thread-safe. */
+public final class DriverSender implements AutoCloseable {
+
+  /** The maximum body size that the server accepts, in bytes. */
+  public static final int MAX_BODY_BYTES = 4 * 1024 * 1024;
+
+  private static final Logger log = LoggerFactory.getLogger(DriverSender.class);
+
+  /** The system flag of a half message. */
+  private static final int HALF_MESSAGE_FLAG = 4;
+
+  /** Equals the client's limit on single messages in flight. */
+  private static final int MAX_IN_FLIGHT_BATCHES = 8_192;
+
+  private final DriverConnection driverConnection;
+  private final Wire wire;
+  private final String group;
+  private final String host = localAddress();
+  private final Semaphore batches = new Semaphore(MAX_IN_FLIGHT_BATCHES);
+
+  private DriverSender(DriverConnection driverConnection, String group) {
+    this.driverConnection = driverConnection;
+    this.wire = driverConnection.wire();
+    this.group = group;
+  }
+
+  /**
+   * Connects to the servers.
+   *
+   * @param group the producer group
+   * @param checks answers check-backs; null if the producer sends no transactional messages
+   * @throws DriverException if no server responds in time, or the server rejects the credentials
+   */
+  public static DriverSender start(
+      DriverSettings settings,
+      DriverCredentials driverCredentials,
+      String group,
+      @Nullable Function<FetchedMessage, Outcome> checks) {
+    DriverConnection driverConnection = DriverConnection.open(settings, driverCredentials, group);
+    if (checks != null) {
+      driverConnection.wire().answerFor(group, held -> checks.apply(new FetchedMessage(held, "")));
+    }
+    return new DriverSender(driverConnection, group);
+  }
+
+  private static String localAddress() {
+    try {
+      return NetworkInterface.networkInterfaces()
+          .flatMap(NetworkInterface::inetAddresses)
+          .filter(address -> address instanceof Inet4Address && !address.isLoopbackAddress())
+          .findFirst()
+          .orElseGet(InetAddress::getLoopbackAddress)
+          .getHostAddress();
+    } catch (SocketException e) {
+      log.debug("Cannot list the network addresses of this machine", e);
+      return InetAddress.getLoopbackAddress().getHostAddress();
+    }
+  }
+
+  /** Returns the connection, for other requests. */
+  public DriverConnection driverConnection() {
+    return driverConnection;
+  }
+
+  /** Returns an IP address of this machine. */
+  public String host() {
+    return host;
+  }
+
+  /** Returns a new, unique message id. */
+  public String newId() {
+    return wire.newId();
+  }
+
+  /**
+   * Sends a message and waits until it is stored.
+   *
+   * @return the message id
+   * @throws DriverException if the server has not confirmed that the message is stored
+   */
+  public String send(DriverMessageDraft message, PartitionSelector partitionSelector) {
+    return DriverErrors.translated(
+        failureText(message), () -> wire.sendAlone(message.outgoing(partitionSelector)).id());
+  }
+
+  /**
+   * Sends messages of one topic as an atomic batch.
+   *
+   * @throws DriverException if the server has not confirmed that the messages are stored
+   */
+  public void send(List<DriverMessageDraft> messages) {
+    driverConnection.await(failureText(messages.get(0)), batch(messages));
+  }
+
+  /**
+   * Sends a message asynchronously. The future completes with the message id, or fails with a
+   * {@link DriverException}.
+   */
+  public CompletableFuture<String> sendAsync(
+      DriverMessageDraft message, PartitionSelector partitionSelector) {
+    return translated(
+        message, () -> wire.sendPaced(message.outgoing(partitionSelector)).thenApply(Sent::id));
+  }
+
+  /** Sends messages of one topic asynchronously, as an atomic batch. */
+  public CompletableFuture<?> sendAsync(List<DriverMessageDraft> messages) {
+    return translated(messages.get(0), () -> wire.told(batch(messages)));
+  }
+
+  private static <T> CompletableFuture<T> translated(
+      DriverMessageDraft first, Supplier<CompletableFuture<T>> sending) {
+    try {
+      return DriverErrors.translated(failureText(first), sending)
+          .exceptionallyCompose(failure ->
+              CompletableFuture.failedFuture(DriverErrors.of(failureText(first), failure)));
+    } catch (DriverException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /** Sends a message asynchronously. A failure is only logged. */
+  public void sendOneway(DriverMessageDraft message, PartitionSelector partitionSelector) {
+    CompletableFuture<?> unused =
+        sendAsync(message, partitionSelector)
+            .exceptionally(failure -> {
+              log.warn("A one-way send failed; the message may be lost", failure);
+              return "";
+            });
+  }
+
+  private CompletableFuture<InboundFrame> batch(List<DriverMessageDraft> messages) {
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    for (DriverMessageDraft message : messages) {
+      message.id(wire);
+      body.writeBytes(message.encodeForBatch());
+    }
+    if (!batches.tryAcquire()) {
+      throw DriverErrors.of(
+          failureText(messages.get(0)),
+          ProtocolCodes.BUSY,
+          MAX_IN_FLIGHT_BATCHES + " batches of this producer are already in flight");
+    }
+    return queueOf(messages.get(0), PartitionSelector.ANYWHERE)
+        .thenCompose(queue ->
+            driverConnection.sendAsync(
+                queue.broker(),
+                request(queue, 0).with("batch", true).withBody(body.toByteArray()),
+                Set.of()))
+        .whenComplete((answer, failure) -> batches.release());
+  }
+
+  /**
+   * Sends a half message, the first phase of a transaction. Consumers do not see the message until
+   * it is committed.
+   *
+   * @throws DriverException if the server has not confirmed that the message is stored
+   */
+  public HeldMessage hold(DriverMessageDraft message, PartitionSelector partitionSelector) {
+    message.put("TRAN_MSG", "true");
+    message.put(PropertyCodec.PRODUCER_GROUP, group);
+    String id = message.id(wire);
+    QueueName queue =
+        driverConnection.await(failureText(message), queueOf(message, partitionSelector));
+    OutboundRequest half =
+        request(queue, HALF_MESSAGE_FLAG)
+            .with("properties", message.propertiesText())
+            .withBody(message.body());
+    return new HeldMessage(
+        driverConnection,
+        group,
+        queue,
+        id,
+        driverConnection.call(failureText(message), queue.broker(), half));
+  }
+
+  private CompletableFuture<QueueName> queueOf(
+      DriverMessageDraft message, PartitionSelector partitionSelector) {
+    return partitionSelector.isAnyPartition()
+        ? wire.anyQueue(message.topic())
+        : wire.writeQueues(message.topic())
+            .thenApply(all -> all.get(partitionSelector.select(all.size())));
+  }
+
+  private OutboundRequest request(QueueName queue, int systemFlag) {
+    return new OutboundRequest(ProtocolCodes.SEND)
+        .withSendFields(group, queue.topic(), queue.id(), System.currentTimeMillis(), systemFlag);
+  }
+
+  private static String failureText(DriverMessageDraft message) {
+    return "the message to " + message.topic() + " is not known to be stored";
+  }
+
+  /** Waits for the responses to asynchronous sends, then closes the connections. */
+  @Override
+  public void close() {
+    try {
+      if (batches.tryAcquire(
+          MAX_IN_FLIGHT_BATCHES, driverConnection.timeoutMs(), TimeUnit.MILLISECONDS)) {
+        batches.release(MAX_IN_FLIGHT_BATCHES);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    driverConnection.close();
+  }
+}

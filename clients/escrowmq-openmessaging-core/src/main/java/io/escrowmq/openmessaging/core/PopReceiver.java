@@ -1,0 +1,224 @@
+package io.escrowmq.openmessaging.core;
+
+import io.escrowmq.light.internal.ClientClock;
+import io.escrowmq.light.internal.ConsumerGroupSpec;
+import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.LeaseReceipt;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.light.internal.StoredMessage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Receives messages of one queue with POP. Each message is leased, and must be acknowledged before
+ * the lease expires. Waiting leases nothing, so a consumer that disconnects while waiting delays no
+ * message. Thread-safe.
+ */
+public final class PopReceiver implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(PopReceiver.class);
+
+  /** The maximum number of messages per response. */
+  public static final int MAX_BATCH_SIZE = 32;
+
+  /** The maximum wait, one year. Longer timeouts are capped. */
+  public static final long MAX_WAIT_MS = TimeUnit.DAYS.toMillis(365);
+
+  private static final long ROUTE_REFRESH_MS = 30_000;
+
+  /** The interval between route lookups for a queue that does not exist yet. */
+  private static final long MISSING_QUEUE_RETRY_MS = 1_000;
+
+  private final DriverConnection driverConnection;
+  private final Subscription subscription;
+  private final ConsumerGroupSpec consumerGroupSpec;
+  private final Map<String, CompletableFuture<Boolean>> notifications = new ConcurrentHashMap<>();
+  private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+  private volatile CachedBrokers cachedBrokers = new CachedBrokers(List.of(), System.nanoTime());
+
+  /**
+   * Describes the messages to receive.
+   *
+   * @param group the consumer group
+   * @param consumerFilter the filter, evaluated for each request
+   * @param ackTimeoutMs the lease time of each message
+   */
+  public record Subscription(
+      String group, String topic, Supplier<ConsumerFilter> consumerFilter, int ackTimeoutMs) {}
+
+  private record CachedBrokers(List<String> all, long untilNanos) {}
+
+  /** Creates a receiver. The caller still owns the connection. */
+  public PopReceiver(DriverConnection driverConnection, Subscription subscription) {
+    this.driverConnection = driverConnection;
+    this.subscription = subscription;
+    this.consumerGroupSpec =
+        new ConsumerGroupSpec(subscription.group(), ConsumerGroupSpec.ConsumeMode.POP, List.of());
+  }
+
+  /**
+   * Waits for messages.
+   *
+   * @return at least one message, or an empty list on timeout or if the receiver was closed
+   * @throws DriverException if the server rejects the request or is unreachable
+   */
+  public List<LeasedDelivery> receive(int max, long waitMs) {
+    long deadline =
+        System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(waitMs, MAX_WAIT_MS));
+    while (!closed.isDone()) {
+      List<LeasedDelivery> found = poll(max);
+      long leftMs = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
+      if (!found.isEmpty() || leftMs <= 0) {
+        return found;
+      }
+      awaitNotification(leftMs);
+    }
+    return List.of();
+  }
+
+  /**
+   * Returns available messages without waiting for new ones.
+   *
+   * @throws DriverException if the server rejects the request or is unreachable
+   */
+  public List<LeasedDelivery> poll(int max) {
+    for (String broker : brokers()) {
+      List<LeasedDelivery> found = poll(broker, max);
+      if (!found.isEmpty()) {
+        return found;
+      }
+    }
+    return List.of();
+  }
+
+  /** Waits until messages may be available, without leasing them. */
+  public void awaitNotification(long waitMs) {
+    List<String> all = brokers();
+    long pollMs =
+        Math.min(waitMs, all.isEmpty() ? MISSING_QUEUE_RETRY_MS : ConsumerGroupSpec.LONG_POLL_MS);
+    List<CompletableFuture<Boolean>> futures = new ArrayList<>(List.of(closed));
+    for (String broker : all) {
+      futures.add(
+          notifications.compute(
+              broker,
+              (name, last) ->
+                  last == null || last.isDone() ? requestNotification(broker, pollMs) : last));
+    }
+    try {
+      CompletableFuture.anyOf(futures.toArray(new CompletableFuture<?>[0]))
+          .get(pollMs, TimeUnit.MILLISECONDS);
+    } catch (TimeoutException nothingNew) {
+      log.trace("No new messages in {}", subscription.topic(), nothingNew);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new DriverException(
+          DriverErrorCode.TIMED_OUT, failureText() + ": the thread was interrupted", e);
+    } catch (ExecutionException e) {
+      throw DriverErrors.of(failureText(), e);
+    }
+  }
+
+  private String failureText() {
+    return "cannot receive messages of " + subscription.topic();
+  }
+
+  /** Ends all waits. Messages already received can still be acknowledged. */
+  @Override
+  public void close() {
+    closed.complete(false);
+  }
+
+  private List<LeasedDelivery> poll(String broker, int max) {
+    var subscriptionFilter = subscription.consumerFilter().get().of(subscription.topic());
+    InboundFrame response =
+        sendPop(
+            broker,
+            consumerGroupSpec.pop(
+                subscriptionFilter,
+                Math.min(max, MAX_BATCH_SIZE),
+                subscription.ackTimeoutMs(),
+                ClientClock.SYSTEM.nowMs()));
+    List<StoredMessage> messages =
+        response.code() == ProtocolCodes.SUCCESS ? StoredMessage.allOf(response.body()) : List.of();
+    List<LeaseReceipt> leaseReceipts =
+        messages.isEmpty()
+            ? List.of()
+            : LeaseReceipt.allOf(response, messages, ClientClock.SYSTEM.nanos());
+    List<LeasedDelivery> wanted = new ArrayList<>();
+    for (int i = 0; i < messages.size(); i++) {
+      LeasedDelivery leasedDelivery =
+          new LeasedDelivery(
+              driverConnection,
+              consumerGroupSpec.name(),
+              new FetchedMessage(messages.get(i), broker),
+              leaseReceipts.get(i));
+      if (subscriptionFilter.accepts(messages.get(i))) {
+        wanted.add(leasedDelivery);
+      } else {
+        leasedDelivery.acknowledge();
+      }
+    }
+    return wanted;
+  }
+
+  private InboundFrame sendPop(String broker, OutboundRequest pop) {
+    try {
+      return driverConnection.await(
+          failureText(),
+          driverConnection.sendAsync(
+              broker,
+              pop.withTimeout(OutboundRequest.DEFAULT_TIMEOUT_MS),
+              ProtocolCodes.NOTHING_POPPED));
+    } catch (DriverException e) {
+      if (e.driverErrorCode() != DriverErrorCode.NO_GROUP) {
+        // Expires the cached route, because the broker may no longer host the queue.
+        cachedBrokers = new CachedBrokers(cachedBrokers.all(), System.nanoTime());
+        throw e;
+      }
+      driverConnection.createGroup(broker, consumerGroupSpec.name());
+      return driverConnection.await(
+          failureText(), driverConnection.sendAsync(broker, pop, ProtocolCodes.NOTHING_POPPED));
+    }
+  }
+
+  private CompletableFuture<Boolean> requestNotification(String broker, long pollMs) {
+    OutboundRequest outboundRequest =
+        consumerGroupSpec.notification(
+            subscription.consumerFilter().get().of(subscription.topic()),
+            pollMs,
+            ClientClock.SYSTEM.nowMs());
+    return driverConnection
+        .sendAsync(broker, outboundRequest, Set.of())
+        .thenApply(PopReceiver::hasMessages);
+  }
+
+  private static boolean hasMessages(InboundFrame response) {
+    if (Boolean.parseBoolean(response.field("pollingFull"))) {
+      throw new DriverException(
+          DriverErrorCode.BUSY, "too many consumers are waiting at the server. Retry later");
+    }
+    return Boolean.parseBoolean(response.field("hasMsg"));
+  }
+
+  private List<String> brokers() {
+    CachedBrokers known = cachedBrokers;
+    if (System.nanoTime() - known.untilNanos() >= 0) {
+      List<String> all = driverConnection.brokers(subscription.topic());
+      long ageMs = all.isEmpty() ? MISSING_QUEUE_RETRY_MS : ROUTE_REFRESH_MS;
+      known = new CachedBrokers(all, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ageMs));
+      cachedBrokers = known;
+    }
+    return known.all();
+  }
+}

@@ -1,0 +1,67 @@
+package io.escrowmq.openmessaging.pubsub;
+
+import io.escrowmq.openmessaging.core.LeasedDelivery;
+import io.escrowmq.openmessaging.pubsub.ListenerConsumerBase.DeliverySettler;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Calls an asynchronous listener, which returns before its message is processed. A message that the
+ * listener never commits is redelivered. At the limit of uncommitted messages, the next message
+ * waits for at most the acknowledgement timeout.
+ */
+final class AsyncListenerHandler implements ListenerConsumerBase.DeliveryHandler {
+
+  private static final Logger log = LoggerFactory.getLogger(AsyncListenerHandler.class);
+
+  /** The maximum number of uncommitted messages per topic. */
+  private static final int MAX_UNCOMMITTED = 1_000;
+
+  private static final long DRAIN_SECONDS = 20;
+
+  private final String topic;
+  private final int ackTimeoutMs;
+  private final BiConsumer<LeasedDelivery, AsyncCommitContext> listener;
+  private final Semaphore uncommitted = new Semaphore(MAX_UNCOMMITTED);
+
+  AsyncListenerHandler(
+      String topic, int ackTimeoutMs, BiConsumer<LeasedDelivery, AsyncCommitContext> listener) {
+    this.topic = topic;
+    this.ackTimeoutMs = ackTimeoutMs;
+    this.listener = listener;
+  }
+
+  @Override
+  public void handle(List<LeasedDelivery> deliveries, DeliverySettler deliverySettler) {
+    try {
+      if (!uncommitted.tryAcquire(ackTimeoutMs, TimeUnit.MILLISECONDS)) {
+        log.warn(
+            "{} messages of {} were not committed in time, and are delivered again: check"
+                + " that every path through the listener calls commit",
+            MAX_UNCOMMITTED,
+            topic);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return;
+    }
+    LeasedDelivery leasedDelivery = deliveries.get(0);
+    listener.accept(
+        leasedDelivery, new AsyncCommitContext(leasedDelivery, deliverySettler, uncommitted));
+  }
+
+  @Override
+  public void awaitSettled() {
+    try {
+      if (uncommitted.tryAcquire(MAX_UNCOMMITTED, DRAIN_SECONDS, TimeUnit.SECONDS)) {
+        uncommitted.release(MAX_UNCOMMITTED);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

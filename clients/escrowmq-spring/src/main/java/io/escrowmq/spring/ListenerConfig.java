@@ -1,0 +1,51 @@
+package io.escrowmq.spring;
+
+import io.escrowmq.light.Listening;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.ConsumerGroupSpec;
+import io.escrowmq.light.internal.SubscriptionFilter;
+import java.util.List;
+
+/**
+ * The resolved attributes of an {@link EscrowListener}.
+ *
+ * @param subscriptionFilters the filter for each topic
+ * @param listenerRetryPolicy the retry policy
+ * @param autoStartup whether the listener starts automatically
+ */
+record ListenerConfig(
+    List<SubscriptionFilter> subscriptionFilters,
+    String group,
+    DeliveryMode deliveryMode,
+    ListenerRetryPolicy listenerRetryPolicy,
+    boolean autoStartup) {
+
+  /**
+   * How messages are delivered.
+   *
+   * @param concurrency the number of concurrent calls
+   * @param batch the maximum number of messages per call
+   */
+  record DeliveryMode(boolean ordered, boolean broadcast, int concurrency, int batch) {}
+
+  List<String> topics() {
+    return subscriptionFilters.stream().map(SubscriptionFilter::topic).toList();
+  }
+
+  /**
+   * Consumes by queue, so that instances with the official client can share the group during an
+   * upgrade, only failures count as attempts, and no message waits for a lease when an instance
+   * crashes.
+   */
+  Listening listening() {
+    ConsumerGroupSpec.ConsumeMode how =
+        deliveryMode.broadcast()
+            ? ConsumerGroupSpec.ConsumeMode.BROADCAST
+            : ConsumerGroupSpec.ConsumeMode.PULL;
+    Listening any =
+        Wire.listening(new ConsumerGroupSpec(group, how, subscriptionFilters))
+            .concurrency(deliveryMode.concurrency())
+            .attempts(listenerRetryPolicy.limit());
+    return deliveryMode.ordered() ? any.ordered() : any;
+  }
+}

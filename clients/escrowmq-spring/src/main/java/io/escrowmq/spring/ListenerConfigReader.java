@@ -1,0 +1,222 @@
+package io.escrowmq.spring;
+
+import io.escrowmq.light.internal.SubscriptionFilter;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import org.springframework.format.datetime.standard.DurationFormatterUtils;
+
+/**
+ * Reads and validates a listener's annotation.
+ *
+ * @param resolve replaces placeholders with their values
+ * @param defaults the values for attributes that are not set
+ */
+record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defaults) {
+
+  /** The default for an unordered listener. */
+  private static final int DEFAULT_MAX_ATTEMPTS = 16;
+
+  /** The maximum that a server returns at once. */
+  private static final int MAX_BATCH = 1_024;
+
+  private static final int MAX_CONCURRENCY = 1_024;
+
+  private static final String DEAD_LETTERS = "%DLQ%";
+  private static final String DEAD_LETTERS_GROUP = "-dead-letters";
+
+  /** The topic and group names that every server accepts. */
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_|%-]+");
+
+  /** Returns the configuration of a listener. */
+  ListenerConfig of(EscrowListener listener, Method method) {
+    List<String> topics = splitList(listener.topic());
+    if (topics.isEmpty()) {
+      throw new SetupException("topic of " + method + " is empty", "Name a topic.");
+    }
+    String group = resolved(listener.group());
+    refuse(
+        group.isEmpty(),
+        "group of " + method + " is empty",
+        "Name one that no other listener has, and keep it: by it the server knows what was received.");
+    topics.forEach(topic -> checkName("The topic of " + method, topic));
+    checkName("The group of " + method, group);
+    ListenerConfig.DeliveryMode deliveryMode =
+        new ListenerConfig.DeliveryMode(
+            listener.ordered(),
+            listener.broadcast(),
+            concurrency(listener, method),
+            number("batch", listener.batch(), method));
+    refuse(
+        deliveryMode.batch() > MAX_BATCH,
+        "batch of " + method + " is " + deliveryMode.batch(),
+        "It can be " + MAX_BATCH + " at most.");
+    refuse(
+        deliveryMode.concurrency() > MAX_CONCURRENCY,
+        "concurrency of " + method + " is " + deliveryMode.concurrency(),
+        "It can be " + MAX_CONCURRENCY + " at most.");
+    refuse(
+        deliveryMode.batch() > 1 && deliveryMode.ordered(),
+        method + " is ordered and wants several messages at once",
+        "Leave out batch or ordered: if one of them failed, it would take the others with it.");
+    return new ListenerConfig(
+        topics.stream().distinct().map(topic -> selection(topic, listener, method)).toList(),
+        group,
+        deliveryMode,
+        attempts(listener, method),
+        listener.autoStartup().isEmpty()
+            ? defaults.autoStartup()
+            : flag(resolved(listener.autoStartup()), method));
+  }
+
+  /** Returns the configuration of a dead-letter listener. */
+  ListenerConfig of(EscrowDeadLetters deadLetters) {
+    String group = resolved(deadLetters.of());
+    refuse(
+        group.isEmpty(),
+        "A method with @EscrowDeadLetters does not say whose they are",
+        "Name the listener's group: of = \"billing\".");
+    checkName("The group of a method with @EscrowDeadLetters", group);
+    return new ListenerConfig(
+        List.of(SubscriptionFilter.all(DEAD_LETTERS + group)),
+        group + DEAD_LETTERS_GROUP,
+        new ListenerConfig.DeliveryMode(false, false, 1, 1),
+        ListenerRetryPolicy.forDeadLetters(DEFAULT_MAX_ATTEMPTS),
+        defaults.autoStartup());
+  }
+
+  /** With an invalid name, a listener would wait forever for a topic that cannot exist. */
+  private static void checkName(String description, String name) {
+    refuse(
+        !NAME.matcher(name).matches(),
+        description + " is '" + name + "', which no server takes as a name",
+        "Use letters from A to Z, digits, - and _, and no dots: payments-done.");
+  }
+
+  private SubscriptionFilter selection(String topic, EscrowListener listener, Method method) {
+    String sql = resolved(listener.sql());
+    String tags = resolved(listener.tags());
+    refuse(
+        !sql.isEmpty() && !tags.equals("*"),
+        method + " selects by tags and by sql",
+        "Use one of them; in sql, TAGS is the tag.");
+    return sql.isEmpty()
+        ? SubscriptionFilter.tags(topic, tags)
+        : SubscriptionFilter.where(topic, sql);
+  }
+
+  private int concurrency(EscrowListener listener, Method method) {
+    if (!listener.concurrencyString().isEmpty()) {
+      return number("concurrency", listener.concurrencyString(), method);
+    }
+    return listener.concurrency() == EscrowListener.DEFAULT_CONCURRENCY
+        ? defaults.concurrency()
+        : number("concurrency", listener.concurrency(), method);
+  }
+
+  private ListenerRetryPolicy attempts(EscrowListener listener, Method method) {
+    refuse(
+        listener.broadcast()
+            && (specifiesAttempts(listener)
+                || !listener.backOff().isEmpty()
+                || listener.notRetried().length > 0),
+        method + " receives broadcasts, which are not delivered again",
+        "Leave out attempts, backOff and notRetried.");
+    List<Duration> pauses =
+        splitList(listener.backOff()).stream().map(it -> pause(it, method)).toList();
+    pauses.forEach(it -> check(it, listener.ordered(), method));
+    return new ListenerRetryPolicy(
+        maxAttempts(listener, method),
+        pauses.isEmpty() ? defaults.backOff() : pauses,
+        listener.notRetried().length == 0
+            ? defaults.notRetried()
+            : Arrays.asList(listener.notRetried()));
+  }
+
+  private static boolean specifiesAttempts(EscrowListener listener) {
+    return listener.attempts() != EscrowListener.DEFAULT_ATTEMPTS
+        || !listener.attemptsString().isEmpty();
+  }
+
+  private int maxAttempts(EscrowListener listener, Method method) {
+    if (!listener.attemptsString().isEmpty()) {
+      return number("attempts", listener.attemptsString(), method);
+    }
+    if (specifiesAttempts(listener)) {
+      return number("attempts", listener.attempts(), method);
+    }
+    if (listener.ordered()) {
+      return ListenerRetryPolicy.UNLIMITED;
+    }
+    return defaults.attempts() == EscrowListener.DEFAULT_ATTEMPTS
+        ? DEFAULT_MAX_ATTEMPTS
+        : defaults.attempts();
+  }
+
+  private static void check(Duration pause, boolean ordered, Method method) {
+    refuse(
+        ordered && pause.compareTo(ListenerRetryPolicy.MAX_ORDERED_BACK_OFF) > 0,
+        "backOff of " + method + " has a pause of " + pause.toSeconds() + " s",
+        "An ordered listener waits at most "
+            + ListenerRetryPolicy.MAX_ORDERED_BACK_OFF.toSeconds()
+            + " s.");
+    refuse(
+        pause.compareTo(ListenerRetryPolicy.MIN_BACK_OFF) < 0,
+        "backOff of " + method + " has a pause of " + pause.toMillis() + " ms",
+        "The minimum delay before a redelivery is one second.");
+  }
+
+  private static Duration pause(String text, Method method) {
+    try {
+      return DurationFormatterUtils.detectAndParse(text);
+    } catch (IllegalArgumentException e) {
+      throw new SetupException(
+          "backOff of " + method + " has '" + text + "'",
+          "Write pauses with their unit and commas between them: 1s, 30s, 5m.");
+    }
+  }
+
+  private int number(String description, String text, Method method) {
+    String value = resolved(text);
+    try {
+      return number(description, Integer.parseInt(value), method);
+    } catch (NumberFormatException e) {
+      throw new SetupException(
+          description + " of " + method + " is '" + value + "'", "It has to be a number.");
+    }
+  }
+
+  private static int number(String description, int value, Method method) {
+    refuse(value < 1, description + " of " + method + " is " + value, "It has to be 1 or more.");
+    return value;
+  }
+
+  private static boolean flag(String text, Method method) {
+    boolean wanted = text.equalsIgnoreCase("true");
+    refuse(
+        !wanted && !text.equalsIgnoreCase("false"),
+        "autoStartup of " + method + " is '" + text + "'",
+        "It has to be true or false.");
+    return wanted;
+  }
+
+  private static void refuse(boolean wrong, String description, String remedy) {
+    if (wrong) {
+      throw new SetupException(description, remedy);
+    }
+  }
+
+  private List<String> splitList(String text) {
+    return Arrays.stream(resolved(text).split(",", -1))
+        .map(String::strip)
+        .filter(word -> !word.isEmpty())
+        .toList();
+  }
+
+  private String resolved(String text) {
+    return resolve.apply(text).strip();
+  }
+}

@@ -1,0 +1,106 @@
+package io.escrowmq.spring;
+
+import io.escrowmq.light.Received;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.DelayLevels;
+import io.escrowmq.light.internal.PropertyCodec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The retry policy for messages on which a listener fails.
+ *
+ * @param maxAttempts the maximum number of deliveries, including the first; {@link #UNLIMITED} for
+ *     no limit
+ * @param backOffs the delays between deliveries, of which the last applies to all later ones; empty
+ *     for the defaults
+ * @param notRetried the exception types that are not retried
+ * @param ofDeadLetters whether the delivery count of messages includes the attempts of another
+ *     listener
+ */
+record ListenerRetryPolicy(
+    int maxAttempts,
+    List<Duration> backOffs,
+    List<Class<? extends Throwable>> notRetried,
+    boolean ofDeadLetters) {
+
+  static final int UNLIMITED = Integer.MAX_VALUE;
+
+  /** The delay is capped because all later messages of the queue wait too. */
+  static final Duration MAX_ORDERED_BACK_OFF = Duration.ofSeconds(30);
+
+  /** The minimum delay before an unordered message is redelivered. */
+  static final Duration MIN_BACK_OFF = Duration.ofSeconds(1);
+
+  /**
+   * The property that lists the attempts after which the server stored a retry copy, as
+   * space-separated {@code number:time} entries.
+   */
+  private static final String HISTORY = "EMQ_FAILED_ATTEMPTS";
+
+  ListenerRetryPolicy(
+      int maxAttempts, List<Duration> backOffs, List<Class<? extends Throwable>> notRetried) {
+    this(maxAttempts, backOffs, notRetried, false);
+  }
+
+  /**
+   * Returns the policy of a dead-letter listener. It sets the default delays explicitly, because
+   * the server would choose them by the combined count of both listeners.
+   */
+  static ListenerRetryPolicy forDeadLetters(int maxAttempts) {
+    return new ListenerRetryPolicy(maxAttempts, DelayLevels.defaultBackoffs(), List.of(), true);
+  }
+
+  /**
+   * Returns the delivery, by the server's count, at which a failure makes the message a dead
+   * letter.
+   */
+  int limit() {
+    return ofDeadLetters ? UNLIMITED : maxAttempts;
+  }
+
+  /** Returns the number of this listener's attempt for a delivery, starting at 1. */
+  int number(Received message) {
+    int stored = Wire.stored(message).earlierAttempts();
+    return message.attempt() - (ofDeadLetters ? stored - failuresAsDeadLetter(message, stored) : 0);
+  }
+
+  /**
+   * The attempt at which a message became a dead letter is missing from its history, so the entries
+   * after the gap are this listener's. If the server keeps no history, all attempts count, so that
+   * the retries end.
+   */
+  private static int failuresAsDeadLetter(Received deadLetter, int all) {
+    if (!deadLetter.topic().equals(deadLetter.property(PropertyCodec.RETRY_TOPIC).orElse(""))) {
+      return 0;
+    }
+    String history = " " + deadLetter.property(HISTORY).orElse("");
+    int since = 0;
+    while (history.contains(" " + (all - since) + ":")) {
+      since++;
+    }
+    return since == 0 ? all : since;
+  }
+
+  /** Formats the attempt and the maximum for a log line. */
+  String describe(int attempt) {
+    return attempt + (maxAttempts == UNLIMITED ? "" : " of " + maxAttempts);
+  }
+
+  /** Returns whether a redelivery may succeed after this failure. */
+  boolean isRetriable(Throwable failure) {
+    return CauseChain.of(failure)
+        .noneMatch(cause -> notRetried.stream().anyMatch(type -> type.isInstance(cause)));
+  }
+
+  /** Returns the delay before the next delivery; empty for the default delays. */
+  Optional<Duration> backOffAfter(int attempt, boolean ordered) {
+    if (backOffs.isEmpty()) {
+      return Optional.empty();
+    }
+    Duration pause = backOffs.get(Math.min(attempt, backOffs.size()) - 1);
+    return Optional.of(
+        ordered && pause.compareTo(MAX_ORDERED_BACK_OFF) > 0 ? MAX_ORDERED_BACK_OFF : pause);
+  }
+}

@@ -1,0 +1,66 @@
+package io.escrowmq.spring;
+
+import java.util.List;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanWrapperImpl;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.ResourceTransactionManager;
+
+/**
+ * Selects the transaction manager that commits the database changes of listeners.
+ *
+ * @param target the database, without transaction-aware proxies
+ * @param managers all transaction managers by bean name
+ */
+record TransactionManagerSelector(
+    DataSource target, Map<String, PlatformTransactionManager> managers) {
+
+  /** Which resource a manager's transactions commit. */
+  private enum Commits {
+    THIS,
+    /** Another database, or a resource of Kafka, JMS or the like. */
+    OTHER,
+    /** JTA, or a manager that chains several; this is checked at each delivery. */
+    PERHAPS
+  }
+
+  /**
+   * Returns the manager for the database.
+   *
+   * @param preferred the only or the primary manager, if there is one
+   * @throws SetupException if several managers match
+   */
+  PlatformTransactionManager select(@Nullable PlatformTransactionManager preferred) {
+    if (preferred != null && commits(preferred) != Commits.OTHER) {
+      return preferred;
+    }
+    for (Commits wanted : List.of(Commits.THIS, Commits.PERHAPS)) {
+      List<Map.Entry<String, PlatformTransactionManager>> fitting =
+          managers.entrySet().stream().filter(one -> commits(one.getValue()) == wanted).toList();
+      if (fitting.size() == 1) {
+        return fitting.get(0).getValue();
+      }
+      if (!fitting.isEmpty()) {
+        throw new SetupException(
+            "Several transaction managers fit the database in which @EscrowListener methods have"
+                + " effects: "
+                + String.join(", ", fitting.stream().map(Map.Entry::getKey).sorted().toList()),
+            "Mark one of them as @Primary, or declare a bean OnceInDatabase with it.");
+      }
+    }
+    return new JdbcTransactionManager(target);
+  }
+
+  private Commits commits(PlatformTransactionManager manager) {
+    // The JDBC, JPA and Hibernate managers have this property, but no common type that declares it.
+    BeanWrapperImpl properties = new BeanWrapperImpl(manager);
+    if (properties.isReadableProperty("dataSource")
+        && properties.getPropertyValue("dataSource") instanceof DataSource managed) {
+      return BusinessDatabase.target(managed).equals(target) ? Commits.THIS : Commits.OTHER;
+    }
+    return manager instanceof ResourceTransactionManager ? Commits.OTHER : Commits.PERHAPS;
+  }
+}

@@ -1,0 +1,161 @@
+package io.escrowmq.streams;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Aggregates many events into one result. The accumulator is a byte array that is stored unchanged
+ * ({@code docs/formats/streams.md}).
+ *
+ * @param kind the aggregate's kind; brokers compare it with the stored kind, so it must never
+ *     change
+ * @param merge merges partial accumulators given in event-time order; null if they cannot be merged
+ */
+record Aggregator<V, R>(
+    String kind,
+    Adder<V> adder,
+    @Nullable Function<List<byte[]>, byte[]> merge,
+    Function<byte[], R> result,
+    Format<R> format) {
+
+  /** Adds an event to the accumulator, which is null for the first event. */
+  interface Adder<V> {
+    byte[] add(byte @Nullable [] accumulator, V value, long timeMs);
+  }
+
+  private static <V, R> Aggregator<V, R> merging(
+      String kind,
+      Function<V, byte[]> one,
+      BinaryOperator<byte[]> two,
+      Function<byte[], R> result,
+      Format<R> format) {
+    return new Aggregator<>(
+        kind,
+        (accumulator, value, timeMs) ->
+            accumulator == null ? one.apply(value) : two.apply(accumulator, one.apply(value)),
+        parts -> parts.stream().reduce(two).orElseThrow(),
+        result,
+        format);
+  }
+
+  static <V> Aggregator<V, Long> sum(String kind, ToLongFunction<V> number) {
+    return merging(
+        kind,
+        value -> bytes(number.applyAsLong(value)),
+        (one, other) -> bytes(Math.addExact(number(one), number(other))),
+        Aggregator::number,
+        StandardFormats.LONGS);
+  }
+
+  private static byte[] bytes(long number) {
+    return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+  }
+
+  private static long number(byte[] bytes) {
+    return ByteBuffer.wrap(bytes).getLong();
+  }
+
+  static <V> Aggregator<V, Double> average(ToDoubleFunction<V> number) {
+    return merging(
+        "average",
+        value -> bytes(1, number.applyAsDouble(value)),
+        (one, other) -> bytes(number(one) + number(other), total(one) + total(other)),
+        it -> total(it) / (double) number(it),
+        StandardFormats.DOUBLES);
+  }
+
+  private static byte[] bytes(long count, double total) {
+    if (!Double.isFinite(total)) {
+      throw new IllegalArgumentException("the sum for an average must be finite, but is " + total);
+    }
+    return ByteBuffer.allocate(2 * Long.BYTES).putLong(count).putDouble(total).array();
+  }
+
+  private static double total(byte[] bytes) {
+    return ByteBuffer.wrap(bytes).getDouble(Long.BYTES);
+  }
+
+  static <V> Aggregator<V, V> reduce(String kind, BinaryOperator<V> combine, Format<V> values) {
+    Function<byte[], V> read = bytes -> StandardFormats.decoded(values, bytes);
+    BinaryOperator<V> checked =
+        (one, other) ->
+            StandardFormats.requirePresent(combine.apply(one, other), "the result of " + kind);
+    return new Aggregator<>(
+        kind,
+        (accumulator, value, timeMs) ->
+            values.encode(
+                accumulator == null ? value : checked.apply(read.apply(accumulator), value)),
+        parts -> values.encode(parts.stream().map(read).reduce(checked).orElseThrow()),
+        read,
+        values);
+  }
+
+  static <V, A> Aggregator<V, A> aggregate(A first, BiFunction<A, V, A> add, Format<A> values) {
+    // Each key starts with its own copy, because the function may modify its argument.
+    byte[] initial = values.encode(first);
+    Function<byte[], A> read = bytes -> StandardFormats.decoded(values, bytes);
+    Adder<V> adder =
+        (accumulator, value, timeMs) ->
+            values.encode(
+                StandardFormats.requirePresent(
+                    add.apply(read.apply(accumulator == null ? initial : accumulator), value),
+                    "the result of aggregate"));
+    return new Aggregator<>("aggregate", adder, null, read, values);
+  }
+
+  /**
+   * Returns a variant for windows that are merged. If partial accumulators cannot be merged, the
+   * variant stores the events instead.
+   */
+  Aggregator<V, R> mergeable(Format<V> events) {
+    if (merge != null) {
+      return this;
+    }
+    return new Aggregator<>(
+        kind,
+        (accumulator, value, timeMs) ->
+            new ByteWriter(64)
+                .raw(accumulator == null ? new byte[0] : accumulator)
+                .number(timeMs)
+                .bytes(events.encode(value))
+                .toArray(),
+        parts -> {
+          ByteWriter all = new ByteWriter(256);
+          parts.forEach(all::raw);
+          return all.toArray();
+        },
+        kept -> aggregateStoredEvents(kept, events),
+        format);
+  }
+
+  private R aggregateStoredEvents(byte[] kept, Format<V> events) {
+    List<Map.Entry<Long, byte[]>> all = new ArrayList<>();
+    for (ByteReader in = new ByteReader(kept); in.hasMore(); ) {
+      all.add(Map.entry(in.number(), in.bytes()));
+    }
+    all.sort(Map.Entry.comparingByKey());
+    byte[] accumulator = null;
+    for (Map.Entry<Long, byte[]> event : all) {
+      accumulator =
+          adder.add(accumulator, StandardFormats.decoded(events, event.getValue()), event.getKey());
+    }
+    return result.apply(requireNonNull(accumulator));
+  }
+
+  byte[] merged(Collection<byte[]> parts) {
+    return requireNonNull(merge).apply(List.copyOf(parts));
+  }
+}

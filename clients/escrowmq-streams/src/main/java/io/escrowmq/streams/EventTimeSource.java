@@ -1,0 +1,53 @@
+package io.escrowmq.streams;
+
+import io.escrowmq.stream.coordinator.TaskRow;
+import io.escrowmq.streams.runtime.CompiledTopology;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Describes where a stream's event time comes from.
+ *
+ * @param upstream the watermarks that the stream waits for
+ * @param timestampSteps for events that have not been repartitioned yet, the steps that assigned
+ *     their event time
+ */
+record EventTimeSource(
+    List<CompiledTopology.Upstream> upstream, List<TimestampStep> timestampSteps) {
+  /** The step that assigned the event time to the events of a topic. */
+  record TimestampStep(String topic, TopologyNode step) {}
+
+  static EventTimeSource of(String topic, TopologyNode source) {
+    return new EventTimeSource(
+        List.of(new CompiledTopology.Upstream(topic, TaskRow.SOURCE, 0)),
+        List.of(new TimestampStep(topic, source)));
+  }
+
+  /** Returns the timing of results that may lag a step's watermark by the given delay. */
+  static EventTimeSource behind(String step, long delayMs) {
+    return new EventTimeSource(
+        List.of(new CompiledTopology.Upstream("", step, delayMs)), List.of());
+  }
+
+  EventTimeSource setBy(TopologyNode step) {
+    if (upstream.stream().anyMatch(it -> it.topic().isEmpty())) {
+      throw new IllegalArgumentException(
+          "timestamps has to come before keyBy: results have the time of their events or windows");
+    }
+    return new EventTimeSource(
+        upstream,
+        timestampSteps.stream().map(it -> new TimestampStep(it.topic(), step)).distinct().toList());
+  }
+
+  EventTimeSource and(EventTimeSource other) {
+    return new EventTimeSource(
+        both(upstream, other.upstream), both(timestampSteps, other.timestampSteps));
+  }
+
+  private static <T> List<T> both(List<T> some, List<T> others) {
+    Set<T> all = new LinkedHashSet<>(some);
+    all.addAll(others);
+    return List.copyOf(all);
+  }
+}

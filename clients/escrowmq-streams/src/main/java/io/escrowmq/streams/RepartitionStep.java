@@ -1,0 +1,90 @@
+package io.escrowmq.streams;
+
+import io.escrowmq.streams.runtime.CompiledTopology;
+import io.escrowmq.streams.runtime.StateStore;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A step that repartitions events by key, while the topology is built and downstream steps are
+ * added.
+ */
+final class RepartitionStep<V> {
+  private final String name;
+  private final Format<V> values;
+  private final List<CompiledTopology.Upstream> upstream;
+  private final String table;
+  private final List<CompiledTopology.Sink<V>> next = new ArrayList<>();
+  private final Set<StateStore> stateStores = new LinkedHashSet<>();
+  private final Set<String> tables = new LinkedHashSet<>();
+
+  /** {@code table} is the topic if the events are the messages of a table, otherwise empty. */
+  RepartitionStep(
+      String name, Format<V> values, List<CompiledTopology.Upstream> upstream, String table) {
+    this.name = name;
+    this.values = values;
+    this.upstream = upstream;
+    this.table = table;
+  }
+
+  String name() {
+    return name;
+  }
+
+  Format<V> values() {
+    return values;
+  }
+
+  List<CompiledTopology.Upstream> upstream() {
+    return upstream;
+  }
+
+  /** Adds a downstream step that uses a store. */
+  void follow(StateStore stateStore, CompiledTopology.Sink<V> sink) {
+    stateStores.add(stateStore);
+    next.add(sink);
+  }
+
+  /**
+   * If the other step fills a table from a topic, makes this step process the table's earlier
+   * messages first.
+   */
+  void waitFor(RepartitionStep<?> other) {
+    if (!other.table.isEmpty()) {
+      tables.add(other.name);
+    }
+  }
+
+  /** {@code timed} is true if any step waits for this step's watermark. */
+  @SuppressWarnings("unchecked") // the step receives only the values that were repartitioned to it
+  CompiledTopology.Repartition compile(boolean timed) {
+    CompiledTopology.Codec codec =
+        new CompiledTopology.Codec() {
+          @Override
+          public byte[] encode(Object value) {
+            return values.encode((V) value);
+          }
+
+          @Override
+          public Object decode(byte[] bytes) {
+            return StandardFormats.decoded(values, bytes);
+          }
+        };
+    CompiledTopology.Sink<Object> sink =
+        (value, processingContext) -> {
+          for (int i = 0; i < next.size(); i++) {
+            next.get(i).accept((V) value, processingContext);
+          }
+        };
+    return new CompiledTopology.Repartition(
+        name,
+        codec,
+        sink,
+        List.copyOf(stateStores),
+        timed ? upstream : List.of(),
+        table,
+        List.copyOf(tables));
+  }
+}

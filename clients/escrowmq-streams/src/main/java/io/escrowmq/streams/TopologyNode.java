@@ -1,0 +1,64 @@
+package io.escrowmq.streams;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A step of a topology, as used by descriptions, diagrams and watermarks.
+ *
+ * @param number the step's position in creation order
+ */
+record TopologyNode(int number, String label, List<TopologyNode> before) {
+  /** Compares only the numbers, because comparing all predecessors would be slow. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof TopologyNode that && number == that.number;
+  }
+
+  @Override
+  public int hashCode() {
+    return number;
+  }
+
+  /** Returns one line per step, with the steps that it follows. */
+  static String text(String application, List<TopologyNode> topologyNodes) {
+    StringBuilder text = new StringBuilder(application).append('\n');
+    for (TopologyNode topologyNode : topologyNodes) {
+      text.append("  ").append(topologyNode.number).append(". ").append(topologyNode.label);
+      boolean follows =
+          topologyNode.before.size() == 1
+              && topologyNode.before.get(0).number == topologyNode.number - 1;
+      if (!topologyNode.before.isEmpty() && !follows) {
+        text.append(
+            topologyNode.before.stream()
+                .map(it -> "" + it.number)
+                .collect(Collectors.joining(" and ", " (of ", ")")));
+      }
+      text.append('\n');
+    }
+    return text.toString();
+  }
+
+  /**
+   * Returns a Mermaid diagram. Labels need no escaping, because names of topics and steps cannot
+   * contain quotation marks.
+   */
+  static String drawing(List<TopologyNode> topologyNodes) {
+    StringBuilder text = new StringBuilder("flowchart TD\n");
+    for (TopologyNode topologyNode : topologyNodes) {
+      text.append("  n")
+          .append(topologyNode.number)
+          .append("[\"")
+          .append(topologyNode.label)
+          .append("\"]\n");
+      topologyNode.before.forEach(it ->
+          text.append("  n")
+              .append(it.number)
+              .append(" --> n")
+              .append(topologyNode.number)
+              .append('\n'));
+    }
+    return text.toString();
+  }
+}

@@ -1,0 +1,45 @@
+package io.escrowmq.streams;
+
+import io.escrowmq.streams.runtime.KeyState;
+import io.escrowmq.streams.runtime.ProcessingContext;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Maintains the windows of one kind in the slots of their keys. Stateless. */
+interface WindowStrategy<V> {
+  /** Receives a window's accumulator, or null if the window was removed. */
+  interface Results {
+    void of(
+        TableNode.Span window, byte @Nullable [] accumulator, ProcessingContext processingContext);
+
+    /** Delivers a result with the given event time. */
+    default void at(
+        long timeMs,
+        TableNode.Span window,
+        byte[] accumulator,
+        ProcessingContext processingContext) {
+      processingContext.at(timeMs, accumulator, (bytes, it) -> of(window, bytes, it));
+    }
+  }
+
+  /**
+   * Adds an event and reports the changes to the listener, if there is one. Returns false if the
+   * event is late.
+   */
+  boolean add(KeySlots key, V value, @Nullable Results changes);
+
+  /** Returns the watermark at which the key's next action is due. */
+  long dueMs(KeyState state);
+
+  /**
+   * Performs the action that is due, and reports a window's final result to the listener, if there
+   * is one.
+   */
+  void close(KeySlots key, @Nullable Results closed);
+
+  /** Returns the open windows, which can be queried. */
+  Map<TableNode.Span, byte[]> open(KeyState state);
+
+  /** Returns the maximum time by which a result may lag the watermark. */
+  long delayMs();
+}

@@ -1,0 +1,224 @@
+package io.escrowmq.streams.runtime;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.stream.coordinator.Take;
+import io.escrowmq.stream.coordinator.TaskName;
+import io.escrowmq.stream.coordinator.TaskRow;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A task that this instance owns. Used only by its task runner's thread, except for {@link
+ * #status}.
+ */
+final class ActiveTask {
+  /** The value of a watermark that has not been set yet. */
+  static final long NO_TIME = Long.MIN_VALUE;
+
+  /** The inputs by topic or step. In each list, the task's own broker comes first. */
+  final Map<String, List<InputQueue>> inputs = new LinkedHashMap<>();
+
+  final Map<StateStore, StorePartition> stateStores = new HashMap<>();
+
+  /** For each table, the arrival time up to which its messages have been applied here. */
+  final Map<String, Long> tablesRead = new HashMap<>();
+
+  TaskState current;
+
+  private final CompiledTopology compiledTopology;
+  private final boolean beganEmpty;
+  private TaskState beforeBatch;
+
+  /** The last row that was put into a commit. */
+  private TaskRow row;
+
+  private volatile TaskRow committed;
+  private volatile long lag;
+
+  /** The fields of the task's row that a batch changes, apart from the positions. */
+  static final class TaskState {
+    long[] watermarks;
+    long activeMs;
+    long events;
+    long late;
+    long failed;
+    TaskRow.@Nullable Stop stop;
+    String skip = "";
+
+    /** True if the task must be included in the commit. */
+    boolean changed;
+
+    private TaskState(long[] watermarks) {
+      this.watermarks = watermarks;
+    }
+
+    private TaskState copy() {
+      TaskState copy = new TaskState(watermarks.clone());
+      copy.activeMs = activeMs;
+      copy.events = events;
+      copy.late = late;
+      copy.failed = failed;
+      copy.stop = stop;
+      copy.skip = skip;
+      return copy;
+    }
+  }
+
+  /** {@code brokers} lists the task's own broker first. */
+  ActiveTask(TaskRow row, CompiledTopology compiledTopology, List<String> brokers) {
+    this.row = row;
+    this.committed = row;
+    this.compiledTopology = compiledTopology;
+    this.beganEmpty = row.size().rows() == 0;
+    current =
+        new TaskState(
+            compiledTopology.watermarks().stream()
+                .mapToLong(it -> row.progress().watermarks().getOrDefault(it, NO_TIME))
+                .toArray());
+    current.activeMs = row.progress().activeMs();
+    current.events = row.counts().events();
+    current.late = row.counts().late();
+    current.failed = row.counts().failed();
+    current.stop = row.stop().orElse(null);
+    current.skip = row.skip();
+    beforeBatch = current;
+    if (row.name().isPartition()) {
+      compiledTopology.repartitions().forEach(step -> read(step.name(), brokers));
+    } else {
+      read(row.name().topic(), brokers.subList(0, 1));
+    }
+  }
+
+  private void read(String name, List<String> brokers) {
+    inputs.put(
+        name,
+        brokers.stream()
+            .map(broker -> new InputQueue.Source(this, broker, name))
+            .map(source -> new InputQueue(source, row.progress().position(source.key())))
+            .toList());
+  }
+
+  TaskName name() {
+    return row.name();
+  }
+
+  Take.Held held() {
+    return Take.Held.of(row);
+  }
+
+  Take.Held heldAsCommitted() {
+    return Take.Held.of(committed);
+  }
+
+  /** Returns a broker for which the row has a position but that is not in the given set. */
+  static Optional<String> missingBroker(TaskRow row, Set<String> brokers) {
+    return row.progress().positions().keySet().stream()
+        .filter(input -> !input.equals(TaskRow.SOURCE))
+        .map(input -> input.substring(input.indexOf('/') + 1))
+        .filter(broker -> !brokers.contains(broker))
+        .findFirst();
+  }
+
+  boolean isParked() {
+    return current.stop != null;
+  }
+
+  List<InputQueue> inputsOf(String name) {
+    return requireNonNull(inputs.get(name));
+  }
+
+  StorePartition part(StateStore stateStore) {
+    StorePartition part = stateStores.get(stateStore);
+    if (part == null) {
+      part = new StorePartition(stateStore, this, beganEmpty);
+      stateStores.put(stateStore, part);
+    }
+    return part;
+  }
+
+  /** Advances a watermark. A watermark never moves backward. */
+  void advance(int watermark, long timeMs) {
+    current.watermarks[watermark] = Math.max(current.watermarks[watermark], timeMs);
+  }
+
+  /** Whether any watermark is ahead of its value in the row. */
+  boolean hasAdvanced() {
+    for (int i = 0; i < current.watermarks.length; i++) {
+      if (current.watermarks[i]
+          > row.progress()
+              .watermarks()
+              .getOrDefault(compiledTopology.watermarks().get(i), NO_TIME)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  void beginBatch() {
+    beforeBatch = current.copy();
+  }
+
+  void undoBatch() {
+    current = beforeBatch;
+  }
+
+  /**
+   * Returns the task's row after the batch. Entries of steps that no longer exist are preserved.
+   */
+  TaskRow nextRow() {
+    Map<String, Long> positions = new HashMap<>(row.progress().positions());
+    for (List<InputQueue> queues : inputs.values()) {
+      for (InputQueue inputQueue : queues) {
+        if (inputQueue.position() > 0 || !positions.isEmpty()) {
+          positions.put(inputQueue.source.key(), inputQueue.position());
+        }
+      }
+    }
+    Map<String, Long> watermarks = new HashMap<>(row.progress().watermarks());
+    for (int i = 0; i < current.watermarks.length; i++) {
+      if (current.watermarks[i] != NO_TIME) {
+        watermarks.put(compiledTopology.watermarks().get(i), current.watermarks[i]);
+      }
+    }
+    current.changed = false;
+    row =
+        new TaskRow(
+            row.name(),
+            row.epoch(),
+            row.commit() + 1,
+            new TaskRow.Progress(positions, watermarks, current.activeMs),
+            new TaskRow.Counts(current.events, current.late, current.failed),
+            row.size(),
+            Optional.ofNullable(current.stop),
+            current.skip);
+    return row;
+  }
+
+  void committed(TaskRow stored) {
+    committed = stored;
+    inputs.values().forEach(queues -> queues.forEach(inputQueue -> inputQueue.committed(stored)));
+    countLag();
+  }
+
+  void countLag() {
+    long sum = 0;
+    for (List<InputQueue> queues : inputs.values()) {
+      for (InputQueue inputQueue : queues) {
+        sum += inputQueue.lag();
+      }
+    }
+    lag = sum;
+  }
+
+  /** Safe to call from any thread. */
+  StreamsInstance.TaskStatus status(String broker, Duration commitTime) {
+    return new StreamsInstance.TaskStatus(broker, committed, lag, commitTime);
+  }
+}

@@ -1,0 +1,210 @@
+package io.escrowmq.streams.runtime;
+
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.StreamLimits;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The work that a runner's tasks do between two commits. A failed event leaves no changes behind,
+ * and the whole batch can be rolled back. Not thread-safe.
+ */
+final class CommitBatch {
+  /** The per-event limits, chosen so that one event and one timer always fit into a commit. */
+  static final int MAX_EVENT_CHANGES = 1_900;
+
+  static final int MAX_EVENT_BYTES = StreamLimits.COMMIT_BYTES / 2 - (16 << 10);
+
+  /** Reserved for tasks that only report their watermarks. */
+  private static final int SPARE_CHANGES = 150;
+
+  private static final int MAX_IN_MEMORY_EVENTS = 200_000;
+  private static final int MAX_ATTEMPTS = 3;
+
+  final long number;
+
+  /** True if the batch takes at most one event and one timer. */
+  final boolean single;
+
+  /** The broker's clock at its last response. */
+  long nowMs;
+
+  /** No watermark advances beyond this time. */
+  final long latestMs;
+
+  final StateChanges state;
+  final OutputBuffer outputBuffer;
+
+  private final TaskRunner.RunnerContext runnerContext;
+  final RepartitionRouter repartitionRouter;
+  private final Map<String, List<RepartitionedEvent>> inMemory = new HashMap<>();
+  private final List<Map.Entry<String, RepartitionedEvent>> currentEventOutputs = new ArrayList<>();
+  private final Set<InputQueue> written = new HashSet<>();
+  private int inMemoryEvents;
+  private int changedTasks;
+
+  /** Signals that the batch must be rolled back and rerun with different parameters. */
+  static final class RerunException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    /**
+     * The step whose events must go through the repartition queues, or empty if the batch was too
+     * large.
+     */
+    final String step;
+
+    RerunException(String step) {
+      super(null, null, false, false);
+      this.step = step;
+    }
+  }
+
+  /** The reason why an event cannot be processed. */
+  record Failure(String step, Throwable cause) {}
+
+  CommitBatch(
+      long number,
+      boolean single,
+      long nowMs,
+      TaskRunner.RunnerContext runnerContext,
+      RepartitionRouter repartitionRouter) {
+    this.number = number;
+    this.single = single;
+    this.nowMs = nowMs;
+    this.latestMs = runnerContext.instanceSettings().latestMs();
+    this.runnerContext = runnerContext;
+    this.repartitionRouter = repartitionRouter;
+    this.state = new StateChanges(number);
+    this.outputBuffer = new OutputBuffer(runnerContext.maxBodyBytes());
+  }
+
+  int watermarkOf(String step) {
+    return runnerContext.compiledTopology().watermarks().indexOf(step);
+  }
+
+  void repartition(String step, RepartitionedEvent event) {
+    int partition = event.stateKey().partition(runnerContext.layout().partitions());
+    if (repartitionRouter.isDirect(step, partition)) {
+      currentEventOutputs.add(Map.entry(step, event));
+    } else {
+      outputBuffer.add(
+          new Commit.Output(
+              step, true, partition, "", event.timeMs(), event.body(repartitionRouter.step(step))));
+      repartitionRouter.ownInput(step, partition).ifPresent(written::add);
+    }
+  }
+
+  /** Removes and returns the events that were repartitioned to a step in memory. */
+  List<RepartitionedEvent> drainInMemory(String step) {
+    List<RepartitionedEvent> events = Objects.requireNonNullElse(inMemory.remove(step), List.of());
+    inMemoryEvents -= events.size();
+    return events;
+  }
+
+  /**
+   * Processes an event or a timer, with up to three attempts.
+   *
+   * @param fresh creates the context for each attempt
+   * @return null on success
+   */
+  @Nullable Failure attempt(Supplier<ProcessingContext> fresh, Consumer<ProcessingContext> steps) {
+    Failure failure = null;
+    for (int tries = 0; tries < MAX_ATTEMPTS; tries++) {
+      ProcessingContext processingContext = fresh.get();
+      try {
+        steps.accept(processingContext);
+        checkEvent();
+        keep(processingContext);
+        return null;
+      } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
+        // Catch anything that the application's functions throw, including checked exceptions from
+        // other JVM languages.
+        state.undoEvent();
+        outputBuffer.undoEvent();
+        currentEventOutputs.clear();
+        failure = new Failure(processingContext.step(), e);
+      }
+    }
+    return failure;
+  }
+
+  private void checkEvent() {
+    int changes = state.eventRows() + outputBuffer.eventCount() + currentEventOutputs.size();
+    long bytes = state.eventBytes() + outputBuffer.eventBytes();
+    if (changes > MAX_EVENT_CHANGES || bytes > MAX_EVENT_BYTES) {
+      throw new IllegalStateException(
+          "one event causes %s messages and rows with %s bytes, and the limits are %s and %s"
+              .formatted(changes, bytes, MAX_EVENT_CHANGES, MAX_EVENT_BYTES));
+    }
+  }
+
+  private void keep(ProcessingContext processingContext) {
+    processingContext.done();
+    state.keepEvent();
+    outputBuffer.keepEvent();
+    for (int i = 0; i < currentEventOutputs.size(); i++) {
+      inMemory
+          .computeIfAbsent(currentEventOutputs.get(i).getKey(), step -> new ArrayList<>())
+          .add(currentEventOutputs.get(i).getValue());
+    }
+    inMemoryEvents += currentEventOutputs.size();
+    currentEventOutputs.clear();
+  }
+
+  /** Marks the task as changed, so that it is included in the commit. */
+  void changed(ActiveTask activeTask) {
+    changedTasks += activeTask.current.changed ? 0 : 1;
+    activeTask.current.changed = true;
+    if (fill() > 1) {
+      throw new RerunException("");
+    }
+  }
+
+  /** Returns the fraction of a commit's capacity that the batch uses. */
+  double fill() {
+    double changes = state.rows() + outputBuffer.count() + Commit.CHANGES_PER_TASK * changedTasks;
+    // A large commit delays other writes, so the extra capacity is only for changes that a long
+    // batch can merge.
+    double unmerged = outputBuffer.unmerged();
+    double bytes = (double) (state.bytes() + outputBuffer.bytes());
+    return Math.max(
+        Math.max(
+            changes / (runnerContext.limits().mostChanges() - SPARE_CHANGES),
+            bytes / StreamLimits.COMMIT_BYTES),
+        Math.max(
+            unmerged / StreamLimits.COMMIT_CHANGES,
+            (double) inMemoryEvents / MAX_IN_MEMORY_EVENTS));
+  }
+
+  /** Ends the batch and returns its commit, or empty if nothing changed. */
+  Optional<Commit> seal(Collection<ActiveTask> activeTasks) {
+    Map<ActiveTask, List<Commit.Change>> changes = state.byTask();
+    List<Commit.Task> changed = new ArrayList<>();
+    for (ActiveTask activeTask : activeTasks) {
+      if (activeTask.current.changed) {
+        changed.add(
+            new Commit.Task(activeTask.nextRow(), changes.getOrDefault(activeTask, List.of())));
+      }
+    }
+    written.forEach(inputQueue -> inputQueue.writtenIn(number));
+    return changed.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Commit(
+                runnerContext.compiledTopology().application(),
+                runnerContext.layout().id(),
+                changed,
+                outputBuffer.messages(),
+                outputBuffer.letters()));
+  }
+}

@@ -1,0 +1,130 @@
+package io.escrowmq.streams.runtime;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.stream.coordinator.Commit;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commits of a task runner that the broker has not confirmed. The first commit is in flight,
+ * and each later commit is sent when its predecessor has been applied. Used only by the task
+ * runner's thread.
+ */
+final class CommitPipeline {
+
+  /**
+   * The task runner starts another batch with up to this many commits unconfirmed. Timer batches
+   * are quick here and slow at the broker, and event batches are the opposite; with only one
+   * commit, each side would wait for the other.
+   */
+  static final int MAX_UNCONFIRMED = 2;
+
+  private final TaskRunner.RunnerContext runnerContext;
+  private final Consumer<Commit> applied;
+  private final Deque<PendingCommit> pending = new ArrayDeque<>();
+  private @Nullable CompletableFuture<Commit.Verdict> verdict;
+  private long sentMs;
+  private long committedBatch;
+  private volatile long lastDurationMs;
+
+  private record PendingCommit(Commit commit, long cycle) {}
+
+  CommitPipeline(TaskRunner.RunnerContext runnerContext, Consumer<Commit> applied) {
+    this.runnerContext = runnerContext;
+    this.applied = applied;
+  }
+
+  boolean isEmpty() {
+    return pending.isEmpty();
+  }
+
+  /** Returns the newest batch up to which the broker has stored everything. */
+  long committedBatch() {
+    return committedBatch;
+  }
+
+  /** Returns the duration of the last commit. Safe to call from any thread. */
+  Duration lastDuration() {
+    return Duration.ofMillis(lastDurationMs);
+  }
+
+  void add(Commit commit, long cycle) {
+    pending.add(new PendingCommit(commit, cycle));
+    if (pending.size() == 1) {
+      sendFirst();
+    }
+  }
+
+  /** Called when a batch has ended, with or without a commit. */
+  void onBatchEnded(long cycle) {
+    committedBatch = pending.isEmpty() ? cycle : committedBatch;
+  }
+
+  /** Discards all pending commits. Nothing up to the given batch is sent any more. */
+  void clear(long cycle) {
+    pending.clear();
+    verdict = null;
+    committedBatch = cycle;
+  }
+
+  /**
+   * Handles the response if it has arrived. Returns false if the tasks were lost, and rethrows a
+   * failure of the commit.
+   */
+  boolean pollResponse() {
+    return verdict == null || !verdict.isDone() || awaitFirst();
+  }
+
+  /**
+   * Handles only a successful response. Used in the middle of a batch, where a failure cannot be
+   * handled yet.
+   */
+  void pollSuccess() {
+    CompletableFuture<Commit.Verdict> answer = verdict;
+    if (answer != null
+        && answer.isDone()
+        && !answer.isCompletedExceptionally()
+        && answer.join() != Commit.Verdict.FENCED) {
+      boolean unused = awaitFirst();
+    }
+  }
+
+  /**
+   * Waits until at most {@code left} commits are unconfirmed. Returns false if the tasks were lost,
+   * and rethrows the failure of a commit.
+   */
+  boolean awaitAllBut(int left) {
+    boolean kept = true;
+    while (kept && pending.size() > left) {
+      kept = awaitFirst();
+    }
+    return kept;
+  }
+
+  private boolean awaitFirst() {
+    if (ResponseFutures.await(requireNonNull(verdict)) == Commit.Verdict.FENCED) {
+      return false;
+    }
+    PendingCommit done = pending.remove();
+    verdict = null;
+    committedBatch = done.cycle();
+    lastDurationMs = runnerContext.steadyMs().getAsLong() - sentMs;
+    applied.accept(done.commit());
+    if (!pending.isEmpty()) {
+      sendFirst();
+    }
+    return true;
+  }
+
+  private void sendFirst() {
+    sentMs = runnerContext.steadyMs().getAsLong();
+    verdict =
+        runnerContext.wakeOnCompletion(
+            runnerContext.broker(runnerContext.home()).commit(pending.element().commit()));
+  }
+}

@@ -1,0 +1,109 @@
+package io.escrowmq.streams.runtime;
+
+import io.escrowmq.stream.coordinator.Plan;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The executable form of a topology. It is stateless, so instances and threads can share it.
+ *
+ * @param sources the sources by topic
+ * @param steps the steps, each after all steps that send to it
+ * @param watermarks the names of all watermarks that a task keeps; the first is the source
+ *     watermark
+ */
+public record CompiledTopology(
+    String application,
+    Plan plan,
+    Map<String, Source> sources,
+    List<Step> steps,
+    List<String> watermarks) {
+
+  /** Receives values, and records their effects in the current processing context. */
+  @FunctionalInterface
+  public interface Sink<V> {
+    void accept(V value, ProcessingContext processingContext);
+  }
+
+  /**
+   * The destination of a topic's messages.
+   *
+   * @param usesSendTime true unless a later step assigns the event time
+   */
+  public record Source(Sink<byte[]> sink, boolean isTable, boolean usesSendTime) {}
+
+  /** A step that partitions run in each batch. */
+  public sealed interface Step {
+    String name();
+  }
+
+  /**
+   * An upstream watermark that another watermark waits for.
+   *
+   * @param topic the topic whose tasks have the watermark; empty for the partitions
+   * @param watermark the watermark's name in those tasks
+   * @param delayMs the maximum time by which results may lag that watermark
+   */
+  public record Upstream(String topic, String watermark, long delayMs) {}
+
+  /** Serializes values for a repartition queue. */
+  public interface Codec {
+    byte[] encode(Object value);
+
+    Object decode(byte[] bytes);
+  }
+
+  /**
+   * A step that processes events at the partitions of their keys.
+   *
+   * @param stateStores the stores that its events may access
+   * @param upstream the watermarks that it waits for; empty if nothing depends on its own watermark
+   * @param table the topic if the events are the messages of a table, otherwise empty
+   * @param tables the table steps whose older messages must be processed first
+   */
+  public record Repartition(
+      String name,
+      Codec codec,
+      Sink<Object> sink,
+      List<StateStore> stateStores,
+      List<Upstream> upstream,
+      String table,
+      List<String> tables)
+      implements Step {}
+
+  /**
+   * A step that fires the timers of a store.
+   *
+   * @param inputs the steps whose watermarks must all reach a timer's due time
+   * @param sink receives a key's state and performs its earliest due action
+   * @param drop discards that action instead
+   */
+  public record TimerStep(
+      StateStore stateStore, List<String> inputs, Sink<KeyState> sink, Sink<KeyState> drop)
+      implements Step {
+    @Override
+    public String name() {
+      return stateStore.name();
+    }
+  }
+
+  List<Repartition> repartitions() {
+    return steps.stream()
+        .filter(Repartition.class::isInstance)
+        .map(Repartition.class::cast)
+        .toList();
+  }
+
+  /** Whether any step depends on the progress of other tasks. */
+  boolean waitsForOthers() {
+    return repartitions().stream()
+        .anyMatch(it -> !it.upstream().isEmpty() || !it.tables().isEmpty());
+  }
+
+  /** Whether a watermark of the partitions waits for another watermark of the partitions. */
+  boolean hasChainedWatermarks() {
+    return repartitions().stream()
+        .flatMap(it -> it.upstream().stream())
+        .anyMatch(it -> it.topic().isEmpty());
+  }
+}

@@ -1,0 +1,222 @@
+package io.escrowmq.streams.runtime;
+
+import io.escrowmq.stream.coordinator.ReadEvents;
+import io.escrowmq.stream.coordinator.TaskName;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fetches a task runner's events from one broker, with one request at a time. Used only by the task
+ * runner's thread.
+ */
+final class EventFetcher {
+  /**
+   * The maximum long-poll time. An idle task runner learns of elapsed time and departed members
+   * with this delay.
+   */
+  static final int MAX_WAIT_MS = 250;
+
+  /**
+   * A short wait while an input's buffer is full, so that its backlog is requested soon after there
+   * is room.
+   */
+  private static final int WAIT_WHILE_FULL_MS = 50;
+
+  private static final int RETRY_BACKOFF_MS = 200;
+  private static final int TOTAL_BUFFER_BYTES = 24 << 20;
+
+  private final TaskRunner.RunnerContext runnerContext;
+  private final String broker;
+  private final boolean withTasks;
+  private List<InputQueue> inputQueues = List.of();
+  private Set<TaskName> own = Set.of();
+  private @Nullable InFlightFetch inFlight;
+  private @Nullable UpstreamWatermarks newest;
+  private long revision;
+  private long pausedUntilMs;
+  private String lastError = "";
+
+  /**
+   * A request in flight.
+   *
+   * @param committedBatch the last batch that was committed when the request was sent
+   * @param backlog whether the request fetches a backlog, and will therefore return immediately
+   */
+  private record InFlightFetch(
+      CompletableFuture<ReadEvents.Answer> answer,
+      int waitMs,
+      long committedBatch,
+      boolean backlog) {}
+
+  EventFetcher(TaskRunner.RunnerContext runnerContext, String broker) {
+    this.runnerContext = runnerContext;
+    this.broker = broker;
+    this.withTasks = runnerContext.compiledTopology().waitsForOthers();
+  }
+
+  /** Sets the task runner's tasks, and discards any request made for the previous tasks. */
+  void assign(Collection<ActiveTask> activeTasks) {
+    inputQueues =
+        activeTasks.stream()
+            .flatMap(activeTask -> activeTask.inputs.values().stream())
+            .flatMap(List::stream)
+            .filter(it -> it.source.broker().equals(broker))
+            .toList();
+    own =
+        isHome()
+            ? activeTasks.stream().map(ActiveTask::name).collect(Collectors.toSet())
+            : Set.of();
+    inputQueues.forEach(InputQueue::resetWatermarks);
+    inFlight = null;
+    newest = null;
+    lastError = "";
+  }
+
+  private boolean isHome() {
+    return broker.equals(runnerContext.home());
+  }
+
+  List<InputQueue> inputQueues() {
+    return inputQueues;
+  }
+
+  @Nullable UpstreamWatermarks newest() {
+    return newest;
+  }
+
+  long revision() {
+    return revision;
+  }
+
+  /**
+   * Records a revision from another response of the broker, which is newer than that of any request
+   * in flight.
+   */
+  void updateRevision(long newRevision) {
+    revision = newRevision;
+    inFlight = null;
+  }
+
+  /** Returns the reason why the last request failed, or an empty string if it succeeded. */
+  String lastError() {
+    return lastError;
+  }
+
+  /**
+   * Handles the response if it has arrived. Returns false if the request failed.
+   *
+   * @param waitForBacklog whether to wait for a request that fetches a backlog
+   */
+  boolean collect(boolean waitForBacklog) {
+    InFlightFetch done = inFlight;
+    if (done == null || !(done.answer().isDone() || (waitForBacklog && done.backlog()))) {
+      return true;
+    }
+    inFlight = null;
+    ReadEvents.Answer answer;
+    try {
+      answer = ResponseFutures.await(done.answer());
+    } catch (RuntimeException e) {
+      lastError = ResponseFutures.describe(e);
+      pausedUntilMs = runnerContext.steadyMs().getAsLong() + RETRY_BACKOFF_MS;
+      return false;
+    }
+    lastError = "";
+    revision = answer.revision();
+    UpstreamWatermarks upstreamWatermarks =
+        new UpstreamWatermarks(answer, own, runnerContext.instanceSettings());
+    newest = upstreamWatermarks;
+    for (int i = 0; i < inputQueues.size(); i++) {
+      inputQueues.get(i).add(answer.pages().get(i), upstreamWatermarks, done.committedBatch());
+      inputQueues.get(i).source.activeTask().countLag();
+    }
+    return true;
+  }
+
+  /**
+   * Sends a request, unless a suitable request is in flight.
+   *
+   * @param urgentWaitMs the long-poll time if the task runner cannot continue without a response
+   */
+  void fetch(int urgentWaitMs, long committedBatch) {
+    int waitMs = newest == null ? 0 : isUrgent() ? urgentWaitMs : MAX_WAIT_MS;
+    if ((inFlight == null || waitsTooLong(inFlight, waitMs))
+        && (isHome() || !inputQueues.isEmpty())
+        && runnerContext.steadyMs().getAsLong() >= pausedUntilMs) {
+      send(waitMs, committedBatch);
+    }
+  }
+
+  private boolean waitsTooLong(InFlightFetch earlier, int waitMs) {
+    return earlier.waitMs() > waitMs + MAX_WAIT_MS / 2 || (!earlier.backlog() && wantsBacklog());
+  }
+
+  private boolean isUrgent() {
+    for (InputQueue inputQueue : inputQueues) {
+      if (inputQueue.needsFetchResponse() && isHome()) {
+        return true;
+      }
+      if (inputQueue.source.activeTask().inputs.size() > 1 && waitsForTable(inputQueue)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The table may be on any broker, regardless of which broker has the event. */
+  private static boolean waitsForTable(InputQueue inputQueue) {
+    ActiveTask activeTask = inputQueue.source.activeTask();
+    return !activeTask.isParked()
+        && activeTask.inputsOf(inputQueue.source.name()).stream().anyMatch(it -> it.blocked);
+  }
+
+  private boolean wantsBacklog() {
+    int maxBytes = bytesForEach();
+    long events = 0;
+    for (InputQueue inputQueue : inputQueues) {
+      events += inputQueue.hasRoom(maxBytes) ? inputQueue.unfetched() : 0;
+    }
+    return events >= BatchSizer.MAX_EVENTS;
+  }
+
+  /** Most queues are empty, so only the queues with a lag share the buffer space. */
+  private int bytesForEach() {
+    int behind = 0;
+    for (InputQueue inputQueue : inputQueues) {
+      behind += inputQueue.lag() > 0 ? 1 : 0;
+    }
+    return Math.max(32 << 10, TOTAL_BUFFER_BYTES / Math.max(1, behind));
+  }
+
+  private void send(int wantedWaitMs, long committedBatch) {
+    int maxBytes = bytesForEach();
+    List<ReadEvents.Cursor> cursors = new ArrayList<>(inputQueues.size());
+    int waitMs = wantedWaitMs;
+    for (InputQueue inputQueue : inputQueues) {
+      ReadEvents.Cursor cursor = inputQueue.cursor(maxBytes);
+      cursors.add(cursor);
+      if (cursor.mostEvents() == 0 && inputQueue.isBusy()) {
+        waitMs = Math.min(waitMs, WAIT_WHILE_FULL_MS);
+      }
+    }
+    ReadEvents request =
+        new ReadEvents(
+            runnerContext.compiledTopology().application(),
+            runnerContext.layout().id(),
+            waitMs,
+            revision,
+            withTasks,
+            cursors);
+    inFlight =
+        new InFlightFetch(
+            runnerContext.wakeOnCompletion(runnerContext.broker(broker).events(request)),
+            waitMs,
+            committedBatch,
+            wantsBacklog());
+  }
+}

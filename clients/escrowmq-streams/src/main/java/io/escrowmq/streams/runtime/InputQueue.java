@@ -1,0 +1,233 @@
+package io.escrowmq.streams.runtime;
+
+import io.escrowmq.stream.coordinator.ReadEvents;
+import io.escrowmq.stream.coordinator.TaskName;
+import io.escrowmq.stream.coordinator.TaskRow;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A queue that a task reads, with the fetched events that have not been processed yet. Not
+ * thread-safe.
+ */
+final class InputQueue {
+  /** A placeholder for a value that the next response will supply. */
+  private static final long UNKNOWN = Long.MAX_VALUE;
+
+  /** The maximum number of events per fetch, and their maximum stored size in bytes. */
+  private static final int MAX_FETCH_EVENTS = 8_192;
+
+  private static final int MAX_FETCH_BYTES = 5 << 20;
+
+  final Source source;
+
+  /**
+   * The number of events that the current round may take, and the number that the current batch has
+   * taken.
+   */
+  int allowed;
+
+  int taken;
+
+  /** True while the next event waits for a table. */
+  boolean blocked;
+
+  final Bounds bounds = new Bounds();
+
+  private FetchBuffer events;
+  private long position;
+  private long committed;
+
+  /**
+   * All events that this task runner, or a former owner of its tasks, wrote to the queue lie before
+   * this offset.
+   */
+  private long ownEnd = UNKNOWN;
+
+  private long lastWrittenIn = -1;
+
+  /**
+   * Identifies the queue.
+   *
+   * @param name a topic, or a repartition step
+   */
+  record Source(ActiveTask activeTask, String broker, String name) {
+    /** Returns the key of the queue's position in the task's row. */
+    String key() {
+      return activeTask.name().isPartition() ? TaskRow.input(name, broker) : TaskRow.SOURCE;
+    }
+
+    @Override
+    public String toString() {
+      String what =
+          activeTask.name().isPartition()
+              ? "step " + name + ", partition "
+              : "topic " + name + ", queue ";
+      return what + activeTask.name().number() + " on " + broker;
+    }
+  }
+
+  /** The queue's state as reported by fetch responses. */
+  static final class Bounds {
+    long first;
+    long end;
+
+    /** The time of the last response, by the broker's clock. */
+    long answeredMs;
+
+    /** True if the messages that follow the buffered events are missing from the queue. */
+    boolean gap;
+
+    /**
+     * The newest watermarks whose end offset has been consumed, so that their values for other
+     * tasks apply.
+     */
+    @Nullable UpstreamWatermarks reached;
+
+    private @Nullable UpstreamWatermarks next;
+    private long nextEnd;
+    private @Nullable UpstreamWatermarks newest;
+
+    /**
+     * Under load the newest end offset is never reached, so an older end offset is kept as the
+     * target until it is reached.
+     */
+    void readTo(long position) {
+      if (newest != null && position >= end) {
+        reached = newest;
+        next = null;
+      } else if (next == null || position >= nextEnd) {
+        reached = next == null ? reached : next;
+        next = newest;
+        nextEnd = end;
+      }
+    }
+  }
+
+  InputQueue(Source source, long position) {
+    this.source = source;
+    this.position = position;
+    this.committed = position;
+    this.events = new FetchBuffer(position);
+  }
+
+  /** Returns the offset of the next event. */
+  long position() {
+    return position + taken;
+  }
+
+  int available() {
+    return blocked ? 0 : waiting();
+  }
+
+  private int waiting() {
+    return (int) (events.end() - position());
+  }
+
+  /** Returns the number of events that the broker is known to have beyond the buffered events. */
+  long unfetched() {
+    return Math.max(0, bounds.end - events.end());
+  }
+
+  /**
+   * Whether the input has events that a batch can take or has taken, so that the buffer will soon
+   * have room.
+   */
+  boolean isBusy() {
+    return (available() > 0 || taken > 0) && !source.activeTask().isParked();
+  }
+
+  /** Returns a buffered event that has not been taken, or null if there is none at that index. */
+  ReadEvents.@Nullable Event peek(int index) {
+    return index < waiting() ? events.get(position() + index) : null;
+  }
+
+  long lag() {
+    return Math.max(0, bounds.end - committed);
+  }
+
+  /** {@code maxBytes} is this input's share of the memory for fetched events. */
+  boolean hasRoom(int maxBytes) {
+    return waiting() <= 2 * MAX_FETCH_EVENTS
+        && events.sizeBytes() < maxBytes
+        && !bounds.gap
+        && !source.activeTask().isParked();
+  }
+
+  ReadEvents.Cursor cursor(int maxBytes) {
+    TaskName task = source.activeTask().name();
+    return new ReadEvents.Cursor(
+        source.name(),
+        task.isPartition(),
+        task.number(),
+        events.end(),
+        committed,
+        hasRoom(maxBytes) ? MAX_FETCH_EVENTS : 0,
+        (int) Math.max(1, Math.min(maxBytes - events.sizeBytes(), MAX_FETCH_BYTES)));
+  }
+
+  /**
+   * Adds the response to this input's last cursor.
+   *
+   * @param committedBatch the last batch that was committed when the request was sent
+   */
+  void add(ReadEvents.Page page, UpstreamWatermarks upstreamWatermarks, long committedBatch) {
+    events.add(page.events());
+    long next = events.end();
+    bounds.first = page.first();
+    bounds.end = page.end();
+    bounds.gap = next < page.first() || next > page.end();
+    bounds.newest = upstreamWatermarks;
+    bounds.answeredMs = upstreamWatermarks.nowMs();
+    if (ownEnd == UNKNOWN && committedBatch >= lastWrittenIn) {
+      ownEnd = page.end();
+    }
+  }
+
+  /** Whether an event can be passed in memory without overtaking an event in the queue. */
+  boolean hasCaughtUp() {
+    return position() >= ownEnd;
+  }
+
+  boolean needsFetchResponse() {
+    return (blocked || ownEnd == UNKNOWN) && !source.activeTask().isParked();
+  }
+
+  /** Records that this task runner has written to the queue in the given batch. */
+  void writtenIn(long cycle) {
+    ownEnd = UNKNOWN;
+    lastWrittenIn = cycle;
+  }
+
+  /** Called when the task runner's set of tasks has changed. */
+  void resetWatermarks() {
+    ownEnd = UNKNOWN;
+    bounds.reached = null;
+    bounds.next = null;
+    bounds.newest = null;
+  }
+
+  /** Continues after a gap in the offsets. */
+  void skipGap() {
+    position = position < bounds.first ? bounds.first : bounds.end;
+    events = new FetchBuffer(position);
+    bounds.gap = false;
+    resetWatermarks();
+  }
+
+  void undoBatch() {
+    taken = 0;
+    bounds.reached = null;
+    bounds.next = null;
+  }
+
+  /** Discards the taken events, once the batch can no longer be rolled back. */
+  void dropTaken() {
+    position += taken;
+    taken = 0;
+    events.dropBefore(position);
+  }
+
+  void committed(TaskRow row) {
+    committed = row.progress().position(source.key());
+  }
+}

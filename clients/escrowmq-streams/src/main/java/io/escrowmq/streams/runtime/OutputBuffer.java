@@ -1,0 +1,172 @@
+package io.escrowmq.streams.runtime;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.StreamLimits;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Buffers the output messages of a batch. The current event's messages are kept separate until the
+ * event succeeds. Not thread-safe.
+ */
+final class OutputBuffer {
+  private final int maxBodyBytes;
+  private final List<Entry> kept = new ArrayList<>();
+  private final Map<OutputRow, Entry> outputRow = new HashMap<>();
+  private final List<Entry> currentEventEntries = new ArrayList<>();
+  private final List<Commit.Letter> letters = new ArrayList<>();
+  private long bytes;
+  private long eventBytes;
+
+  /** Identifies a table row in an output topic. */
+  record OutputRow(String topic, StateStore table, StateKey stateKey, Object window) {}
+
+  /** Either a complete message, or the newest value of a table row. */
+  static final class Entry {
+    private final Commit.@Nullable Output whole;
+    private final @Nullable OutputRow row;
+    private long timeMs;
+    private byte[] body;
+
+    /** The change record of the row's key, if the batch has changed that key. */
+    private StateChanges.@Nullable ChangedKey key;
+
+    private Entry(
+        Commit.@Nullable Output whole, @Nullable OutputRow row, long timeMs, byte[] body) {
+      this.whole = whole;
+      this.row = row;
+      this.timeMs = timeMs;
+      this.body = body;
+    }
+
+    /**
+     * See {@link KeyState#prefetchChanges}. A type check is the cheapest way to touch the window.
+     */
+    int prefetch() {
+      return body.length + (row != null && row.window() instanceof String ? 1 : 0);
+    }
+
+    /** Includes space for the ordering key. */
+    private int sizeBytes() {
+      return StreamLimits.MESSAGE_BYTES
+          + body.length
+          + (whole != null
+              ? whole.key().length()
+              : requireNonNull(row).stateKey().bytes().length + 64);
+    }
+
+    private Commit.Output output(Map<Object, String> printed) {
+      if (row == null) {
+        return requireNonNull(whole);
+      }
+      String key = row.stateKey().text() + printed.computeIfAbsent(row.window(), Object::toString);
+      return new Commit.Output(row.topic(), false, row.stateKey().queue(), key, timeMs, body);
+    }
+  }
+
+  OutputBuffer(int maxBodyBytes) {
+    this.maxBodyBytes = maxBodyBytes;
+  }
+
+  void add(Commit.Output output) {
+    if (output.key().length() > StateKey.MAX_BYTES) {
+      throw new IllegalArgumentException(
+          "an ordering key has more than " + StateKey.MAX_BYTES + " characters");
+    }
+    add(new Entry(output, null, output.timeMs(), output.body()));
+  }
+
+  void addLatest(OutputRow row, StateChanges.@Nullable ChangedKey key, long timeMs, byte[] body) {
+    Entry entry = new Entry(null, row, timeMs, body);
+    entry.key = key;
+    add(entry);
+  }
+
+  private void add(Entry entry) {
+    if (entry.body.length > maxBodyBytes) {
+      throw new IllegalArgumentException(
+          "a message would have %s bytes, and the broker accepts at most %s"
+              .formatted(entry.body.length, maxBodyBytes));
+    }
+    currentEventEntries.add(entry);
+    eventBytes += entry.sizeBytes();
+  }
+
+  /** {@code sizeBytes} is the size of the message that the broker builds from the dead letter. */
+  void add(Commit.Letter letter, int sizeBytes) {
+    letters.add(letter);
+    bytes += sizeBytes;
+  }
+
+  int count() {
+    return kept.size() + letters.size();
+  }
+
+  /** Returns the number of messages that no later event can replace. */
+  int unmerged() {
+    return count() - outputRow.size();
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  int eventCount() {
+    return currentEventEntries.size();
+  }
+
+  long eventBytes() {
+    return eventBytes;
+  }
+
+  void keepEvent() {
+    for (int i = 0; i < currentEventEntries.size(); i++) {
+      Entry entry = currentEventEntries.get(i);
+      Entry earlier = entry.row == null ? null : earlier(entry.row, entry);
+      if (earlier == null) {
+        kept.add(entry);
+        bytes += entry.sizeBytes();
+      } else {
+        bytes += entry.body.length - earlier.body.length;
+        earlier.body = entry.body;
+        earlier.timeMs = entry.timeMs;
+      }
+    }
+    undoEvent();
+  }
+
+  /**
+   * Returns the row's existing entry. If there is none, registers the given entry and returns null.
+   */
+  private @Nullable Entry earlier(OutputRow row, Entry entry) {
+    StateChanges.ChangedKey key = entry.key;
+    if (key != null && key.sent != null && row.equals(key.sent.row)) {
+      return key.sent;
+    }
+    Entry earlier = outputRow.putIfAbsent(row, entry);
+    if (key != null) {
+      key.sent = earlier == null ? entry : earlier;
+    }
+    return earlier;
+  }
+
+  void undoEvent() {
+    currentEventEntries.clear();
+    eventBytes = 0;
+  }
+
+  List<Commit.Output> messages() {
+    // Formatting times is slow, and most rows share their window.
+    Map<Object, String> printed = new HashMap<>();
+    return kept.stream().map(it -> it.output(printed)).toList();
+  }
+
+  List<Commit.Letter> letters() {
+    return letters;
+  }
+}

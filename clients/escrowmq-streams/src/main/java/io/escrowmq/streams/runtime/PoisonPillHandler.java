@@ -1,0 +1,105 @@
+package io.escrowmq.streams.runtime;
+
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.TaskRow;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Handles an event or a timer that has failed three times. Not thread-safe. */
+final class PoisonPillHandler {
+  private static final Logger log = LoggerFactory.getLogger(PoisonPillHandler.class);
+  private static final int MAX_CAUSE_LENGTH = 1_000;
+
+  /** The maximum size that the broker adds to a dead letter. */
+  private static final int LETTER_OVERHEAD_BYTES = 34 << 10;
+
+  private final InstanceSettings instanceSettings;
+  private final String application;
+
+  /** The steps for which a failure has been logged. Further failures are only counted. */
+  private final Set<String> loggedSteps = new HashSet<>();
+
+  PoisonPillHandler(InstanceSettings instanceSettings, String application) {
+    this.instanceSettings = instanceSettings;
+    this.application = application;
+  }
+
+  /**
+   * Skips an event or turns it into a dead letter, if the settings or an operator's skip request
+   * allow it.
+   *
+   * @param letter builds the dead letter from the cause; returns empty if the event cannot have one
+   * @param bodyBytes the size of the dead letter's body, if it is a copy of a stored message
+   * @return false if the task must be parked
+   */
+  boolean giveUp(
+      CommitBatch commitBatch,
+      ActiveTask activeTask,
+      String origin,
+      CommitBatch.Failure failure,
+      Function<String, Optional<Commit.Letter>> letter,
+      int bodyBytes) {
+    if (activeTask.current.skip.equals(origin)) {
+      activeTask.current.skip = "";
+    } else if (instanceSettings.poisonPolicy() != InstanceSettings.PoisonPolicy.SKIP) {
+      Optional<Commit.Letter> kept =
+          instanceSettings.poisonPolicy() == InstanceSettings.PoisonPolicy.LETTER
+              ? letter.apply(describe(failure.cause()))
+              : Optional.empty();
+      if (kept.isEmpty()) {
+        return false;
+      }
+      commitBatch.outputBuffer.add(
+          kept.get(),
+          Math.min(
+              CommitBatch.MAX_EVENT_BYTES,
+              bodyBytes + kept.get().body().length + LETTER_OVERHEAD_BYTES));
+    }
+    activeTask.current.failed++;
+    if (loggedSteps.add(failure.step())) {
+      log.warn(
+          "{} gives up an event in step {}, from {}; further ones are only counted",
+          application,
+          failure.step(),
+          origin,
+          failure.cause());
+    }
+    return true;
+  }
+
+  void park(ActiveTask activeTask, String origin, CommitBatch.Failure failure) {
+    activeTask.current.stop =
+        new TaskRow.Stop(
+            failure.step(), origin, describe(failure.cause()), instanceSettings.clock().millis());
+    log.error(
+        "{} parks task {} in step {}, at {}. Its events wait until: ./mq streams resume {}",
+        application,
+        activeTask.name(),
+        failure.step(),
+        origin,
+        application,
+        failure.cause());
+  }
+
+  /** Describes the failure in one line, with its cause and the place where it was thrown. */
+  private static String describe(Throwable failure) {
+    StringBuilder text = new StringBuilder(failure.toString());
+    if (failure.getCause() != null) {
+      text.append("; caused by ").append(failure.getCause());
+    }
+    text.setLength(Math.min(text.length(), MAX_CAUSE_LENGTH));
+    Stream.of(failure.getStackTrace())
+        .filter(it ->
+            !it.getClassName()
+                .matches(
+                    "(java|jdk|sun|tools\\.jackson|com\\.fasterxml|io\\.escrowmq\\.streams)\\..*"))
+        .findFirst()
+        .ifPresent(it -> text.append(", at ").append(it));
+    return text.toString().replaceAll("\\p{Cntrl}+", " ");
+  }
+}

@@ -1,0 +1,180 @@
+package io.escrowmq.streams.runtime;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.stream.coordinator.Commit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The current event or timer, and the operations that steps can perform for it. No operation takes
+ * effect until all steps have returned. Not thread-safe.
+ */
+public final class ProcessingContext {
+  /** Times must be within about 30,000 years of 1970, so that sums of times cannot overflow. */
+  public static final long MAX_TIME_MS = 1_000_000_000_000_000L;
+
+  private final CommitBatch commitBatch;
+  private final ActiveTask activeTask;
+  private final RepartitionedEvent.Origin origin;
+  private final long arrivedMs;
+  private @Nullable StateKey stateKey;
+
+  /** The most recently accessed state. */
+  private @Nullable KeyState state;
+
+  private String orderingKey = "";
+  private long timeMs;
+  private String step;
+
+  /** The event time that this event contributes to its source's watermark, if any. */
+  private long sourceTimeMs = ActiveTask.NO_TIME;
+
+  private boolean late;
+
+  ProcessingContext(
+      CommitBatch commitBatch,
+      ActiveTask activeTask,
+      RepartitionedEvent.Origin origin,
+      long timeMs,
+      long arrivedMs,
+      String step) {
+    this.commitBatch = commitBatch;
+    this.activeTask = activeTask;
+    this.origin = origin;
+    this.timeMs = timeMs;
+    this.arrivedMs = arrivedMs;
+    this.step = step;
+  }
+
+  ProcessingContext withKey(StateKey eventKey) {
+    stateKey = eventKey;
+    return this;
+  }
+
+  ProcessingContext withOrderingKey(String text) {
+    orderingKey = text;
+    return this;
+  }
+
+  /** Returns the event time. */
+  public long timeMs() {
+    return timeMs;
+  }
+
+  /** Forwards a value with a different event time. */
+  public <V> void at(long otherMs, V value, CompiledTopology.Sink<V> next) {
+    if (otherMs > MAX_TIME_MS || otherMs < -MAX_TIME_MS) {
+      throw new IllegalArgumentException(
+          "an event time of " + otherMs + " ms from 1970 is out of range: is the unit right?");
+    }
+    long before = timeMs;
+    timeMs = otherMs;
+    next.accept(value, this);
+    timeMs = before;
+  }
+
+  /** Lets the current event time advance the watermark of the source queue. */
+  public void recordSourceTime() {
+    sourceTimeMs = Math.max(sourceTimeMs, timeMs);
+  }
+
+  /** Returns the message's topic. Only for a task that reads a topic. */
+  public String topic() {
+    return activeTask.name().topic();
+  }
+
+  /**
+   * Returns the message's ordering key, or an empty string if it has none. Only for a task that
+   * reads a topic.
+   */
+  public String orderingKey() {
+    return orderingKey;
+  }
+
+  /** Returns the current key. Only for a partition. */
+  public StateKey stateKey() {
+    return requireNonNull(stateKey);
+  }
+
+  /** Returns the current key's state in a store. */
+  public KeyState state(StateStore stateStore) {
+    step = stateStore.name();
+    state = activeTask.part(stateStore).state(stateKey());
+    stateKey = state.stateKey; // that instance may have its text cached already
+    return state;
+  }
+
+  /** Sets a slot's value. Null deletes the slot. */
+  public void put(
+      StateStore stateStore, KeyState state, StateSlot stateSlot, byte @Nullable [] value) {
+    commitBatch.state.set(activeTask.part(stateStore), state, stateSlot, value);
+  }
+
+  /**
+   * Returns the store's watermark. Anything due by that time counts as closed, even if its timer
+   * has not fired yet. The value is very low if no watermark has been set.
+   */
+  public long watermark(StateStore stateStore) {
+    return commitBatch.repartitionRouter.reached(activeTask, stateStore);
+  }
+
+  /** Counts the event as late. */
+  public void late() {
+    late = true;
+  }
+
+  /** Sends a result. */
+  public void send(String topic, byte[] body) {
+    String text = stateKey == null ? orderingKey : stateKey.text();
+    int queue =
+        stateKey != null
+            ? stateKey.queue()
+            : text.isEmpty() ? activeTask.name().number() : text.hashCode();
+    commitBatch.outputBuffer.add(new Commit.Output(topic, false, queue, text, timeMs, body));
+  }
+
+  /**
+   * Sends a table row, replacing any earlier value of the row in this batch.
+   *
+   * @param window its string form is appended to the key
+   */
+  public void sendLatest(String topic, StateStore table, Object window, byte[] body) {
+    if (stateKey().text().isEmpty()) {
+      throw new IllegalArgumentException(
+          "a table's key becomes the ordering key in a topic, but this key is not text"
+              + " without control characters");
+    }
+    commitBatch.outputBuffer.addLatest(
+        new OutputBuffer.OutputRow(topic, table, stateKey(), window),
+        state == null ? null : state.changedKey,
+        timeMs,
+        body);
+  }
+
+  /** Sends a value to the partition of a key. */
+  public void repartition(String to, StateKey eventKey, Object value) {
+    commitBatch.repartition(
+        to, new RepartitionedEvent(eventKey, value, null, timeMs, arrivedMs, origin));
+  }
+
+  void repartition(String to, StateKey eventKey, long eventTimeMs, byte[] bytes) {
+    commitBatch.repartition(
+        to, new RepartitionedEvent(eventKey, null, bytes, eventTimeMs, arrivedMs, origin));
+  }
+
+  /** Returns the step that is running or has failed. */
+  String step() {
+    return step;
+  }
+
+  /** Called when all steps have returned. */
+  void done() {
+    if (sourceTimeMs != ActiveTask.NO_TIME) {
+      // An event with a future timestamp must not close the windows of all other events.
+      activeTask.advance(0, Math.min(sourceTimeMs, Math.min(arrivedMs, commitBatch.latestMs)));
+      activeTask.current.activeMs =
+          Math.max(Math.min(activeTask.current.activeMs, commitBatch.nowMs), arrivedMs);
+    }
+    activeTask.current.late += late ? 1 : 0;
+  }
+}

@@ -1,0 +1,141 @@
+package io.escrowmq.streams.runtime;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses how an event reaches its partition. The event is passed in memory if this task runner
+ * owns the partition and none of its earlier events are still in the queue; otherwise it goes
+ * through the queue. Not thread-safe.
+ */
+final class RepartitionRouter {
+  /**
+   * The maximum number of batches for which sources pause until the queues are drained, so that
+   * events can be passed in memory again.
+   */
+  private static final int MAX_PAUSED_BATCHES = 8;
+
+  /**
+   * The number of batches until the next attempt, if the pause was in vain or passing events in
+   * memory failed.
+   */
+  private static final int BACKOFF_BATCHES = 64;
+
+  private final Map<String, CompiledTopology.Repartition> steps = new HashMap<>();
+  private final Map<String, boolean[]> direct = new HashMap<>();
+  private final Map<String, Long> queueOnlyUntil = new HashMap<>();
+  private final Map<StateStore, int[]> awaited = new HashMap<>();
+  private final @Nullable ActiveTask[] partitions;
+  private long round;
+  private long pauseAllowedFrom;
+  private int pausedBatches;
+
+  RepartitionRouter(CompiledTopology compiledTopology, int partitionCount) {
+    partitions = new ActiveTask[partitionCount];
+    for (CompiledTopology.Repartition step : compiledTopology.repartitions()) {
+      steps.put(step.name(), step);
+      direct.put(step.name(), new boolean[partitionCount]);
+    }
+    for (CompiledTopology.Step step : compiledTopology.steps()) {
+      if (step instanceof CompiledTopology.TimerStep timerStep) {
+        awaited.put(
+            timerStep.stateStore(),
+            timerStep.inputs().stream().mapToInt(compiledTopology.watermarks()::indexOf).toArray());
+      }
+    }
+  }
+
+  void assign(Collection<ActiveTask> activeTasks) {
+    Arrays.fill(partitions, null);
+    activeTasks.stream()
+        .filter(it -> it.name().isPartition())
+        .forEach(it -> partitions[it.name().number()] = it);
+  }
+
+  CompiledTopology.Repartition step(String name) {
+    CompiledTopology.Repartition step = steps.get(name);
+    if (step == null) {
+      throw new IllegalArgumentException("the topology has no step " + name);
+    }
+    return step;
+  }
+
+  /** Returns the lowest watermark of all inputs of a store. */
+  long reached(ActiveTask activeTask, StateStore stateStore) {
+    long time = Long.MAX_VALUE;
+    for (int watermark : requireNonNull(awaited.get(stateStore))) {
+      time = Math.min(time, activeTask.current.watermarks[watermark]);
+    }
+    return time;
+  }
+
+  /** Whether a running partition has timers that are due. */
+  boolean hasDueTimers() {
+    for (StateStore stateStore : awaited.keySet()) {
+      for (ActiveTask activeTask : partitions) {
+        if (activeTask != null
+            && !activeTask.isParked()
+            && activeTask.part(stateStore).timerCache.firstDueMs()
+                <= reached(activeTask, stateStore)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  ActiveTask owner(StateKey stateKey) {
+    return requireNonNull(partitions[stateKey.partition(partitions.length)]);
+  }
+
+  /** Returns the step's queue on this broker, if this task runner reads it. */
+  Optional<InputQueue> ownInput(String step, int partition) {
+    return Optional.ofNullable(partitions[partition])
+        .map(activeTask -> activeTask.inputsOf(step).get(0));
+  }
+
+  boolean isDirect(String step, int partition) {
+    return requireNonNull(direct.get(step))[partition];
+  }
+
+  void forceThroughQueue(String step) {
+    queueOnlyUntil.put(step, round + BACKOFF_BATCHES);
+  }
+
+  /**
+   * Chooses the routes for a batch.
+   *
+   * @return true if the sources must pause
+   */
+  boolean plan(boolean useMemory) {
+    round++;
+    boolean behind = false;
+    for (Map.Entry<String, boolean[]> step : direct.entrySet()) {
+      boolean allowed = useMemory && queueOnlyUntil.getOrDefault(step.getKey(), 0L) <= round;
+      behind |= plan(step.getKey(), step.getValue(), allowed);
+    }
+    pausedBatches = behind && round >= pauseAllowedFrom ? pausedBatches + 1 : 0;
+    if (pausedBatches > MAX_PAUSED_BATCHES) {
+      pauseAllowedFrom = round + BACKOFF_BATCHES;
+      pausedBatches = 0;
+    }
+    return pausedBatches > 0;
+  }
+
+  private boolean plan(String step, boolean[] ways, boolean allowed) {
+    boolean behind = false;
+    for (int i = 0; i < ways.length; i++) {
+      ActiveTask activeTask = partitions[i];
+      boolean possible = allowed && activeTask != null && !activeTask.isParked();
+      ways[i] = possible && requireNonNull(activeTask).inputsOf(step).get(0).hasCaughtUp();
+      behind |= possible && !ways[i];
+    }
+    return behind;
+  }
+}

@@ -1,0 +1,114 @@
+package io.escrowmq.streams.runtime;
+
+import io.escrowmq.stream.coordinator.ReadState;
+import io.escrowmq.stream.coordinator.Take;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Loads the state of keys into a task runner's memory, and keeps that memory within its limit. Not
+ * thread-safe.
+ */
+final class StateCache {
+  private final Function<List<Take.Held>, StoredState> broker;
+  private final LongSupplier limitBytes;
+  private final Set<KeyToLoad> toLoad = new LinkedHashSet<>();
+
+  private record KeyToLoad(StorePartition part, StateKey stateKey) {}
+
+  StateCache(Function<List<Take.Held>, StoredState> broker, LongSupplier limitBytes) {
+    this.broker = broker;
+    this.limitBytes = limitBytes;
+  }
+
+  void request(StorePartition part, StateKey stateKey) {
+    if (part.needsLoad(stateKey)) {
+      toLoad.add(new KeyToLoad(part, stateKey));
+    }
+  }
+
+  /**
+   * Loads the requested keys. Blocks. No in-flight commit can have changed them, because keys with
+   * uncommitted changes stay in memory.
+   *
+   * @param mayRerun whether the batch can be rerun with fewer events if memory is insufficient
+   */
+  void load(boolean mayRerun) {
+    if (toLoad.isEmpty()) {
+      return;
+    }
+    List<KeyToLoad> all = List.copyOf(toLoad);
+    toLoad.clear();
+    List<ReadState.Range> ranges =
+        all.stream()
+            .map(it -> it.part().stateStore.range(it.part().partition(), it.stateKey()))
+            .toList();
+    StoredState stored = stored(all.stream().map(KeyToLoad::part));
+    long bytes = 0;
+    int next = 0;
+    while (next < all.size()) {
+      if (mayRerun && bytes > Math.max(limitBytes.getAsLong(), ReadState.MAX_BYTES)) {
+        throw new CommitBatch.RerunException("");
+      }
+      for (ReadState.Page page : stored.firstPages(ranges.subList(next, ranges.size()))) {
+        bytes +=
+            all.get(next)
+                .part()
+                .add(all.get(next).stateKey(), stored.allRows(ranges.get(next), page))
+                .sizeBytes();
+        next++;
+      }
+    }
+  }
+
+  private StoredState stored(Stream<StorePartition> parts) {
+    return broker.apply(
+        parts.map(it -> it.activeTask).distinct().map(ActiveTask::heldAsCommitted).toList());
+  }
+
+  /** Called when a batch is rolled back. */
+  void clearRequests() {
+    toLoad.clear();
+  }
+
+  /**
+   * Loads the next timers of the given stores. Must be called only while nothing is uncommitted.
+   * Blocks.
+   */
+  void loadTimers(List<StorePartition> parts) {
+    List<ReadState.Page> pages =
+        stored(parts.stream())
+            .pages(
+                parts.stream()
+                    .map(it -> it.timerCache.nextPage(it.stateStore, it.partition()))
+                    .toList());
+    for (int i = 0; i < parts.size(); i++) {
+      parts.get(i).timerCache.add(parts.get(i).stateStore, pages.get(i));
+    }
+  }
+
+  /** Evicts keys if the limit is exceeded. Called between two batches. */
+  void shrink(List<ActiveTask> partitions, long committedBatch) {
+    long usedBytes = 0;
+    for (ActiveTask activeTask : partitions) {
+      for (StorePartition part : activeTask.stateStores.values()) {
+        usedBytes += part.sizeBytes();
+      }
+    }
+    long limit = limitBytes.getAsLong();
+    if (usedBytes > limit) {
+      double kept = 0.9 * (double) limit / (double) usedBytes;
+      for (ActiveTask activeTask : partitions) {
+        activeTask
+            .stateStores
+            .values()
+            .forEach(
+                part -> part.shrinkTo((long) ((double) part.sizeBytes() * kept), committedBatch));
+      }
+    }
+  }
+}

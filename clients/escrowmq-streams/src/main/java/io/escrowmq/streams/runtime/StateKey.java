@@ -1,0 +1,81 @@
+package io.escrowmq.streams.runtime;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** A serialized key. Immutable. */
+public final class StateKey implements Comparable<StateKey> {
+  /** The maximum size of a key, in bytes. */
+  public static final int MAX_BYTES = 512;
+
+  private final byte[] bytes;
+  private final int hash;
+  private @Nullable String text;
+
+  /**
+   * Takes ownership of the array.
+   *
+   * @throws IllegalArgumentException if the array is empty or too long
+   */
+  public StateKey(byte[] bytes) {
+    if (bytes.length == 0 || bytes.length > MAX_BYTES) {
+      throw new IllegalArgumentException(
+          "a key must have 1 to " + MAX_BYTES + " bytes, not " + bytes.length);
+    }
+    this.bytes = bytes;
+    this.hash = Arrays.hashCode(bytes);
+  }
+
+  /** Returns the key's bytes, which must not be modified. */
+  public byte[] bytes() {
+    return bytes;
+  }
+
+  /**
+   * Returns the key's partition. State is stored by partition, so this function must never change
+   * ({@code docs/formats/streams.md}).
+   */
+  public int partition(int partitions) {
+    return (int) (((hash * 0x9E3779B9L) & 0xFFFFFFFFL) * partitions >>> Integer.SIZE);
+  }
+
+  /**
+   * Returns the key as a message's ordering key, or an empty string if it is not text that a
+   * property can carry.
+   */
+  public String text() {
+    String known = text;
+    if (known == null) {
+      String decoded = new String(bytes, UTF_8);
+      boolean fit = decoded.chars().noneMatch(it -> Character.isISOControl(it) || it == '\uFFFD');
+      known = fit ? decoded : "";
+      text = known;
+    }
+    return known;
+  }
+
+  /**
+   * Returns the hash that selects the output queue. It is the same for all results of this key, and
+   * equals the hash that a producer computes for the key's text.
+   */
+  int queue() {
+    return text().isEmpty() ? hash : text().hashCode();
+  }
+
+  @Override
+  public int compareTo(StateKey other) {
+    return Arrays.compareUnsigned(bytes, other.bytes);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return this == other || other instanceof StateKey that && Arrays.equals(bytes, that.bytes);
+  }
+
+  @Override
+  public int hashCode() {
+    return hash;
+  }
+}

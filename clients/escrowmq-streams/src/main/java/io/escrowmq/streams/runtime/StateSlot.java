@@ -1,0 +1,33 @@
+package io.escrowmq.streams.runtime;
+
+/**
+ * Identifies a value within the state of a key. Slots are sorted by their three numbers.
+ *
+ * @param group 0 to 127
+ */
+public record StateSlot(int group, long first, long second) implements Comparable<StateSlot> {
+  /** The slot of a store that has one value per key. */
+  public static final StateSlot ONLY = new StateSlot(0, 0, 0);
+
+  static final int BYTES = 1 + 2 * Long.BYTES;
+
+  /** Returns a slot that sorts before all others with this group and first number. */
+  public static StateSlot before(int group, long first) {
+    return new StateSlot(group, first, Long.MIN_VALUE);
+  }
+
+  /** Returns a slot that sorts after all others with this group and first number. */
+  public static StateSlot after(int group, long first) {
+    return new StateSlot(group, first, Long.MAX_VALUE);
+  }
+
+  @Override
+  public int compareTo(StateSlot other) {
+    if (group != other.group) {
+      return Integer.compare(group, other.group);
+    }
+    return first != other.first
+        ? Long.compare(first, other.first)
+        : Long.compare(second, other.second);
+  }
+}

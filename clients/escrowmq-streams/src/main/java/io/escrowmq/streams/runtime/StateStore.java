@@ -1,0 +1,138 @@
+package io.escrowmq.streams.runtime;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.stream.coordinator.ReadState;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A named state store, and the encoding of its row keys ({@code docs/formats/streams.md}). A store
+ * has either one value per key or several values in slots. With slots, each key also has a timer
+ * for its earliest due action.
+ */
+public final class StateStore {
+  /** The due time when nothing is due. */
+  public static final long NEVER = Long.MAX_VALUE;
+
+  private static final byte VALUE = '=';
+  private static final byte SLOT = ':';
+  private static final byte TIMER = '@';
+
+  private final String name;
+  private final byte[] nameBytes;
+  private final @Nullable ToLongFunction<KeyState> due;
+
+  private StateStore(String name, @Nullable ToLongFunction<KeyState> due) {
+    this.name = name;
+    this.nameBytes = name.getBytes(UTF_8);
+    this.due = due;
+  }
+
+  public static StateStore ofValues(String name) {
+    return new StateStore(name, null);
+  }
+
+  /**
+   * Creates a store with slots.
+   *
+   * @param due returns the watermark at which a key's next action is due. Timers are stored by this
+   *     time, so the function must never change for a store
+   */
+  public static StateStore ofSlots(String name, ToLongFunction<KeyState> due) {
+    return new StateStore(name, due);
+  }
+
+  public String name() {
+    return name;
+  }
+
+  boolean hasSlots() {
+    return due != null;
+  }
+
+  long due(KeyState state) {
+    return due == null ? NEVER : due.applyAsLong(state);
+  }
+
+  /** Returns the key prefix of all values of a partition. */
+  byte[] prefix(int partition) {
+    return begin(partition, hasSlots() ? SLOT : VALUE, 0).array();
+  }
+
+  /** Returns the range of all values of a key. */
+  ReadState.Range range(int partition, StateKey stateKey) {
+    return hasSlots()
+        ? new ReadState.Range(
+            slots(partition, stateKey, 0).array(), new byte[0], ReadState.MAX_ROWS)
+        : ReadState.Range.only(row(partition, stateKey, StateSlot.ONLY));
+  }
+
+  byte[] row(int partition, StateKey stateKey, StateSlot stateSlot) {
+    if (!hasSlots()) {
+      return begin(partition, VALUE, stateKey.bytes().length).put(stateKey.bytes()).array();
+    }
+    return slots(partition, stateKey, StateSlot.BYTES)
+        .put((byte) stateSlot.group())
+        .putLong(sortable(stateSlot.first()))
+        .putLong(sortable(stateSlot.second()))
+        .array();
+  }
+
+  StateKey keyOf(byte[] row) {
+    int from = nameBytes.length + 2 + (hasSlots() ? Short.BYTES : 0);
+    return new StateKey(
+        Arrays.copyOfRange(row, from, row.length - (hasSlots() ? StateSlot.BYTES : 0)));
+  }
+
+  StateSlot slotOf(byte[] row) {
+    if (!hasSlots()) {
+      return StateSlot.ONLY;
+    }
+    ByteBuffer in = ByteBuffer.wrap(row, row.length - StateSlot.BYTES, StateSlot.BYTES);
+    return new StateSlot(in.get(), sortable(in.getLong()), sortable(in.getLong()));
+  }
+
+  byte[] timerPrefix(int partition) {
+    return begin(partition, TIMER, 0).array();
+  }
+
+  byte[] timerRow(int partition, TimerCache.Timer timer) {
+    byte[] key = timer.stateKey().bytes();
+    return begin(partition, TIMER, Long.BYTES + key.length)
+        .putLong(sortable(timer.dueMs()))
+        .put(key)
+        .array();
+  }
+
+  TimerCache.Timer timerOf(byte[] row) {
+    int at = nameBytes.length + 2;
+    return new TimerCache.Timer(
+        sortable(ByteBuffer.wrap(row).getLong(at)),
+        new StateKey(Arrays.copyOfRange(row, at + Long.BYTES, row.length)));
+  }
+
+  private ByteBuffer slots(int partition, StateKey stateKey, int more) {
+    byte[] bytes = stateKey.bytes();
+    return begin(partition, SLOT, Short.BYTES + bytes.length + more)
+        .putShort((short) bytes.length)
+        .put(bytes);
+  }
+
+  private ByteBuffer begin(int partition, byte kind, int more) {
+    return ByteBuffer.allocate(nameBytes.length + 2 + more)
+        .put((byte) partition)
+        .put(nameBytes)
+        .put(kind);
+  }
+
+  /**
+   * Flips the sign bit, so that negative numbers sort first in byte order. The function is its own
+   * inverse.
+   */
+  private static long sortable(long number) {
+    return number ^ Long.MIN_VALUE;
+  }
+}

@@ -1,0 +1,112 @@
+package io.escrowmq.streams.runtime;
+
+import io.escrowmq.stream.coordinator.ReadState;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cached part of one store in one partition. Only the task's owner writes its rows, so the
+ * cache is always current. Not thread-safe.
+ */
+final class StorePartition {
+  final StateStore stateStore;
+  final ActiveTask activeTask;
+  final TimerCache timerCache;
+
+  /** In insertion order, oldest first. */
+  private final Map<StateKey, KeyState> keys = new LinkedHashMap<>();
+
+  /** True while every key that has rows is cached. */
+  private boolean complete;
+
+  private long sizeBytes;
+
+  StorePartition(StateStore stateStore, ActiveTask activeTask, boolean empty) {
+    this.stateStore = stateStore;
+    this.activeTask = activeTask;
+    this.complete = empty;
+    this.timerCache = new TimerCache(empty || !stateStore.hasSlots());
+  }
+
+  int partition() {
+    return activeTask.name().number();
+  }
+
+  long sizeBytes() {
+    return sizeBytes;
+  }
+
+  /** Whether the key must be loaded from the broker before use. */
+  boolean needsLoad(StateKey stateKey) {
+    return !complete && !keys.containsKey(stateKey);
+  }
+
+  /** Returns the key's state, or null if it is not cached. */
+  @Nullable KeyState find(StateKey stateKey) {
+    return keys.get(stateKey);
+  }
+
+  KeyState state(StateKey stateKey) {
+    KeyState state = keys.get(stateKey);
+    if (state != null) {
+      state.used = true;
+      return state;
+    }
+    if (!complete) {
+      throw new IllegalStateException(
+          "the state of a key in " + stateStore.name() + " was not read");
+    }
+    return add(stateKey, List.of());
+  }
+
+  /** Caches a key, given all its rows. */
+  KeyState add(StateKey stateKey, List<ReadState.Row> rows) {
+    KeyState state = new KeyState(stateStore, stateKey);
+    rows.forEach(row -> state.set(stateStore.slotOf(row.key()), row.value()));
+    state.dueMs = stateStore.due(state);
+    keys.put(stateKey, state);
+    sizeBytes += state.sizeBytes();
+    return state;
+  }
+
+  /** Sets a value, updates the key's timer, and returns the previous value. */
+  byte @Nullable [] set(KeyState state, StateSlot stateSlot, byte @Nullable [] value) {
+    sizeBytes -= state.sizeBytes();
+    byte[] before = state.set(stateSlot, value);
+    sizeBytes += state.sizeBytes();
+    long dueMs = stateStore.due(state);
+    if (dueMs != state.dueMs) {
+      timerCache.move(state.stateKey, state.dueMs, dueMs);
+      state.dueMs = dueMs;
+    }
+    return before;
+  }
+
+  /** Evicts keys that have not been used recently, provided that their changes are committed. */
+  void shrinkTo(long targetBytes, long committedBatch) {
+    evictUnused(targetBytes, committedBatch);
+    // The first pass gave recently used keys a second chance.
+    evictUnused(targetBytes, committedBatch);
+  }
+
+  private void evictUnused(long targetBytes, long committedBatch) {
+    List<KeyState> spared = new ArrayList<>();
+    Iterator<KeyState> oldest = keys.values().iterator();
+    while (sizeBytes > targetBytes && oldest.hasNext()) {
+      KeyState state = oldest.next();
+      oldest.remove();
+      if (state.used || state.changedIn > committedBatch) {
+        state.used = false;
+        spared.add(state);
+      } else {
+        sizeBytes -= state.sizeBytes();
+        complete = false;
+      }
+    }
+    spared.forEach(state -> keys.put(state.stateKey, state));
+  }
+}

@@ -1,0 +1,343 @@
+package io.escrowmq.streams.runtime;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.stream.coordinator.Layout;
+import io.escrowmq.stream.coordinator.Open;
+import io.escrowmq.stream.coordinator.ReadState;
+import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.StreamRequests;
+import io.escrowmq.stream.coordinator.Take;
+import io.escrowmq.stream.coordinator.TaskRow;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One instance of a stream application. It has no threads; its owner drives the task runners.
+ * Thread-safe.
+ */
+public final class StreamsInstance {
+  /**
+   * A task runner that is busy for longer than this is considered hung, and its lease is no longer
+   * renewed.
+   */
+  private static final long MAX_STEP_MS = 300_000;
+
+  private final CompiledTopology compiledTopology;
+  private final InstanceSettings instanceSettings;
+  private final Supplier<List<StreamRequests>> brokerDiscovery;
+  private final LongSupplier steadyMs;
+  private final Map<String, StreamRequests> brokers = new ConcurrentSkipListMap<>();
+  private final List<Worker> workers = new CopyOnWriteArrayList<>();
+  private volatile @Nullable Layout layout;
+
+  /**
+   * The last committed status of a task.
+   *
+   * @param lag the number of events known to wait for the task
+   * @param commitTime the duration of the task runner's last commit
+   */
+  public record TaskStatus(String broker, TaskRow row, long lag, Duration commitTime) {}
+
+  /** The handle through which one thread drives a task runner. */
+  public static final class Worker {
+    private final Semaphore wakeups = new Semaphore(0);
+    private final TaskRunner taskRunner;
+
+    /** The start time of the current step. */
+    private volatile long busySinceMs = Long.MAX_VALUE;
+
+    private Worker(Function<Runnable, TaskRunner.RunnerContext> runnerContext) {
+      taskRunner = new TaskRunner(runnerContext.apply(wakeups::release));
+    }
+
+    public String broker() {
+      return taskRunner.runnerContext().home();
+    }
+
+    /** Does the work that is possible now. Returns false if the caller should wait. May block. */
+    public boolean step() {
+      wakeups.drainPermits();
+      busySinceMs = taskRunner.runnerContext().steadyMs().getAsLong();
+      try {
+        return taskRunner.step();
+      } finally {
+        busySinceMs = Long.MAX_VALUE;
+      }
+    }
+
+    /** Waits until a response arrives or a short time has passed. */
+    public void await() throws InterruptedException {
+      boolean unused = wakeups.tryAcquire(EventFetcher.MAX_WAIT_MS / 2, TimeUnit.MILLISECONDS);
+    }
+
+    /** Wakes the waiting thread. Safe to call from any thread. */
+    public void wake() {
+      wakeups.release();
+    }
+
+    /**
+     * Renews the lease. Safe to call from any thread; does not block. A failure surfaces in the
+     * task runner's other requests.
+     */
+    public void renewLease() {
+      if (!hangs()) {
+        taskRunner.runnerContext().take(Take.Wish.STAY, List.of());
+      }
+    }
+
+    private boolean hangs() {
+      return busySinceMs < taskRunner.runnerContext().steadyMs().getAsLong() - MAX_STEP_MS;
+    }
+
+    private String trouble() {
+      return hangs()
+          ? "a function has not returned for five minutes, so the tasks on "
+              + broker()
+              + " are given up"
+          : taskRunner.lastError();
+    }
+
+    /** Waits for pending commits, then releases the tasks. */
+    public void leave() {
+      taskRunner.leave();
+    }
+  }
+
+  /**
+   * {@code brokerDiscovery} supplies a connection for each currently known broker name, and may
+   * block.
+   */
+  public StreamsInstance(
+      CompiledTopology compiledTopology,
+      InstanceSettings instanceSettings,
+      Supplier<List<StreamRequests>> brokerDiscovery,
+      LongSupplier steadyMs) {
+    this.compiledTopology = compiledTopology;
+    this.instanceSettings = instanceSettings;
+    this.brokerDiscovery = brokerDiscovery;
+    this.steadyMs = steadyMs;
+  }
+
+  /**
+   * Registers the application with the brokers that this instance has not contacted yet. Blocks.
+   *
+   * @return the new task runners
+   */
+  public synchronized List<Worker> connectNewBrokers() {
+    if (workers.stream().anyMatch(it -> it.taskRunner.isReplaced())) {
+      return List.of(); // do not register an outdated topology with a new broker
+    }
+    Map<String, ContactedBroker> contacted = new TreeMap<>();
+    for (StreamRequests door : brokerDiscovery.get()) {
+      if (!brokers.containsValue(door)) {
+        Open.Answer answer =
+            ResponseFutures.await(
+                door.open(new Open(compiledTopology.application(), Optional.empty())));
+        contacted.putIfAbsent(answer.broker(), new ContactedBroker(door, answer));
+      }
+    }
+    contacted.keySet().removeAll(brokers.keySet());
+    Layout known = layout;
+    Layout agreed = known != null ? known : negotiateLayout(contacted);
+    if (known != null) {
+      define(contacted, agreed);
+    }
+    contacted.forEach((name, contactedBroker) -> brokers.put(name, contactedBroker.requests()));
+    layout = agreed;
+    List<Worker> added = new ArrayList<>();
+    contacted.forEach((name, contactedBroker) ->
+        added.add(
+            new Worker(wake ->
+                new TaskRunner.RunnerContext(
+                    compiledTopology,
+                    instanceSettings,
+                    agreed,
+                    name,
+                    brokers,
+                    contactedBroker.answer(),
+                    steadyMs,
+                    wake))));
+    workers.addAll(added);
+    return added;
+  }
+
+  private record ContactedBroker(StreamRequests requests, Open.Answer answer) {}
+
+  /**
+   * Determines the layout. The first broker arbitrates between instances that start at the same
+   * time.
+   */
+  private Layout negotiateLayout(Map<String, ContactedBroker> contacted) {
+    if (contacted.isEmpty()) {
+      throw new IllegalStateException("no name server knows a broker yet");
+    }
+    Layout found =
+        contacted.values().stream()
+            .flatMap(it -> it.answer().layout().stream())
+            .max(Comparator.comparing(Layout::complete))
+            .orElseGet(
+                () -> define(contacted.values().iterator().next(), proposal(contacted.keySet())));
+    for (String home : found.homes()) {
+      ContactedBroker contactedBroker = contacted.get(home);
+      if (contactedBroker == null) {
+        throw new IllegalStateException(
+            "no name server knows broker "
+                + home
+                + ", which has state of "
+                + compiledTopology.application());
+      }
+      // Query again, because another instance may have completed the layout since this broker was
+      // last queried.
+      if (found.complete()
+          && ResponseFutures.await(
+                  contactedBroker
+                      .requests()
+                      .open(new Open(compiledTopology.application(), Optional.empty())))
+              .layout()
+              .isEmpty()) {
+        throw missingState(home);
+      }
+    }
+    if (!found.complete()) {
+      define(contacted, found);
+    }
+    define(contacted, found.completed());
+    return found.completed();
+  }
+
+  private Layout proposal(Set<String> homes) {
+    String id = HexFormat.of().toHexDigits(new SecureRandom().nextInt());
+    return new Layout(id, List.copyOf(homes), instanceSettings.partitions(), false);
+  }
+
+  private void define(Map<String, ContactedBroker> contacted, Layout proposed) {
+    contacted.forEach((name, contactedBroker) -> {
+      if (!define(contactedBroker, proposed).id().equals(proposed.id())) {
+        throw missingState(name);
+      }
+    });
+  }
+
+  private Layout define(ContactedBroker contactedBroker, Layout proposed) {
+    Open request =
+        new Open(
+            compiledTopology.application(),
+            Optional.of(new Open.Definition(proposed, compiledTopology.plan())));
+    return ResponseFutures.await(contactedBroker.requests().open(request)).layout().orElseThrow();
+  }
+
+  private StreamRefusal missingState(String broker) {
+    return new StreamRefusal(
+        "broker %s does not have the state of application %s that the others expect there"
+            .formatted(broker, compiledTopology.application()),
+        "Restore the broker's store, or reset the application on all brokers: ./mq streams"
+            + " reset "
+            + compiledTopology.application());
+  }
+
+  /** Whether the failure is a rejection that a retry would not resolve. */
+  public static boolean isRefusal(RuntimeException failure) {
+    return ResponseFutures.isRefusal(failure);
+  }
+
+  /** Describes the failure, including its remedy. */
+  public static String describe(RuntimeException failure) {
+    return ResponseFutures.describe(failure);
+  }
+
+  public List<Worker> workers() {
+    return workers;
+  }
+
+  public List<TaskStatus> tasks() {
+    return workers.stream().flatMap(it -> it.taskRunner.status().stream()).toList();
+  }
+
+  /** Returns the reason why a task runner is not making progress, if there is one. */
+  public Optional<String> trouble() {
+    return workers.stream().map(Worker::trouble).filter(it -> !it.isEmpty()).findFirst();
+  }
+
+  /** Returns the committed state of a key. Blocks. */
+  public KeyState read(StateStore stateStore, StateKey stateKey) {
+    int partition = stateKey.partition(layout().partitions());
+    StoredState stored = stored(partition);
+    ReadState.Range range = stateStore.range(partition, stateKey);
+    KeyState state = new KeyState(stateStore, stateKey);
+    stored
+        .allRows(range, stored.firstPages(List.of(range)).get(0))
+        .forEach(row -> state.set(stateStore.slotOf(row.key()), row.value()));
+    return state;
+  }
+
+  /** Passes the committed state of each key to the predicate until it returns false. Blocks. */
+  public void scan(StateStore stateStore, int pageSize, Predicate<KeyState> visitor) {
+    boolean more = true;
+    for (int partition = 0; more && partition < layout().partitions(); partition++) {
+      ReadState.Range range =
+          new ReadState.Range(
+              stateStore.prefix(partition), new byte[0], Math.min(pageSize, ReadState.MAX_ROWS));
+      more = scan(stateStore, stored(partition), range, visitor);
+    }
+  }
+
+  private static boolean scan(
+      StateStore stateStore,
+      StoredState stored,
+      ReadState.Range range,
+      Predicate<KeyState> visitor) {
+    KeyState state = null;
+    ReadState.Page page = stored.firstPages(List.of(range)).get(0);
+    while (true) {
+      for (ReadState.Row row : page.rows()) {
+        StateKey stateKey = stateStore.keyOf(row.key());
+        if (state != null && !state.stateKey.equals(stateKey) && !visitor.test(state)) {
+          return false;
+        }
+        state =
+            state != null && state.stateKey.equals(stateKey)
+                ? state
+                : new KeyState(stateStore, stateKey);
+        state.set(stateStore.slotOf(row.key()), row.value());
+      }
+      if (!page.more()) {
+        return state == null || visitor.test(state);
+      }
+      page = stored.pageAfter(range, page.rows().get(page.rows().size() - 1));
+    }
+  }
+
+  private Layout layout() {
+    Layout known = layout;
+    if (known == null) {
+      throw new IllegalStateException("this instance has not reached all brokers yet");
+    }
+    return known;
+  }
+
+  private StoredState stored(int partition) {
+    return new StoredState(
+        requireNonNull(brokers.get(layout().homeOf(partition))),
+        compiledTopology.application(),
+        layout().id(),
+        List.of());
+  }
+}

@@ -1,0 +1,371 @@
+package io.escrowmq.streams.runtime;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.light.ClientException;
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.Layout;
+import io.escrowmq.stream.coordinator.Open;
+import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.StreamRequests;
+import io.escrowmq.stream.coordinator.Take;
+import io.escrowmq.stream.coordinator.TaskName;
+import io.escrowmq.stream.coordinator.TaskRow;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Future;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the tasks that an instance owns on one broker. The runner builds the next batch while
+ * earlier batches are being committed. If a commit does not clearly succeed, the runner discards
+ * all local state and reacquires its tasks, because the broker has their authoritative state. Not
+ * thread-safe.
+ */
+final class TaskRunner {
+  private static final Logger log = LoggerFactory.getLogger(TaskRunner.class);
+  private static final String REPLACED =
+      "an instance with another topology has started since, and has taken over";
+  private static final long RETRY_BACKOFF_MS = 200;
+  private static final long REFUSAL_BACKOFF_MS = 2_000;
+
+  private final RunnerContext runnerContext;
+  private final CommitBatchBuilder commitBatchBuilder;
+  private final Map<TaskName, ActiveTask> activeTasks = new ConcurrentSkipListMap<>();
+
+  /** The fetcher for the runner's own broker comes first. */
+  private final Map<String, EventFetcher> fetchers = new LinkedHashMap<>();
+
+  private final CommitPipeline commits;
+
+  /**
+   * The broker's assignment revision to which the tasks correspond, or empty if the tasks must be
+   * acquired.
+   */
+  private OptionalLong revision = OptionalLong.empty();
+
+  private long pausedUntilMs;
+  private long lastErrorMs;
+  private int idleSteps;
+  private volatile String lastError = "";
+
+  /**
+   * The dependencies of a task runner.
+   *
+   * @param home the runner's own broker
+   * @param brokers all brokers by name; more may be added
+   * @param limits the limits of the runner's broker
+   * @param steadyMs a monotonic clock
+   * @param wake notifies the runner's thread that a response has arrived
+   */
+  record RunnerContext(
+      CompiledTopology compiledTopology,
+      InstanceSettings instanceSettings,
+      Layout layout,
+      String home,
+      Map<String, StreamRequests> brokers,
+      Open.Answer limits,
+      LongSupplier steadyMs,
+      Runnable wake) {
+    int maxBodyBytes() {
+      return limits.mostBodyBytes();
+    }
+
+    StreamRequests broker(String name) {
+      return requireNonNull(brokers.get(name));
+    }
+
+    StoredState stored(List<Take.Held> owned) {
+      return new StoredState(broker(home), compiledTopology.application(), layout.id(), owned);
+    }
+
+    <T> CompletableFuture<T> wakeOnCompletion(CompletionStage<T> answer) {
+      CompletableFuture<T> future = answer.toCompletableFuture();
+      Future<?> unused = future.whenComplete((value, failure) -> wake.run());
+      return future;
+    }
+
+    CompletionStage<Take.Answer> take(Take.Wish wish, List<Take.Held> held) {
+      int leaseMs = (int) instanceSettings.lease().toMillis();
+      return broker(home)
+          .take(
+              new Take(
+                  compiledTopology.application(),
+                  layout.id(),
+                  compiledTopology.plan().version(),
+                  instanceSettings.member(),
+                  wish,
+                  leaseMs,
+                  held));
+    }
+  }
+
+  TaskRunner(RunnerContext runnerContext) {
+    this.runnerContext = runnerContext;
+    this.commitBatchBuilder = new CommitBatchBuilder(runnerContext);
+    this.commits = new CommitPipeline(runnerContext, this::onCommitApplied);
+    fetchers.put(runnerContext.home(), new EventFetcher(runnerContext, runnerContext.home()));
+  }
+
+  RunnerContext runnerContext() {
+    return runnerContext;
+  }
+
+  /** Safe to call from any thread. */
+  List<StreamsInstance.TaskStatus> status() {
+    return activeTasks.values().stream()
+        .map(it -> it.status(runnerContext.home(), commits.lastDuration()))
+        .toList();
+  }
+
+  /**
+   * Returns the reason why the runner is not making progress, or an empty string. Safe to call from
+   * any thread.
+   */
+  String lastError() {
+    return lastError;
+  }
+
+  /** Whether an instance with a different topology has taken over. Safe to call from any thread. */
+  boolean isReplaced() {
+    return lastError.startsWith(REPLACED);
+  }
+
+  /**
+   * Does the work that is possible now. Returns false if the runner must wait for a response or for
+   * time to pass. May block.
+   */
+  boolean step() {
+    if (runnerContext.steadyMs().getAsLong() < pausedUntilMs) {
+      return false;
+    }
+    try {
+      boolean worked = work();
+      idleSteps = worked ? 0 : Math.min(idleSteps + 1, EventFetcher.MAX_WAIT_MS);
+      // An idle runner has no commit that would show a recovery, so assume a recovery after some
+      // time without errors.
+      if (runnerContext.steadyMs().getAsLong() - lastErrorMs > 2 * REFUSAL_BACKOFF_MS) {
+        recovered();
+      }
+      return worked;
+    } catch (StoredState.Fenced e) {
+      onFenced();
+      return true;
+    } catch (RuntimeException e) {
+      // The top of the runner's call stack. After any failure, the broker still has all committed
+      // state.
+      discardState();
+      pausedUntilMs =
+          runnerContext.steadyMs().getAsLong()
+              + (ResponseFutures.isRefusal(e) ? REFUSAL_BACKOFF_MS : RETRY_BACKOFF_MS);
+      reportError(
+          ResponseFutures.describe(e),
+          e instanceof ClientException || e instanceof StreamRefusal ? null : e);
+      return false;
+    }
+  }
+
+  private boolean work() {
+    if (!commits.pollResponse()) {
+      onFenced();
+    }
+    collect(false);
+    if (revision.isEmpty()
+        || revision.getAsLong() != home().revision()
+        || fetchers.size() < runnerContext.brokers().size()) {
+      awaitCommits(0);
+      take();
+    }
+    fetch();
+    UpstreamWatermarks upstreamWatermarks = home().newest();
+    if (upstreamWatermarks == null || (!commits.isEmpty() && !commitBatchBuilder.isFull())) {
+      return false;
+    }
+    return runBatch(upstreamWatermarks);
+  }
+
+  private boolean runBatch(UpstreamWatermarks upstreamWatermarks) {
+    List<StorePartition> lacking = commitBatchBuilder.storesNeedingTimers();
+    if (!lacking.isEmpty()) {
+      if (!awaitCommits(0)) {
+        return true;
+      }
+      commitBatchBuilder.stateCache().loadTimers(lacking);
+    }
+    Optional<Commit> commit =
+        commitBatchBuilder.next(upstreamWatermarks, this::refill, commits.committedBatch());
+    fetch();
+    commit.ifPresent(it -> commits.add(it, commitBatchBuilder.number()));
+    // Paused sources wait for the events that earlier batches have sent.
+    int ofThisBatch = commit.isPresent() ? 1 : 0;
+    awaitCommits(
+        commitBatchBuilder.areSourcesPaused() ? ofThisBatch : CommitPipeline.MAX_UNCONFIRMED);
+    commits.onBatchEnded(commitBatchBuilder.number());
+    return commit.isPresent();
+  }
+
+  private EventFetcher home() {
+    return requireNonNull(fetchers.get(runnerContext.home()));
+  }
+
+  /** Fetches more events between two rounds of a batch. A longer batch merges more changes. */
+  private UpstreamWatermarks refill() {
+    commits.pollSuccess();
+    collect(!commitBatchBuilder.isFull());
+    fetch();
+    return requireNonNull(home().newest());
+  }
+
+  private void collect(boolean waitForBacklog) {
+    for (EventFetcher eventFetcher : fetchers.values()) {
+      if (!eventFetcher.collect(waitForBacklog && eventFetcher == home())) {
+        reportError(eventFetcher.lastError(), null);
+        // The broker may have restarted, or another topology may have been started.
+        revision = OptionalLong.empty();
+      }
+    }
+  }
+
+  private void fetch() {
+    fetchers
+        .values()
+        .forEach(eventFetcher ->
+            eventFetcher.fetch(Math.max(0, idleSteps - 2), commits.committedBatch()));
+  }
+
+  /**
+   * Waits until at most {@code left} commits are unconfirmed. Returns false if the tasks were lost
+   * and local state was discarded.
+   */
+  private boolean awaitCommits(int left) {
+    boolean kept = commits.awaitAllBut(left);
+    if (!kept) {
+      onFenced();
+    }
+    return kept;
+  }
+
+  private void onCommitApplied(Commit commit) {
+    commit
+        .tasks()
+        .forEach(it -> requireNonNull(activeTasks.get(it.row().name())).committed(it.row()));
+    recovered();
+  }
+
+  private void take() {
+    if (fetchers.size() < runnerContext.brokers().size()) {
+      runnerContext
+          .brokers()
+          .keySet()
+          .forEach(
+              name -> fetchers.computeIfAbsent(name, it -> new EventFetcher(runnerContext, it)));
+      discardState();
+    }
+    Take.Answer answer =
+        ResponseFutures.await(
+            runnerContext.take(
+                Take.Wish.SHARE, activeTasks.values().stream().map(ActiveTask::held).toList()));
+    if (answer.replaced()) {
+      throw new StreamRefusal(
+          REPLACED, "Stop this instance, or restart it to make its topology the current one.");
+    }
+    for (TaskRow row : answer.tasks()) {
+      // Without that broker's events, windows would close too early.
+      Optional<String> missing = ActiveTask.missingBroker(row, fetchers.keySet());
+      if (missing.isPresent()) {
+        throw new IllegalStateException(
+            "no name server knows broker "
+                + missing.get()
+                + ", which has events of this application");
+      }
+    }
+    Map<TaskName, ActiveTask> before = new HashMap<>(activeTasks);
+    activeTasks
+        .keySet()
+        .retainAll(answer.tasks().stream().map(TaskRow::name).collect(Collectors.toSet()));
+    for (TaskRow row : answer.tasks()) {
+      activeTasks.compute(
+          row.name(),
+          (name, known) ->
+              known != null && known.held().equals(Take.Held.of(row))
+                  ? known
+                  : new ActiveTask(
+                      row, runnerContext.compiledTopology(), List.copyOf(fetchers.keySet())));
+    }
+    if (!before.equals(activeTasks)) {
+      publishAssignment();
+      log.info(
+          "{} has {} tasks on {}",
+          runnerContext.compiledTopology().application(),
+          activeTasks.size(),
+          runnerContext.home());
+    }
+    revision = OptionalLong.of(answer.revision());
+    home().updateRevision(answer.revision());
+  }
+
+  private void publishAssignment() {
+    fetchers.values().forEach(eventFetcher -> eventFetcher.assign(activeTasks.values()));
+    commitBatchBuilder.assign(activeTasks.values());
+  }
+
+  private void onFenced() {
+    log.info(
+        "{} has lost tasks on {} to another instance, and requests its share again",
+        runnerContext.compiledTopology().application(),
+        runnerContext.home());
+    discardState();
+  }
+
+  private void discardState() {
+    commits.clear(commitBatchBuilder.number());
+    activeTasks.clear();
+    revision = OptionalLong.empty();
+    publishAssignment();
+  }
+
+  private void reportError(String reason, @Nullable Throwable cause) {
+    if (lastError.isEmpty()) {
+      log.warn(
+          "{} cannot make progress on {} and will retry: {}",
+          runnerContext.compiledTopology().application(),
+          runnerContext.home(),
+          reason,
+          cause);
+    }
+    lastError = reason;
+    lastErrorMs = runnerContext.steadyMs().getAsLong();
+  }
+
+  private void recovered() {
+    if (!lastError.isEmpty()
+        && fetchers.values().stream().allMatch(it -> it.lastError().isEmpty())) {
+      log.info(
+          "{} has resumed on {}",
+          runnerContext.compiledTopology().application(),
+          runnerContext.home());
+      lastError = "";
+    }
+  }
+
+  /** Waits for pending commits, then releases the tasks. */
+  void leave() {
+    try {
+      awaitCommits(0);
+    } finally {
+      activeTasks.clear();
+      ResponseFutures.await(runnerContext.take(Take.Wish.LEAVE, List.of()));
+    }
+  }
+}

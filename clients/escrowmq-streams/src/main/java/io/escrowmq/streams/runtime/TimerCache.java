@@ -1,0 +1,86 @@
+package io.escrowmq.streams.runtime;
+
+import io.escrowmq.stream.coordinator.ReadState;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches the earliest timers of one store in one partition. The other timers exist only as rows.
+ * Not thread-safe.
+ */
+final class TimerCache {
+  static final int PAGE_SIZE = 1_024;
+  private static final int MAX_CACHED = 4 * PAGE_SIZE;
+
+  private final NavigableSet<Timer> earliest = new TreeSet<>();
+
+  /** All timers up to this one are cached. Null before the first page. */
+  private @Nullable Timer horizon;
+
+  private boolean complete;
+
+  /** Sorted in the same order as the timer rows. */
+  record Timer(long dueMs, StateKey stateKey) implements Comparable<Timer> {
+    @Override
+    public int compareTo(Timer other) {
+      return dueMs != other.dueMs
+          ? Long.compare(dueMs, other.dueMs)
+          : stateKey.compareTo(other.stateKey);
+    }
+  }
+
+  /** {@code none} is true if the store is known to have no timers. */
+  TimerCache(boolean none) {
+    complete = none;
+  }
+
+  void move(StateKey stateKey, long fromMs, long toMs) {
+    earliest.remove(new Timer(fromMs, stateKey));
+    Timer next = new Timer(toMs, stateKey);
+    if (toMs != StateStore.NEVER
+        && (complete || (horizon != null && next.compareTo(horizon) <= 0))) {
+      earliest.add(next);
+    }
+    if (earliest.size() > MAX_CACHED) {
+      earliest.pollLast();
+      horizon = earliest.last();
+      complete = false;
+    }
+  }
+
+  NavigableSet<Timer> earliest() {
+    return earliest;
+  }
+
+  /** Returns a lower bound on the due time of all timers. */
+  long firstDueMs() {
+    if (!earliest.isEmpty()) {
+      return earliest.first().dueMs();
+    }
+    if (complete) {
+      return StateStore.NEVER;
+    }
+    return horizon == null ? Long.MIN_VALUE : horizon.dueMs();
+  }
+
+  boolean needsPage() {
+    return !complete && earliest.isEmpty();
+  }
+
+  ReadState.Range nextPage(StateStore stateStore, int partition) {
+    return new ReadState.Range(
+        stateStore.timerPrefix(partition),
+        horizon == null ? new byte[0] : stateStore.timerRow(partition, horizon),
+        PAGE_SIZE);
+  }
+
+  /** Adds a page of timer rows, which must have been read while nothing was uncommitted. */
+  void add(StateStore stateStore, ReadState.Page page) {
+    for (ReadState.Row row : page.rows()) {
+      horizon = stateStore.timerOf(row.key());
+      earliest.add(horizon);
+    }
+    complete = !page.more();
+  }
+}

@@ -1,0 +1,427 @@
+package io.escrowmq.broker;
+
+import io.escrowmq.broker.consuming.PullService;
+import io.escrowmq.broker.devices.DeviceSupport;
+import io.escrowmq.broker.filter.FilterCompiler;
+import io.escrowmq.broker.intake.IntakeManager;
+import io.escrowmq.broker.intake.IntakeMessages;
+import io.escrowmq.broker.intake.IntakeMover;
+import io.escrowmq.broker.letters.BrokerMessageAdmin;
+import io.escrowmq.broker.members.MembershipService;
+import io.escrowmq.broker.members.StartOffsets;
+import io.escrowmq.broker.messages.DeliveryTimes;
+import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.offsets.BrokerOffsetService;
+import io.escrowmq.broker.operating.BrokerGroupDirectory;
+import io.escrowmq.broker.operating.BrokerOperations;
+import io.escrowmq.broker.operating.BrokerTransactionAdmin;
+import io.escrowmq.broker.operating.CheckRulesAdmin;
+import io.escrowmq.broker.operating.StoredRequestModes;
+import io.escrowmq.broker.operating.StoredValues;
+import io.escrowmq.broker.pop.PopService;
+import io.escrowmq.broker.pop.ReadContext;
+import io.escrowmq.broker.runtime.AckLatencyHistogram;
+import io.escrowmq.broker.runtime.AppendPoller;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.CounterRates;
+import io.escrowmq.broker.runtime.IdGenerator;
+import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.broker.sagas.BrokerSagaAdmin;
+import io.escrowmq.broker.sagas.SagaEngine;
+import io.escrowmq.broker.sagas.SagaMessageEncoder;
+import io.escrowmq.broker.sending.DelayedMessages;
+import io.escrowmq.broker.sending.IdempotentMessageWriter;
+import io.escrowmq.broker.sending.MessageAdmission;
+import io.escrowmq.broker.sending.RedeliveryService;
+import io.escrowmq.broker.sending.ReplyForwarder;
+import io.escrowmq.broker.sending.SendBackDeduplicator;
+import io.escrowmq.broker.sending.SendDeduplicator;
+import io.escrowmq.broker.sending.SendService;
+import io.escrowmq.broker.sending.TransactionService;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.streams.StreamEngine;
+import io.escrowmq.broker.topics.GroupRateLimiter;
+import io.escrowmq.broker.topics.ReadChecks;
+import io.escrowmq.spi.protocol.BrokerIdentity;
+import io.escrowmq.spi.protocol.Operations;
+import io.escrowmq.spi.storage.Capability;
+import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Registration;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.tx.OperatorDecisions;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates and wires the broker's components, once. */
+final class BrokerComponents {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BrokerComponents.class);
+  private static final InetSocketAddress NOT_ADVERTISED =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+  private static final long DRAIN_POLL_MS = 5;
+
+  final BrokerCore core;
+  final AtomicReference<BrokerIdentity> identity;
+  final SendService sendService;
+  final PullService pullService;
+  final MembershipService membershipService;
+  final BrokerOffsetService brokerOffsetService;
+  final Operations operations;
+  final Engines engines;
+  final DeviceSupport deviceSupport;
+  private final PeriodicTaskRunner periodicTaskRunner;
+  private final CounterRates counterRates;
+
+  /** Null once the broker is closed. */
+  private final AtomicReference<@Nullable Registration> arrivals = new AtomicReference<>(() -> {});
+
+  /** The engines that run sagas and stream applications. */
+  record Engines(SagaEngine sagas, StreamEngine streams) {}
+
+  BrokerComponents(BrokerCore core) {
+    this.core = core;
+    BrokerSettings settings = core.settings();
+    TimeSource time = core.brokerRuntime().time();
+    identity =
+        new AtomicReference<>(
+            new BrokerIdentity(
+                settings.cluster(), settings.name(), settings.region(), NOT_ADVERTISED));
+    SendRequestEncoder sendRequestEncoder = new SendRequestEncoder(identity::get);
+    MessageAdmission admission = admission(sendRequestEncoder, core.idGenerator());
+    AckLatencyHistogram acknowledged = core.brokerCounters().flow.acknowledged();
+    MessageWriter messageWriter =
+        new MessageWriter(core.storage(), core.brokerAdmissionControl(), acknowledged);
+    DelayedMessages delayed =
+        new DelayedMessages(
+            messageWriter, core.idGenerator(), core.delivery(), core.brokerCounters());
+    SendBackDeduplicator sendBackDeduplicator = new SendBackDeduplicator(time);
+    RedeliveryService redeliveryService =
+        new RedeliveryService(
+            core.storage(),
+            core.brokerRuntime(),
+            new RedeliveryService.Dependencies(
+                core.topicManager(),
+                messageWriter,
+                sendRequestEncoder,
+                delayed,
+                sendBackDeduplicator,
+                core.brokerCounters()),
+            DeliveryTimes.by(settings),
+            core.registry().table());
+    SendService.Dependencies sendDependencies =
+        new SendService.Dependencies(
+            core.brokerAdmissionControl(),
+            core.topicManager(),
+            core.registry().table(),
+            messageWriter,
+            admission,
+            core.idGenerator(),
+            core.delivery(),
+            delayed,
+            new IdempotentMessageWriter(
+                admission, core.brokerRuntime(), messageWriter, delayed, core.brokerCounters()),
+            new SendDeduplicator(
+                core.storage(), core.brokerRuntime(), core.idGenerator(), core.brokerCounters()),
+            new TransactionService(
+                core.coordinator(), core.brokerAdmissionControl(), core.checks(), acknowledged),
+            redeliveryService,
+            new ReplyForwarder(
+                core.registry().clients(), sendRequestEncoder, time, core.authority()),
+            core.audit(),
+            core.brokerCounters());
+    sendService = new SendService(sendDependencies, settings, core.coordinator().multiMessage());
+    DeviceSupport.RetentionDependencies retentionDependencies =
+        new DeviceSupport.RetentionDependencies(core.sessions(), core.retentionClock());
+    deviceSupport =
+        new DeviceSupport(
+            sendDependencies,
+            sendService,
+            settings,
+            core.brokerRuntime(),
+            core.authority(),
+            retentionDependencies);
+    ReadContext readContext = readSide(redeliveryService);
+    pullService = consuming(readContext);
+    StartOffsets startOffsets =
+        new StartOffsets(core.storage(), readContext.checks(), core.offsets());
+    membershipService =
+        new MembershipService(
+            core.registry(), core.topicManager(), readContext.filters(), startOffsets);
+    brokerOffsetService =
+        new BrokerOffsetService(
+            core.storage(), core.topicManager(), core.offsets(), readContext.checks());
+    counterRates = new CounterRates(core.brokerCounters(), time);
+    engines =
+        new Engines(
+            new SagaEngine(sagaContext()),
+            streams(readContext, messageWriter, sendRequestEncoder, admission));
+    operations = operations(readContext, messageWriter, sendRequestEncoder, sendBackDeduplicator);
+    periodicTaskRunner = new PeriodicTaskRunner(core.brokerRuntime(), core.brokerCounters());
+  }
+
+  private MessageAdmission admission(
+      SendRequestEncoder sendRequestEncoder, IdGenerator idGenerator) {
+    return new MessageAdmission(
+        core.settings(),
+        core.brokerAdmissionControl(),
+        core.topicManager(),
+        idGenerator,
+        sendRequestEncoder,
+        core.brokerRuntime().time());
+  }
+
+  private ReadContext readSide(RedeliveryService redeliveryService) {
+    GroupRateLimiter groupRateLimiter = new GroupRateLimiter(core.brokerRuntime().time());
+    return new ReadContext(
+        core.storage(),
+        core.brokerRuntime(),
+        core.brokerAdmissionControl(),
+        new ReadChecks(
+            core.registry().table(),
+            core.topicManager(),
+            groupRateLimiter,
+            (group, topic) -> engines.streams().reads(group, topic)),
+        new FilterCompiler(),
+        core.offsets(),
+        redeliveryService,
+        core.brokerCounters());
+  }
+
+  private StreamEngine streams(
+      ReadContext readContext,
+      MessageWriter messageWriter,
+      SendRequestEncoder sendRequestEncoder,
+      MessageAdmission admission) {
+    return new StreamEngine(
+        new StreamEngine.Dependencies(
+            readContext,
+            messageWriter,
+            admission,
+            membershipService,
+            sendRequestEncoder,
+            core.idGenerator(),
+            core.audit(),
+            core.settings(),
+            core.clock()));
+  }
+
+  private SagaEngine.Dependencies sagaContext() {
+    SendRequestEncoder sendRequestEncoder = new SendRequestEncoder(identity::get);
+    SagaMessageEncoder sagaEncoder =
+        new SagaMessageEncoder(
+            core.topicManager(),
+            sendRequestEncoder,
+            admission(sendRequestEncoder, core.idGenerator()),
+            core.brokerRuntime().time());
+    return new SagaEngine.Dependencies(
+        core.storage(),
+        core.brokerRuntime(),
+        core.brokerAdmissionControl(),
+        sagaEncoder,
+        core.audit(),
+        core.brokerCounters(),
+        core.clock());
+  }
+
+  private PullService consuming(ReadContext readContext) {
+    StoredRequestModes modes =
+        new StoredRequestModes(
+            core.storage(), core.topicManager(), core.registry().table(), core.audit());
+    PopService popService =
+        new PopService(readContext, core.settings(), modes, core.idGenerator().firstNumber());
+    core.offsets().setListener(popService);
+    return new PullService(readContext, core.registry(), popService, core.settings());
+  }
+
+  private Operations operations(
+      ReadContext readContext,
+      MessageWriter messageWriter,
+      SendRequestEncoder sendRequestEncoder,
+      SendBackDeduplicator sendBackDeduplicator) {
+    BrokerGroupDirectory brokerGroupDirectory =
+        new BrokerGroupDirectory(
+            core.registry(),
+            core.topicManager(),
+            core.offsets(),
+            brokerOffsetService,
+            core.storage().escrow(),
+            (group, moved) -> {
+              sendBackDeduplicator.forget(group);
+              pullService.onOffsetsReset(group, moved);
+            },
+            engines.streams()::requireOrdinaryGroup);
+    return new BrokerOperations(
+        brokerGroupDirectory,
+        new StoredValues(core.storage(), core.audit()),
+        this::statistics,
+        counterRates::all,
+        transactionAdmin(),
+        new BrokerMessageAdmin(
+            readContext,
+            core.registry(),
+            messageWriter,
+            core.audit(),
+            sendRequestEncoder,
+            brokerGroupDirectory),
+        new BrokerSagaAdmin(
+            engines.sagas(), sagaContext(), core.settings().transactions().fourEyes()),
+        engines.streams().admin(),
+        deviceSupport.admin(),
+        core.audit(),
+        core.brokerCounters().flow,
+        core.unread(),
+        core.brokerRuntime().time().nowMs());
+  }
+
+  private BrokerTransactionAdmin transactionAdmin() {
+    OperatorDecisions decisions =
+        new OperatorDecisions(
+            core.storage(),
+            core.brokerRuntime().time(),
+            core.coordinator(),
+            core.settings().transactions().fourEyes());
+    CheckRulesAdmin rules =
+        new CheckRulesAdmin(
+            core.coordinator().rules(), core.brokerAdmissionControl(), core.audit());
+    return new BrokerTransactionAdmin(
+        core.coordinator(), decisions, rules, core.brokerAdmissionControl());
+  }
+
+  void start() {
+    BrokerRuntime brokerRuntime = core.brokerRuntime();
+    MessageLog log = core.storage().log();
+    Registration waiting = log.onAppend((queue, _) -> appended(queue));
+    Registration readers = core.storage().maintenance().readBy(core.unread());
+    AppendPoller poll = new AppendPoller(log, brokerRuntime, this::watchedQueues, this::appended);
+    arrivals.set(() -> {
+      waiting.close();
+      readers.close();
+      poll.close();
+    });
+    if (!core.storage().capabilities().contains(Capability.PUSH_NOTIFICATIONS)) {
+      brokerRuntime.workers().execute(poll);
+    }
+    core.delivery().start();
+    core.coordinator().start();
+    engines.sagas().start();
+    BrokerSettings settings = core.settings();
+    periodicTaskRunner.every(
+        settings.timings().memberScan().toMillis(), "expiring inactive clients", this::expire);
+    periodicTaskRunner.every(CounterRates.SAMPLE_MS, "sampling the counters", this::sample);
+    periodicTaskRunner.every(
+        settings.timings().retention().toMillis(),
+        "removing old messages",
+        () -> core.applyRetention(engines.sagas()));
+    core.clock().start(core.storage());
+    LOG.info(
+        "broker {} of cluster {} serves {} topics and {} consumer groups",
+        settings.name(),
+        settings.cluster(),
+        core.topicManager().count(),
+        core.registry().table().count());
+  }
+
+  private void appended(QueueId queue) {
+    pullService.appended(queue);
+    engines.sagas().appended(queue);
+    engines.streams().appended(queue);
+    deviceSupport.appended(queue);
+  }
+
+  private Set<QueueId> watchedQueues() {
+    Set<QueueId> all = new HashSet<>(pullService.watchedQueues());
+    all.addAll(engines.sagas().watchedQueues());
+    all.addAll(engines.streams().watchedQueues());
+    all.addAll(deviceSupport.watchedQueues());
+    return all;
+  }
+
+  /**
+   * Creates the component that moves rows from intake tables into queues. No table is registered
+   * yet.
+   */
+  IntakeManager intakes(IdGenerator idGenerator) {
+    TimeSource time = core.brokerRuntime().time();
+    SendRequestEncoder sendRequestEncoder = new SendRequestEncoder(identity::get);
+    IntakeMessages messages =
+        new IntakeMessages(
+            core.settings(),
+            core.topicManager(),
+            sendRequestEncoder,
+            admission(sendRequestEncoder, idGenerator));
+    return new IntakeManager(
+        new IntakeMover.Dependencies(
+            core.brokerAdmissionControl(), messages, core.delivery(), core.brokerCounters(), time));
+  }
+
+  Map<String, Long> statistics() {
+    Map<String, Long> statistics = new TreeMap<>();
+    core.addTo(statistics);
+    pullService.addTo(statistics);
+    engines.sagas().addTo(statistics);
+    return statistics;
+  }
+
+  private void stopServing() {
+    engines.sagas().close();
+    core.brokerAdmissionControl().close();
+    engines.streams().close();
+    pullService.close();
+  }
+
+  boolean drain(Duration timeout) {
+    stopServing();
+    TimeSource time = core.brokerRuntime().time();
+    long deadline = time.nanos() + timeout.toNanos();
+    CountDownLatch never = new CountDownLatch(1);
+    while (core.brokerAdmissionControl().busy() && time.nanos() < deadline) {
+      try {
+        boolean _ = never.await(DRAIN_POLL_MS, TimeUnit.MILLISECONDS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return false;
+      }
+    }
+    return !core.brokerAdmissionControl().busy();
+  }
+
+  /** Returns true if this call closed the broker, or false if the broker was already closed. */
+  boolean close() {
+    Registration listening = arrivals.getAndSet(null);
+    if (listening == null) {
+      return false;
+    }
+    stopServing();
+    listening.close();
+    periodicTaskRunner.close();
+    core.clock().close();
+    core.delivery().close();
+    // The remaining steps may block.
+    core.coordinator().close();
+    core.checks().close();
+    core.offsets().close();
+    return true;
+  }
+
+  private void sample() {
+    counterRates.sample();
+    core.brokerCounters().flow.sample();
+  }
+
+  private void expire() {
+    membershipService.expire();
+    pullService.expire();
+  }
+}

@@ -1,0 +1,283 @@
+package io.escrowmq.broker;
+
+import io.escrowmq.broker.intake.IntakeManager;
+import io.escrowmq.broker.intake.IntakeTopics;
+import io.escrowmq.broker.intake.RelayedIntake;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.DelayScheduler;
+import io.escrowmq.broker.runtime.IdGenerator;
+import io.escrowmq.broker.runtime.ThreadScheduler;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.spi.protocol.BrokerIdentity;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.ConsumeServices;
+import io.escrowmq.spi.protocol.DeviceServices;
+import io.escrowmq.spi.protocol.GroupServices;
+import io.escrowmq.spi.protocol.OffsetServices;
+import io.escrowmq.spi.protocol.Operations;
+import io.escrowmq.spi.protocol.SendServices;
+import io.escrowmq.spi.protocol.StreamServices;
+import io.escrowmq.spi.protocol.TopicServices;
+import io.escrowmq.spi.protocol.access.CheckedBroker;
+import io.escrowmq.spi.protocol.security.Authority;
+import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.storage.ForeignIntake;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StoreIntake;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.tx.RandomBytesSource;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A running broker on an open store. Thread-safe. The code that starts the broker must close it,
+ * and close the store afterwards.
+ */
+public final class MessageBroker implements BrokerServices, AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(MessageBroker.class);
+
+  /**
+   * How long to wait for background tasks to finish, and how long to wait again after interrupting
+   * them.
+   */
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(3);
+
+  private final BrokerComponents components;
+  private final AutoCloseable threads;
+  private final IntakeManager intakeManager;
+
+  private MessageBroker(
+      BrokerComponents components, AutoCloseable threads, IntakeManager intakeManager) {
+    this.components = components;
+    this.intakeManager = intakeManager;
+    this.threads = threads;
+  }
+
+  /**
+   * Loads topics and groups, then starts serving requests. Blocks while loading.
+   *
+   * @throws io.escrowmq.spi.storage.StorageException if the store cannot be read
+   */
+  public static MessageBroker start(BrokerSettings settings, Storage storage, TimeSource time) {
+    return start(settings, storage, time, new ThreadScheduler());
+  }
+
+  /** Starts a broker with the given scheduler, which is closed together with the broker. */
+  public static MessageBroker start(
+      BrokerSettings settings, Storage storage, TimeSource time, DelayScheduler delayScheduler) {
+    ExecutorService workers =
+        Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("broker-", 0).factory());
+    AutoCloseable threads =
+        () -> {
+          delayScheduler.close();
+          shutDownWorkers(workers);
+        };
+    try {
+      return start(settings, storage, new BrokerRuntime(time, delayScheduler, workers), threads);
+    } catch (RuntimeException e) {
+      delayScheduler.close();
+      workers.shutdownNow();
+      throw e;
+    }
+  }
+
+  /**
+   * Shuts the workers down with a bounded wait, because the store may never respond, or may respond
+   * only to another server.
+   */
+  private static void shutDownWorkers(ExecutorService workers) throws InterruptedException {
+    workers.shutdown();
+    if (!workers.awaitTermination(SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+      int _ = workers.shutdownNow().size();
+      if (!workers.awaitTermination(SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+        LOG.warn(
+            "a background task of the broker did not stop when interrupted; shutdown continues"
+                + " without waiting for it");
+      }
+    }
+  }
+
+  /** Starts a broker with the caller's threads and timers. For tests. */
+  public static MessageBroker start(
+      BrokerSettings settings,
+      Storage storage,
+      BrokerRuntime brokerRuntime,
+      AutoCloseable threads) {
+    BrokerComponents components =
+        new BrokerComponents(
+            BrokerCore.load(settings, storage, brokerRuntime, RandomBytesSource.system()));
+    components.start();
+    IntakeManager intakeManager = components.intakes(new IdGenerator(RandomBytesSource.system()));
+    return new MessageBroker(components, threads, intakeManager);
+  }
+
+  /**
+   * Sets the address at which clients reach this broker. The address becomes part of routes and
+   * message ids.
+   *
+   * @param address a resolved address
+   */
+  public void advertise(InetSocketAddress address) {
+    components.identity.updateAndGet(known -> known.at(resolved(address)));
+  }
+
+  /**
+   * Sets the address at which the clients of one protocol reach this broker. Routes for that
+   * protocol contain this address.
+   *
+   * @param protocol the protocol's id
+   * @param address a resolved address
+   */
+  public void advertise(String protocol, InetSocketAddress address) {
+    components.identity.updateAndGet(known -> known.with(protocol, resolved(address)));
+  }
+
+  private static InetSocketAddress resolved(InetSocketAddress address) {
+    if (address.isUnresolved()) {
+      throw new IllegalArgumentException("the advertised address must be resolved: " + address);
+    }
+    return address;
+  }
+
+  /**
+   * Makes serving depend on an external condition, such as a lease. While the condition is false,
+   * sends, pulls, locks and decisions are rejected as not serving. Every request evaluates the
+   * condition, so it must be fast.
+   */
+  public void serveWhile(BooleanSupplier condition) {
+    components.core.brokerAdmissionControl().serveWhile(condition);
+  }
+
+  /**
+   * Registers an intake table in the store's own database, into which applications insert messages.
+   * {@link #startIntakes} starts moving those messages into queues. The broker closes the table.
+   *
+   * @param name the intake's display name
+   * @param topics the allowed destination topics; rows for other topics are set aside
+   * @throws io.escrowmq.spi.storage.StorageException.Unavailable if an administrator must act
+   *     before the table can be used; the exception's remedy describes the action
+   */
+  public void addIntake(String name, StoreIntake table, IntakeTopics topics) {
+    intakeManager.add(name, table, topics);
+  }
+
+  /** Registers an intake table in an external database. */
+  public void addIntake(String name, ForeignIntake table, IntakeTopics topics) {
+    intakeManager.add(
+        name,
+        new RelayedIntake(components.core.storage(), table, components.core.brokerRuntime().time()),
+        topics);
+  }
+
+  /** Returns the name that identifies this broker's store in external databases. */
+  public String storeName() {
+    return RelayedIntake.nameOf(components.core.storage(), RandomBytesSource.system());
+  }
+
+  /**
+   * Starts moving rows from the intake tables into queues. Call once, when clients can reach the
+   * broker.
+   */
+  public void startIntakes() {
+    intakeManager.start();
+  }
+
+  /** Returns the services that device protocols need in addition to {@link BrokerServices}. */
+  public DeviceServices devices() {
+    return components.deviceSupport.servicesFor(this);
+  }
+
+  @Override
+  public BrokerIdentity identity() {
+    return components.identity.get();
+  }
+
+  @Override
+  public TopicServices topics() {
+    return components.core.topicManager();
+  }
+
+  @Override
+  public SendServices sending() {
+    return components.sendService;
+  }
+
+  @Override
+  public ConsumeServices consuming() {
+    return components.pullService;
+  }
+
+  @Override
+  public GroupServices groups() {
+    return components.membershipService;
+  }
+
+  @Override
+  public OffsetServices offsets() {
+    return components.brokerOffsetService;
+  }
+
+  @Override
+  public StreamServices streams() {
+    return components.engines.streams();
+  }
+
+  @Override
+  public Operations operations() {
+    return components.operations;
+  }
+
+  @Override
+  public Authority authority() {
+    return components.core.authority();
+  }
+
+  @Override
+  public BrokerServices as(Caller caller) {
+    return CheckedBroker.of(this, caller);
+  }
+
+  /**
+   * Returns gauges and counters for metrics, by name (kebab-case, unit last). Reads the store, and
+   * omits the values that the store fails to provide.
+   */
+  public Map<String, Long> statistics() {
+    Map<String, Long> statistics = components.statistics();
+    intakeManager.addTo(statistics);
+    return statistics;
+  }
+
+  /**
+   * Rejects new requests, completes waiting pulls, and returns when all accepted writes are stored
+   * or the timeout expires.
+   *
+   * @return true if all accepted writes were stored in time
+   */
+  public boolean drain(Duration timeout) {
+    intakeManager.close();
+    return components.drain(timeout);
+  }
+
+  /**
+   * Stops the broker and flushes state that is only in memory. The store stays open. Idempotent.
+   */
+  @Override
+  public void close() {
+    intakeManager.close();
+    if (components.close()) {
+      try {
+        threads.close();
+      } catch (Exception e) {
+        throw new IllegalStateException("failed to stop the broker's threads", e);
+      }
+    }
+  }
+}

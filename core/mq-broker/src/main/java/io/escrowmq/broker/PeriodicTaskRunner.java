@@ -1,0 +1,62 @@
+package io.escrowmq.broker;
+
+import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs periodic background tasks, such as expiring inactive clients and deleting old messages. */
+final class PeriodicTaskRunner implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(PeriodicTaskRunner.class);
+
+  private final BrokerRuntime brokerRuntime;
+  private final BrokerCounters brokerCounters;
+  private volatile boolean closed;
+
+  PeriodicTaskRunner(BrokerRuntime brokerRuntime, BrokerCounters brokerCounters) {
+    this.brokerRuntime = brokerRuntime;
+    this.brokerCounters = brokerCounters;
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+  }
+
+  /**
+   * Runs the task periodically. A failed task runs again in the next period. The task may block.
+   */
+  void every(long periodMs, String description, Runnable task) {
+    scheduleNext(periodMs, description, task, new AtomicBoolean());
+  }
+
+  private void scheduleNext(
+      long periodMs, String description, Runnable task, AtomicBoolean failing) {
+    brokerRuntime.blockingAfter(
+        periodMs,
+        () -> {
+          if (closed) {
+            return;
+          }
+          run(description, task, failing);
+          scheduleNext(periodMs, description, task, failing);
+        });
+  }
+
+  private void run(String description, Runnable task, AtomicBoolean failing) {
+    try {
+      task.run();
+      if (failing.compareAndSet(true, false)) {
+        LOG.info("{} succeeded again", description);
+      }
+    } catch (RuntimeException e) {
+      brokerCounters.backgroundErrors.increment();
+      if (failing.compareAndSet(false, true)) {
+        BrokerExceptions.logRetry(LOG, description, e);
+      }
+    }
+  }
+}

@@ -1,0 +1,391 @@
+package io.escrowmq.broker.consuming;
+
+import io.escrowmq.broker.filter.MessageFilter;
+import io.escrowmq.broker.members.ConsumerGroups;
+import io.escrowmq.broker.members.MembershipService;
+import io.escrowmq.broker.members.QueueHandovers;
+import io.escrowmq.broker.pop.PopService;
+import io.escrowmq.broker.pop.ReadContext;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ConsumeServices;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.GroupDirectory;
+import io.escrowmq.spi.protocol.Heartbeat;
+import io.escrowmq.spi.protocol.PullAnswer;
+import io.escrowmq.spi.protocol.PullRequest;
+import io.escrowmq.spi.protocol.Subscription;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves pull requests: validates each request, reads and filters messages, and long-polls if none
+ * are available.
+ */
+public final class PullService implements ConsumeServices {
+
+  /**
+   * The maximum number of reads for one response when no message passes the filter. The client then
+   * receives the offset reached so far.
+   */
+  private static final int MAX_READS = 16;
+
+  private static final int FILTERED_READ_MESSAGES = 1024;
+
+  /**
+   * After this time a pull returns the messages found so far, so that an expensive filter cannot
+   * monopolize the server.
+   */
+  private static final long MAX_SCAN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final ReadContext readContext;
+  private final MembershipService.Registry registry;
+  private final QueueLocks locks;
+  private final PopService popService;
+  private final BrokerSettings settings;
+  private final PullWaiters waiters;
+  private final PendingOffsetResets pendingOffsetResets = new PendingOffsetResets();
+
+  public PullService(
+      ReadContext readContext,
+      MembershipService.Registry registry,
+      PopService popService,
+      BrokerSettings settings) {
+    this.readContext = readContext;
+    this.registry = registry;
+    this.locks = new QueueLocks(readContext.time(), settings.timings().lockLease());
+    this.popService = popService;
+    this.settings = settings;
+    this.waiters = new PullWaiters(readContext, settings.limits().maxWaitingPulls(), this::resume);
+  }
+
+  /** Completes all waiting requests and stops new requests from waiting. */
+  public void close() {
+    waiters.close();
+    handover().close();
+    popService.close();
+  }
+
+  /**
+   * Called when an operator has reset the group's offsets. Members that track their own offsets
+   * learn of the reset from their pull responses.
+   */
+  public void onOffsetsReset(String group, Map<QueueId, Long> offsets) {
+    ConsumerGroups consumers = registry.consumers();
+    if (consumers.all(group).stream().anyMatch(PullService::tracksOwnOffsets)) {
+      pendingOffsetResets.add(group, offsets, consumers::online);
+      offsets.keySet().forEach(waiters::appended);
+    }
+  }
+
+  private static boolean tracksOwnOffsets(GroupDirectory.Consumer member) {
+    return member.membership().type() == Heartbeat.ConsumeType.ACTIVELY;
+  }
+
+  private boolean redirected(PendingPull pull) {
+    PullRequest request = pull.request;
+    OptionalLong offset = pendingOffsetResets.take(request.consumerGroup(), request.queue());
+    offset.ifPresent(to ->
+        pull.respondEmpty(
+            PullAnswer.Status.OFFSET_MOVED, to, readContext.log().bounds(request.queue())));
+    return offset.isPresent();
+  }
+
+  /** Wakes the requests that wait for messages in the queue. Does not block. */
+  public void appended(QueueId queue) {
+    waiters.appended(queue);
+    popService.appended(queue);
+  }
+
+  public Set<QueueId> watchedQueues() {
+    Set<QueueId> queues = popService.watchedQueues();
+    queues.addAll(waiters.queues());
+    return queues;
+  }
+
+  /** Removes expired queue locks. */
+  public void expire() {
+    locks.expire();
+  }
+
+  public void addTo(Map<String, Long> statistics) {
+    popService.addTo(statistics);
+    statistics.put("waiting-pulls", (long) waiters.count());
+    statistics.put("waiting-handovers", handover().waiting());
+    statistics.put("queue-locks", locks.count());
+  }
+
+  @Override
+  public CompletionStage<PullAnswer> pull(PullRequest request) {
+    return BrokerExceptions.translateStage(() -> {
+      readContext.gate().checkOpen();
+      // Create the group first, because this also creates its retry topic, which may be the topic
+      // being pulled.
+      readContext.checks().ensure(request.consumerGroup());
+      checkQueue(request);
+      checkGroup(request);
+      MessageFilter filter = filterFor(request);
+      commitPiggybackedOffset(request);
+      long suspendMs =
+          Math.clamp(request.suspendMs(), 0, settings.timings().maxSuspend().toMillis());
+      long deadline = readContext.time().nanos() + TimeUnit.MILLISECONDS.toNanos(suspendMs);
+      PendingPull pull = new PendingPull(request, filter, deadline);
+      if (!redirected(pull)) {
+        serve(pull);
+      }
+      return pull.answer();
+    });
+  }
+
+  @Override
+  public Set<QueueId> lock(String consumerGroup, String clientId, Collection<QueueId> queues) {
+    readContext.gate().checkOpen();
+    TopicNames.checkGroup(consumerGroup);
+    return locks.lock(consumerGroup, clientId, queues);
+  }
+
+  @Override
+  public void unlock(String consumerGroup, String clientId, Collection<QueueId> queues) {
+    locks.unlock(consumerGroup, clientId, queues);
+  }
+
+  @Override
+  public PopService popping() {
+    return popService;
+  }
+
+  @Override
+  public QueueHandovers handover() {
+    return registry.consumers().handover();
+  }
+
+  private void checkQueue(PullRequest request) {
+    TopicConfig topic = readContext.checks().readable(request.queue().topic());
+    if (request.queue().queue() >= topic.readQueues()) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "topic %s has no read queue %s, only 0 to %s"
+              .formatted(topic.name(), request.queue().queue(), topic.readQueues() - 1),
+          "Fetch the route of the topic again.");
+    }
+  }
+
+  private void checkGroup(PullRequest request) {
+    String group = request.consumerGroup();
+    readContext.checks().requireConsumable(group, request.queue().topic());
+    readContext.checks().requireMovableOffsets(group, request.queue().topic());
+    GroupConfig config = registry.table().stored(group);
+    if (config == null) {
+      return;
+    }
+    if (!config.broadcasts() && registry.consumers().broadcasts(request.connection(), group)) {
+      throw new BrokerException(
+          ErrorCode.NO_PERMISSION,
+          "group " + group + " may not consume by broadcasting",
+          "Consume in clustering mode, or allow broadcasting for the group (mqadmin"
+              + " updateSubGroup -d true).");
+    }
+    readContext.checks().throttle().admit(config);
+  }
+
+  private MessageFilter filterFor(PullRequest request) {
+    if (request.subscription().isPresent()) {
+      return readContext.filters().of(request.subscription().get());
+    }
+    String topic = request.queue().topic();
+    Optional<Subscription> known = registeredSubscription(request);
+    if (known.isEmpty()) {
+      throw new BrokerException(
+          ErrorCode.SUBSCRIPTION_NOT_FOUND,
+          "no heartbeat has registered a subscription of group "
+              + request.consumerGroup()
+              + " to topic "
+              + topic,
+          "Send a heartbeat with the subscription, then pull again.");
+    }
+    if (known.get().version() < request.subscriptionVersion()) {
+      throw new BrokerException(
+          ErrorCode.SUBSCRIPTION_NOT_LATEST,
+          "the broker's subscription of group %s to %s is older than the client's"
+              .formatted(request.consumerGroup(), topic),
+          "Send a heartbeat with the newer subscription, then pull again.");
+    }
+    return readContext.filters().of(known.get());
+  }
+
+  private void commitPiggybackedOffset(PullRequest request) {
+    boolean counts =
+        handover().recordPull(request.consumerGroup(), request.clientId(), request.queue());
+    long offset = request.commitOffset().orElse(-1);
+    if (counts && offset >= 0) {
+      readContext.offsets().commitAsync(request.consumerGroup(), request.queue(), offset);
+    }
+  }
+
+  private void resume(PendingPull pull) {
+    if (!pull.request.connection().isOpen()) {
+      pull.respondEmpty(PullAnswer.Status.NOTHING_NEW, pull.nextOffset, QueueBounds.EMPTY);
+      return;
+    }
+    try {
+      if (redirected(pull)) {
+        return;
+      }
+      refreshFilter(pull);
+    } catch (RuntimeException e) {
+      pull.failed(e);
+      return;
+    }
+    serve(pull);
+  }
+
+  /**
+   * Updates the filter, because the client may have changed its subscription while the pull was
+   * waiting. The old filter would skip new messages that match the new subscription.
+   */
+  private void refreshFilter(PendingPull pull) {
+    PullRequest request = pull.request;
+    if (request.subscription().isEmpty()) {
+      registeredSubscription(request)
+          .ifPresent(newest -> pull.filter = readContext.filters().of(newest));
+    }
+  }
+
+  private Optional<Subscription> registeredSubscription(PullRequest request) {
+    return registry
+        .consumers()
+        .subscription(request.connection(), request.consumerGroup(), request.queue().topic());
+  }
+
+  /**
+   * Reads until a message passes the filter, or parks the pull at the end of the queue. May block.
+   */
+  private void serve(PendingPull pull) {
+    try {
+      QueueBounds bounds = QueueBounds.EMPTY;
+      long stopNanos = readContext.time().nanos() + MAX_SCAN_NANOS;
+      for (int reads = 0; reads < MAX_READS && (reads == 0 || isBefore(stopNanos)); reads++) {
+        QueueBounds seen = readOnce(pull, stopNanos);
+        if (seen == null) {
+          return;
+        }
+        bounds = seen;
+        if (pull.nextOffset >= seen.max()) {
+          parkOrTimeOut(pull, seen);
+          return;
+        }
+      }
+      pull.respondEmpty(PullAnswer.Status.NONE_MATCHED, pull.nextOffset, bounds);
+    } catch (RuntimeException e) {
+      pull.failed(e);
+    }
+  }
+
+  /** Performs one read and returns the queue's bounds, or null if the pull was completed. */
+  private @Nullable QueueBounds readOnce(PendingPull pull, long stopNanos) {
+    long offset = pull.nextOffset;
+    MessageBatch batch = readContext.log().read(pull.request.queue(), offset, limitsOf(pull));
+    boolean handedOver = false;
+    try {
+      QueueBounds bounds = batch.bounds();
+      if (offset < bounds.min() || offset > bounds.max()) {
+        long nearest = offset < bounds.min() ? bounds.min() : bounds.max();
+        pull.respondEmpty(PullAnswer.Status.OFFSET_MOVED, nearest, bounds);
+        return null;
+      }
+      if (batch.messages().isEmpty()) {
+        return bounds;
+      }
+      FilterResult filterResult = applyFilter(pull, batch.messages(), stopNanos);
+      if (filterResult.matching().isEmpty()) {
+        pull.nextOffset = filterResult.nextOffset();
+        return bounds;
+      }
+      handedOver = true;
+      count(pull.request, filterResult.matching());
+      pull.respond(
+          new PullAnswer(
+              PullAnswer.Status.FOUND,
+              filterResult.matching(),
+              filterResult.nextOffset(),
+              bounds,
+              batch));
+      return null;
+    } finally {
+      if (!handedOver) {
+        batch.close();
+      }
+    }
+  }
+
+  private record FilterResult(List<Message> matching, long nextOffset) {}
+
+  private FilterResult applyFilter(PendingPull pull, List<Message> messages, long stopNanos) {
+    long end = messages.getLast().queueOffset() + 1;
+    if (pull.filter.matchesAll()) {
+      return new FilterResult(messages, end);
+    }
+    int max = maxMessages(pull);
+    List<Message> matching = new ArrayList<>();
+    for (Message message : messages) {
+      if (pull.filter.matches(message)) {
+        matching.add(message);
+      }
+      if (matching.size() == max || !isBefore(stopNanos)) {
+        return new FilterResult(matching, message.queueOffset() + 1);
+      }
+    }
+    return new FilterResult(matching, end);
+  }
+
+  private boolean isBefore(long nanos) {
+    return readContext.time().nanos() - nanos < 0;
+  }
+
+  private void parkOrTimeOut(PendingPull pull, QueueBounds bounds) {
+    if (pull.remainingNanos(readContext.time()) <= 0) {
+      pull.timedOut(bounds);
+    } else {
+      waiters.park(pull);
+    }
+  }
+
+  private ReadLimits limitsOf(PendingPull pull) {
+    BrokerSettings.Limits limits = settings.limits();
+    int requestedBytes = pull.request.maxBytes();
+    int bytes =
+        requestedBytes == Integer.MAX_VALUE
+            ? limits.pullBytes()
+            : Math.clamp(requestedBytes, 1, limits.maxPullBytes());
+    return pull.filter.matchesAll()
+        ? new ReadLimits(maxMessages(pull), bytes)
+        : new ReadLimits(FILTERED_READ_MESSAGES, bytes);
+  }
+
+  private int maxMessages(PendingPull pull) {
+    return Math.clamp(pull.request.maxMessages(), 1, settings.limits().maxPullMessages());
+  }
+
+  private void count(PullRequest request, List<Message> messages) {
+    long bytes = messages.stream().mapToLong(Message::size).sum();
+    readContext.recordDelivery(
+        request.consumerGroup(), request.queue().topic(), messages.size(), bytes);
+  }
+}

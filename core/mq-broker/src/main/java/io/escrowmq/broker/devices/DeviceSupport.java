@@ -1,0 +1,132 @@
+package io.escrowmq.broker.devices;
+
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.sending.SendService;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.Delivery;
+import io.escrowmq.spi.protocol.DeviceSend;
+import io.escrowmq.spi.protocol.DeviceServices;
+import io.escrowmq.spi.protocol.PopLeases;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendServices;
+import io.escrowmq.spi.protocol.access.PathRights;
+import io.escrowmq.spi.protocol.devices.DeviceDesk;
+import io.escrowmq.spi.protocol.devices.DeviceRows;
+import io.escrowmq.spi.protocol.devices.DeviceSessions;
+import io.escrowmq.spi.protocol.devices.RetainedMessages;
+import io.escrowmq.spi.protocol.security.Authority;
+import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Registration;
+import io.escrowmq.spi.storage.RetentionClock;
+import io.escrowmq.spi.storage.Storage;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Provides the services that device protocols need in addition to the standard broker services.
+ * Thread-safe.
+ */
+public final class DeviceSupport {
+
+  private final DevicePublisher sending;
+  private final DeviceQueues queues;
+  private final DeviceTables tables;
+  private final RetainedRows retained;
+  private final DeviceSessionAdmin admin;
+
+  /**
+   * Creates the services without reading the store.
+   *
+   * @param dependencies the components of the send path
+   * @param sendServices the send services that the other protocols use
+   */
+  public DeviceSupport(
+      SendService.Dependencies dependencies,
+      SendServices sendServices,
+      BrokerSettings settings,
+      BrokerRuntime brokerRuntime,
+      Authority authority,
+      RetentionDependencies retentionDependencies) {
+    Storage storage = dependencies.inlet().storage();
+    this.retained = new RetainedRows(storage.tables(), brokerRuntime.workers());
+    this.queues = new DeviceQueues(storage.log(), dependencies.topics(), settings);
+    this.tables = new DeviceTables(storage, retentionDependencies.ages());
+    this.admin = retentionDependencies.sessions();
+    PathRights permissions = new PathRights(authority, settings.cluster());
+    this.sending = new DevicePublisher(dependencies, sendServices, permissions, retained);
+  }
+
+  /** The components that device support shares with retention. */
+  public record RetentionDependencies(DeviceSessionAdmin sessions, RetentionClock ages) {}
+
+  /**
+   * Returns the services for a device protocol, given a broker that performs no permission checks.
+   */
+  public DeviceServices servicesFor(BrokerServices broker) {
+    return new ProtocolDeviceServices(
+        broker.as(Caller.NOBODY),
+        broker.consuming().popping().leases(),
+        sending,
+        queues,
+        tables,
+        retained,
+        admin);
+  }
+
+  /** Returns the admin service for device sessions. */
+  public DeviceDesk admin() {
+    return admin;
+  }
+
+  /** Notifies watchers that the queue has new messages. Does not block. */
+  public void appended(QueueId queue) {
+    queues.appended(queue);
+  }
+
+  /** Returns the queues that device protocols watch for new messages. */
+  public Set<QueueId> watchedQueues() {
+    return queues.watchedQueues();
+  }
+
+  private record ProtocolDeviceServices(
+      BrokerServices broker,
+      PopLeases leases,
+      DevicePublisher sending,
+      DeviceQueues log,
+      DeviceRows rows,
+      RetainedMessages retained,
+      DeviceSessionAdmin admin)
+      implements DeviceServices {
+
+    @Override
+    public CompletionStage<Boolean> publish(Caller caller, DeviceSend send) {
+      return BrokerExceptions.translateStage(() -> sending.publish(caller, send));
+    }
+
+    @Override
+    public CompletionStage<SendServices.SentOnce> publishOnce(
+        Caller caller, SendRequest request, SendServices.SendKey key) {
+      return BrokerExceptions.translateStage(() -> sending.publishOnce(caller, request, key));
+    }
+
+    @Override
+    public CompletionStage<List<Delivery.Outcome>> giveBack(
+        String consumerGroup, List<Delivery> deliveries) {
+      return leases.hold(consumerGroup, deliveries, 0);
+    }
+
+    @Override
+    public boolean isReadable(String topic) {
+      return log.isReadable(topic);
+    }
+
+    @Override
+    public Registration show(DeviceSessions sessions) {
+      return admin.register(sessions);
+    }
+  }
+}

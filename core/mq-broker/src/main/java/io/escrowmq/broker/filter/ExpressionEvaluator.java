@@ -1,0 +1,165 @@
+package io.escrowmq.broker.filter;
+
+import io.escrowmq.broker.filter.FilterExpression.And;
+import io.escrowmq.broker.filter.FilterExpression.BooleanLiteral;
+import io.escrowmq.broker.filter.FilterExpression.Comparison;
+import io.escrowmq.broker.filter.FilterExpression.Condition;
+import io.escrowmq.broker.filter.FilterExpression.DecimalValue;
+import io.escrowmq.broker.filter.FilterExpression.Equal;
+import io.escrowmq.broker.filter.FilterExpression.InList;
+import io.escrowmq.broker.filter.FilterExpression.IntegerValue;
+import io.escrowmq.broker.filter.FilterExpression.IsNull;
+import io.escrowmq.broker.filter.FilterExpression.Negation;
+import io.escrowmq.broker.filter.FilterExpression.Not;
+import io.escrowmq.broker.filter.FilterExpression.Or;
+import io.escrowmq.broker.filter.FilterExpression.Property;
+import io.escrowmq.broker.filter.FilterExpression.PropertyCondition;
+import io.escrowmq.broker.filter.FilterExpression.SubstringMatch;
+import io.escrowmq.broker.filter.FilterExpression.Text;
+import java.util.List;
+
+/**
+ * Evaluates an expression against one message. The rules, including the surprising ones, are those
+ * of Apache RocketMQ 5.x (module {@code filter}, package {@code filterExpression}): evaluation is
+ * left to right and short-circuits.
+ */
+record ExpressionEvaluator(PropertyValues values) {
+
+  TruthValue verdict(Condition condition) {
+    return switch (condition) {
+      case BooleanLiteral booleanLiteral -> booleanLiteral.verdict();
+      case PropertyCondition propertyCondition -> flag(propertyCondition);
+      case Not not -> verdict(not.condition()).negated();
+      case And and -> evaluateJunction(and.conditions(), TruthValue.TRUE);
+      case Or or -> evaluateJunction(or.conditions(), TruthValue.FALSE);
+      case Equal equal -> equal(equal);
+      case IsNull isNull -> isNull(isNull);
+      case Comparison comparison -> ordered(comparison);
+      case InList inList -> oneOf(inList);
+      case SubstringMatch substringMatch -> substringMatch(substringMatch);
+    };
+  }
+
+  private FilterValue value(FilterExpression filterExpression) {
+    return switch (filterExpression) {
+      case Property property -> values.of(property);
+      case Text text -> text;
+      case IntegerValue integerValue -> integerValue;
+      case DecimalValue decimalValue -> decimalValue;
+      case Negation negation ->
+          value(negation.of()) == TruthValue.FAILED ? TruthValue.FAILED : TruthValue.UNKNOWN;
+      case Condition condition -> verdict(condition);
+    };
+  }
+
+  private TruthValue flag(PropertyCondition propertyCondition) {
+    return values.of(propertyCondition.property()) == TruthValue.UNKNOWN
+        ? TruthValue.UNKNOWN
+        : TruthValue.FALSE;
+  }
+
+  /**
+   * Evaluates AND or OR. Returns the first result that is neither {@code ifAll} nor unknown;
+   * otherwise unknown if any condition is unknown, and {@code ifAll} if none is.
+   */
+  private TruthValue evaluateJunction(List<Condition> conditions, TruthValue ifAll) {
+    TruthValue result = ifAll;
+    for (Condition condition : conditions) {
+      TruthValue truthValue = verdict(condition);
+      if (truthValue == TruthValue.UNKNOWN) {
+        result = TruthValue.UNKNOWN;
+      } else if (truthValue != ifAll) {
+        return truthValue;
+      }
+    }
+    return result;
+  }
+
+  /**
+   * Not symmetric: a missing left operand yields unknown, and a missing right operand yields false.
+   * If both are missing, the result is true.
+   */
+  private TruthValue equal(Equal equal) {
+    FilterValue left = value(equal.left());
+    if (left == TruthValue.FAILED) {
+      return TruthValue.FAILED;
+    }
+    FilterValue right = value(equal.right());
+    if (right == TruthValue.FAILED) {
+      return TruthValue.FAILED;
+    }
+    if (left == TruthValue.UNKNOWN) {
+      return right == TruthValue.UNKNOWN ? TruthValue.TRUE : TruthValue.UNKNOWN;
+    }
+    return right == TruthValue.UNKNOWN ? TruthValue.FALSE : equalKnown(left, right);
+  }
+
+  private static TruthValue equalKnown(FilterValue left, FilterValue right) {
+    if (left instanceof TruthValue truth) {
+      return equalTruth(truth, right);
+    }
+    if (right instanceof TruthValue truth) {
+      return left instanceof Text text
+          ? TruthValue.of(Boolean.parseBoolean(text.value()) == (truth == TruthValue.TRUE))
+          : TruthValue.FALSE;
+    }
+    if (left instanceof Text text && right instanceof Text other) {
+      return TruthValue.of(text.value().equals(other.value()));
+    }
+    int sign = NumericComparison.compare(left, right);
+    return sign == NumericComparison.FAILED ? TruthValue.FAILED : TruthValue.of(sign == 0);
+  }
+
+  /** A boolean can be compared with a string only if the string is the left operand. */
+  private static TruthValue equalTruth(TruthValue left, FilterValue right) {
+    return switch (right) {
+      case TruthValue other -> TruthValue.of(left == other);
+      case Text _ -> TruthValue.FAILED;
+      case IntegerValue _, DecimalValue _ -> TruthValue.FALSE;
+    };
+  }
+
+  private TruthValue isNull(IsNull isNull) {
+    FilterValue filterValue = value(isNull.of());
+    return filterValue == TruthValue.FAILED
+        ? TruthValue.FAILED
+        : TruthValue.of(filterValue == TruthValue.UNKNOWN);
+  }
+
+  private TruthValue ordered(Comparison comparison) {
+    FilterValue left = value(comparison.left());
+    if (left instanceof TruthValue missing) {
+      return missing;
+    }
+    FilterValue right = value(comparison.right());
+    if (right instanceof TruthValue missing) {
+      return missing;
+    }
+    int sign = NumericComparison.compare(left, right);
+    return sign == NumericComparison.FAILED
+        ? TruthValue.FAILED
+        : TruthValue.of(comparison.order().holds(sign));
+  }
+
+  private TruthValue oneOf(InList inList) {
+    return values.of(inList.property()) instanceof Text text
+        ? TruthValue.of(inList.texts().contains(text.value()) != inList.negated())
+        : TruthValue.UNKNOWN;
+  }
+
+  /** The result is false, even when negated, if the substring is empty or the value is missing. */
+  private TruthValue substringMatch(SubstringMatch substringMatch) {
+    if (substringMatch.text().isEmpty()) {
+      return TruthValue.FALSE;
+    }
+    FilterValue filterValue = value(substringMatch.of());
+    if (filterValue == TruthValue.FAILED) {
+      return TruthValue.FAILED;
+    }
+    return filterValue instanceof Text text
+        ? TruthValue.of(
+            substringMatch.place().holds(text.value(), substringMatch.text())
+                != substringMatch.negated())
+        : TruthValue.FALSE;
+  }
+}

@@ -1,0 +1,140 @@
+package io.escrowmq.broker.filter;
+
+import io.escrowmq.broker.filter.FilterExpression.BooleanLiteral;
+import io.escrowmq.broker.filter.FilterExpression.Condition;
+import io.escrowmq.broker.filter.FilterExpression.DecimalValue;
+import io.escrowmq.broker.filter.FilterExpression.IntegerValue;
+import io.escrowmq.broker.filter.FilterExpression.Negation;
+import io.escrowmq.broker.filter.FilterExpression.Property;
+import io.escrowmq.broker.filter.FilterExpression.PropertyCondition;
+import io.escrowmq.broker.filter.FilterExpression.Text;
+
+/**
+ * Validates operands at parse time (source of the rules: Apache RocketMQ 5.x, {@code
+ * filter/.../ComparisonExpression} and {@code ConstantExpression}).
+ */
+final class OperandChecks {
+
+  private OperandChecks() {}
+
+  static Condition condition(FilterExpression filterExpression, int at) {
+    return switch (filterExpression) {
+      case Condition condition -> condition;
+      case Property property -> new PropertyCondition(property);
+      case Text _, IntegerValue _, DecimalValue _, Negation _ ->
+          throw new FilterSyntaxException(
+              at,
+              "expected a condition, but found a value",
+              "Use the value in a comparison, for example a = 5.");
+    };
+  }
+
+  /** Rejects NULL as an operand of {@code =} or {@code <>}. */
+  static void checkEqual(FilterExpression operand, int at) {
+    if (operand instanceof BooleanLiteral booleanLiteral
+        && booleanLiteral.verdict() == TruthValue.UNKNOWN) {
+      throw new FilterSyntaxException(
+          at, "NULL cannot be compared with = or <>", "Write IS NULL or IS NOT NULL.");
+    }
+  }
+
+  /** Rejects a comparison of TRUE or FALSE with a string or an unsigned number literal. */
+  static void checkComparable(FilterExpression left, FilterExpression right, int at) {
+    boolean constant =
+        switch (right) {
+          case Text _ -> true;
+          case IntegerValue integerValue -> !integerValue.signed();
+          case DecimalValue decimalValue -> !decimalValue.signed();
+          case Property _, Negation _, Condition _ -> false;
+        };
+    if (left instanceof BooleanLiteral && constant) {
+      throw new FilterSyntaxException(
+          at,
+          "TRUE and FALSE cannot be compared with a number or a string",
+          "Compare a property with them.");
+    }
+  }
+
+  /** Rejects operands that cannot be ordered: string literals and conditions. */
+  static void checkOrdered(FilterExpression operand, String operator, int at) {
+    switch (operand) {
+      case Text text ->
+          throw new FilterSyntaxException(
+              at,
+              operator
+                  + " compares numbers, not the string '"
+                  + FilterSyntaxException.shortened(text.value())
+                  + "'",
+              "Remove the quotes, or compare with =, <> or IN.");
+      case Condition _ ->
+          throw new FilterSyntaxException(
+              at,
+              operator + " compares numbers, not a condition",
+              "NOT and a preceding comparison have higher precedence: add parentheses, for"
+                  + " example NOT (a > 5).");
+      case Property _, IntegerValue _, DecimalValue _, Negation _ -> {
+        // These operands are numbers or may evaluate to numbers.
+      }
+    }
+  }
+
+  /** Rejects BETWEEN with constant bounds that form an empty range. */
+  static void checkBounds(FilterExpression low, FilterExpression high, int at) {
+    if (isUnsigned(low)
+        && isUnsigned(high)
+        && NumericComparison.compare((FilterValue) high, (FilterValue) low) < 0) {
+      throw new FilterSyntaxException(
+          at,
+          "the lower bound is greater than the upper bound",
+          "Write BETWEEN 1 AND 5, not 5 AND 1.");
+    }
+  }
+
+  /** Parses an integer literal as 32 bits if it fits, otherwise as 64 bits. */
+  static IntegerValue parseInteger(FilterToken filterToken) {
+    try {
+      long value = Long.parseLong(filterToken.text());
+      return new IntegerValue(value, value > Integer.MAX_VALUE, false);
+    } catch (NumberFormatException e) {
+      throw new FilterSyntaxException(
+          filterToken.position(),
+          "the number " + filterToken.displayText() + " is above " + Long.MAX_VALUE,
+          "Write a smaller number, or a number with a fraction or an exponent.");
+    }
+  }
+
+  /** Parses a number with a fraction or an exponent. */
+  static DecimalValue parseDecimal(FilterToken filterToken) {
+    double value = Double.parseDouble(filterToken.text());
+    if (Double.isInfinite(value)) {
+      throw new FilterSyntaxException(
+          filterToken.position(),
+          "the number " + filterToken.displayText() + " is above " + Double.MAX_VALUE,
+          "Write a smaller number.");
+    }
+    if (value == 0 && hasDigitAboveZero(filterToken.text())) {
+      throw new FilterSyntaxException(
+          filterToken.position(),
+          "the number " + filterToken.displayText() + " is below " + Double.MIN_VALUE,
+          "Write a larger number, or 0.");
+    }
+    return new DecimalValue(value, false);
+  }
+
+  private static boolean hasDigitAboveZero(String number) {
+    for (int i = 0; i < number.length() && Character.toLowerCase(number.charAt(i)) != 'e'; i++) {
+      if (number.charAt(i) >= '1' && number.charAt(i) <= '9') {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isUnsigned(FilterExpression bound) {
+    return switch (bound) {
+      case IntegerValue integerValue -> !integerValue.signed();
+      case DecimalValue decimalValue -> !decimalValue.signed();
+      default -> false;
+    };
+  }
+}

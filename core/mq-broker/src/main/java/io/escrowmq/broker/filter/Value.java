@@ -1,6 +1,0 @@
-package io.escrowmq.broker.filter;
-
-/**
- * The value of an expression for one message: a string, a number or a truth value.
- */
-sealed interface Value permits Verdict, Expression.Text, Expression.Whole, Expression.Real {}

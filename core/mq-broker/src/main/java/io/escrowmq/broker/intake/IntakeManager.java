@@ -1,0 +1,67 @@
+package io.escrowmq.broker.intake;
+
+import io.escrowmq.spi.storage.IntakeFigures;
+import io.escrowmq.spi.storage.StoreIntake;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.ToLongFunction;
+
+/** Manages the movers of a broker's intake tables. Thread-safe. */
+public final class IntakeManager implements AutoCloseable {
+
+  /** The total time to wait for all movers to stop. */
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
+
+  private final IntakeMover.Dependencies dependencies;
+  private final List<IntakeMover> movers = new CopyOnWriteArrayList<>();
+
+  public IntakeManager(IntakeMover.Dependencies dependencies) {
+    this.dependencies = dependencies;
+  }
+
+  /** Registers and checks a table. {@link #start} starts moving its rows. */
+  public void add(String name, StoreIntake table, IntakeTopics topics) {
+    IntakeMover mover = new IntakeMover(name, table, topics, dependencies);
+    movers.add(mover);
+    mover.check();
+  }
+
+  public void start() {
+    movers.forEach(IntakeMover::start);
+  }
+
+  public void addTo(Map<String, Long> statistics) {
+    if (movers.isEmpty()) {
+      return;
+    }
+    statistics.put("intake-moved-messages-total", sum(metrics -> metrics.moved.sum()));
+    statistics.put("intake-rejected-messages-total", sum(metrics -> metrics.rejected.sum()));
+    statistics.put("intake-failures-total", sum(metrics -> metrics.failures.sum()));
+    statistics.put("intake-waiting-rows", sum(metrics -> metrics.figures.waitingRows()));
+    statistics.put("intake-rejected-rows", sum(metrics -> metrics.figures.rejectedRows()));
+    statistics.put("intake-stalled", sum(metrics -> metrics.currentError.isEmpty() ? 0 : 1));
+    long oldest =
+        movers.stream()
+            .map(mover -> mover.metrics().figures)
+            .mapToLong(IntakeFigures::oldestMs)
+            .max()
+            .orElse(0);
+    statistics.put("intake-oldest-row-ms", oldest);
+  }
+
+  private long sum(ToLongFunction<IntakeMover.Metrics> figure) {
+    return movers.stream().map(IntakeMover::metrics).mapToLong(figure).sum();
+  }
+
+  /** Stops every mover. An in-flight batch is completed if its store responds. */
+  @Override
+  public void close() {
+    movers.forEach(IntakeMover::stop);
+    long endNanos = dependencies.time().nanos() + SHUTDOWN_TIMEOUT.toNanos();
+    for (IntakeMover mover : movers) {
+      mover.awaitTermination(Duration.ofNanos(Math.max(0, endNanos - dependencies.time().nanos())));
+    }
+  }
+}

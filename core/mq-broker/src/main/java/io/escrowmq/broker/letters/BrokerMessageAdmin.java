@@ -1,0 +1,55 @@
+package io.escrowmq.broker.letters;
+
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.members.MembershipService;
+import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.pop.ReadContext;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.spi.protocol.GroupDirectory;
+import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
+import io.escrowmq.spi.protocol.letters.MessageDesk;
+import io.escrowmq.spi.storage.Message;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Serves operators' requests about individual messages: traces, delayed messages and dead letters.
+ */
+public final class BrokerMessageAdmin implements MessageDesk {
+
+  private final MessageTracer tracer;
+  private final DelayedMessageLister delayed;
+  private final DeadLetterResender letters;
+
+  public BrokerMessageAdmin(
+      ReadContext readContext,
+      MembershipService.Registry registry,
+      MessageWriter messageWriter,
+      StoredAuditLog audit,
+      SendRequestEncoder sendRequestEncoder,
+      GroupDirectory directory) {
+    ResendMessageFactory resendMessageFactory =
+        new ResendMessageFactory(
+            readContext.log(), readContext.checks().topics(), sendRequestEncoder);
+    this.letters =
+        new DeadLetterResender(readContext, registry, messageWriter, audit, resendMessageFactory);
+    this.tracer = new MessageTracer(readContext, directory, registry.consumers(), letters);
+    this.delayed = new DelayedMessageLister(readContext.storage().escrow(), readContext.time());
+  }
+
+  @Override
+  public List<Course> courses(Message message) {
+    return BrokerExceptions.translate(() -> tracer.of(message));
+  }
+
+  @Override
+  public DelayedPage delayed(Optional<String> topic, Optional<String> cursor, int limit) {
+    return BrokerExceptions.translate(() -> delayed.page(topic, cursor, limit));
+  }
+
+  @Override
+  public DeadLetterDesk deadLetters() {
+    return letters;
+  }
+}

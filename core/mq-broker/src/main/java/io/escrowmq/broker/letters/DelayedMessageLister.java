@@ -1,0 +1,105 @@
+package io.escrowmq.broker.letters;
+
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.letters.MessageDesk.DelayedMessage;
+import io.escrowmq.spi.protocol.letters.MessageDesk.DelayedPage;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Escrow;
+import io.escrowmq.spi.storage.HeldMessage;
+import io.escrowmq.spi.storage.HoldEntry;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TimeSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Lists delayed messages in order of delivery time. A scan for the messages of one topic is
+ * time-limited and continues on the next page. Blocks.
+ */
+record DelayedMessageLister(Escrow escrow, TimeSource time) {
+
+  private static final long MAX_SCAN_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
+  private static final int PAGE_SIZE = 1_000;
+  private static final QueueId ANY_QUEUE = new QueueId("any", 0);
+
+  DelayedPage page(Optional<String> topic, Optional<String> cursor, int limit) {
+    Optional<HoldEntry> after = cursor.map(DelayedMessageLister::parse);
+    long total = total(topic);
+    List<DelayedMessage> found = new ArrayList<>();
+    long scanned = 0;
+    long stopNanos = time.nanos() + MAX_SCAN_NANOS;
+    while (total > 0) {
+      int pageSize = topic.isPresent() ? PAGE_SIZE : Math.min(PAGE_SIZE, limit + 1);
+      List<HoldEntry> page = escrow.due(HoldKind.DELAY, after, Long.MAX_VALUE, pageSize);
+      for (HoldEntry entry : page) {
+        if (found.size() == limit) {
+          return new DelayedPage(total, scanned, found, after.map(DelayedMessageLister::text));
+        }
+        scanned++;
+        after = Optional.of(entry);
+        if (matches(topic, entry.queue().topic())) {
+          escrow.get(entry.id()).map(DelayedMessageLister::toDelayedMessage).ifPresent(found::add);
+        }
+      }
+      if (page.size() < pageSize) {
+        break;
+      }
+      if (time.nanos() - stopNanos >= 0) {
+        return new DelayedPage(total, scanned, found, after.map(DelayedMessageLister::text));
+      }
+    }
+    return new DelayedPage(total, scanned, found, Optional.empty());
+  }
+
+  private long total(Optional<String> topic) {
+    return escrow.counts().entrySet().stream()
+        .filter(it -> it.getKey().kind() == HoldKind.DELAY)
+        .filter(it -> matches(topic, it.getKey().topic()))
+        .mapToLong(Map.Entry::getValue)
+        .sum();
+  }
+
+  private static boolean matches(Optional<String> topic, String name) {
+    return topic.map(name::equals).orElseGet(() -> !TopicNames.isRetry(name));
+  }
+
+  private static DelayedMessage toDelayedMessage(HeldMessage held) {
+    Message message = held.message();
+    return new DelayedMessage(
+        message.topic(),
+        MessageOrigin.all(message.topic(), message.propertiesText()),
+        message.uniqueKey().orElse(""),
+        message.keys(),
+        held.entry().heldAtMs(),
+        held.entry().wakeAtMs());
+  }
+
+  private static String text(HoldEntry entry) {
+    return entry.wakeAtMs() + "-" + entry.id();
+  }
+
+  private static HoldEntry parse(String cursor) {
+    int between = cursor.indexOf('-');
+    try {
+      return new HoldEntry(
+          HoldId.parse(cursor.substring(between + 1)),
+          ANY_QUEUE,
+          HoldKind.DELAY,
+          0,
+          Long.parseLong(cursor, 0, Math.max(0, between), 10),
+          Bytes.EMPTY);
+    } catch (IllegalArgumentException _) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER, "the cursor is invalid", "Start again without a cursor.");
+    }
+  }
+}

@@ -1,0 +1,236 @@
+package io.escrowmq.broker.letters;
+
+import io.escrowmq.broker.members.ConsumerGroups;
+import io.escrowmq.broker.pop.PopDeliveryStatus;
+import io.escrowmq.broker.pop.ReadContext;
+import io.escrowmq.broker.runtime.IdGenerator;
+import io.escrowmq.broker.sending.DelayedMessages;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.GroupDirectory;
+import io.escrowmq.spi.protocol.GroupDirectory.Consumer;
+import io.escrowmq.spi.protocol.Heartbeat.MessageModel;
+import io.escrowmq.spi.protocol.Subscription;
+import io.escrowmq.spi.protocol.letters.AttemptHistory;
+import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
+import io.escrowmq.spi.protocol.letters.DeathReason;
+import io.escrowmq.spi.protocol.letters.MessageDesk.Course;
+import io.escrowmq.spi.protocol.letters.MessageDesk.Event;
+import io.escrowmq.spi.protocol.letters.MessageDesk.State;
+import io.escrowmq.spi.protocol.letters.MessageDesk.Step;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.storage.Escrow;
+import io.escrowmq.spi.storage.HeldMessage;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldStatus;
+import io.escrowmq.spi.storage.Message;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Traces a message through the consumer groups of its topic. Finds retry copies and dead letters by
+ * the message's unique key, and the pending retry by its hold id. Blocks.
+ */
+record MessageTracer(
+    ReadContext readContext,
+    GroupDirectory directory,
+    ConsumerGroups members,
+    DeadLetterDesk letters) {
+
+  /**
+   * Breaks ties within one millisecond: a dead letter sorts after the last retry, and a resent
+   * message, which has no failed attempts, sorts after the dead letter.
+   */
+  private static final Comparator<Message> OLDEST_FIRST =
+      Comparator.comparingLong(Message::storeTimeMs)
+          .thenComparing(
+              copy -> !TopicNames.isDeadLetter(copy.topic()) && copy.reconsumeTimes() == 0)
+          .thenComparing(copy -> TopicNames.isDeadLetter(copy.topic()))
+          .thenComparingLong(Message::queueOffset);
+
+  /**
+   * Returns one trace per group, in name order. Omits broadcasting groups, whose members keep their
+   * offsets locally.
+   */
+  List<Course> of(Message message) {
+    String topic = message.topic();
+    List<String> groups =
+        TopicNames.isRetry(topic) || TopicNames.isDeadLetter(topic)
+            ? List.of(TopicNames.groupOf(topic))
+            : directory.consuming(topic);
+    return groups.stream()
+        .filter(group ->
+            members.all(group).stream()
+                .noneMatch(it -> it.membership().model() == MessageModel.BROADCASTING))
+        .map(group -> course(group, message))
+        .toList();
+  }
+
+  /** The copies of a message that a group failed to consume. */
+  private record Copies(
+      List<Message> retries, List<Message> letters, Optional<HeldMessage> pendingRetry) {
+
+    Optional<Message> newest() {
+      return Stream.concat(retries.stream(), letters.stream()).max(OLDEST_FIRST);
+    }
+
+    Stream<Message> all() {
+      return Stream.concat(
+          Stream.concat(retries.stream(), letters.stream()),
+          pendingRetry.stream().map(HeldMessage::message));
+    }
+  }
+
+  private Course course(String group, Message message) {
+    List<Message> retries = copies(TopicNames.retryOf(group), message);
+    Copies copies =
+        new Copies(
+            retries,
+            copies(TopicNames.deadLetterOf(group), message),
+            pendingRetry(group, retries.isEmpty() ? message : retries.getLast()));
+    List<Step> steps = steps(copies);
+    if (copies.pendingRetry().isPresent()) {
+      int failures = copies.pendingRetry().get().message().reconsumeTimes();
+      return new Course(group, State.RETRYING, failures, steps);
+    }
+    return copies
+        .newest()
+        .map(last -> new Course(group, state(group, last), last.reconsumeTimes(), steps))
+        .orElseGet(() -> traceWithoutRetries(group, message));
+  }
+
+  private State state(String group, Message last) {
+    if (TopicNames.isDeadLetter(last.topic())) {
+      return State.DEAD;
+    }
+    return isBehind(group, last) ? State.RETRYING : State.CONSUMED;
+  }
+
+  private boolean isBehind(String group, Message message) {
+    return readContext.offsets().find(group, message.queueId()).orElse(0) <= message.queueOffset();
+  }
+
+  private Course traceWithoutRetries(String group, Message message) {
+    if (!isSubscribed(group, message)) {
+      return new Course(group, State.NOT_SUBSCRIBED, 0, List.of());
+    }
+    if (!isBehind(group, message)) {
+      return new Course(group, State.CONSUMED, 0, List.of());
+    }
+    return PopDeliveryStatus.of(readContext, group, message.queueId(), message.queueOffset())
+        .map(popped -> new Course(group, state(popped), popped.failures(), List.of()))
+        .orElse(new Course(group, State.WAITING, 0, List.of()));
+  }
+
+  private static State state(PopDeliveryStatus popped) {
+    if (!popped.inFlight()) {
+      return State.CONSUMED;
+    }
+    return popped.failures() > 0 ? State.RETRYING : State.WAITING;
+  }
+
+  private boolean isSubscribed(String group, Message message) {
+    List<Consumer> online = members.all(group);
+    return online.isEmpty()
+        || online.stream()
+            .flatMap(member -> member.membership().subscriptions().stream())
+            .anyMatch(it -> it.topic().equals(message.topic()) && matches(it, message));
+  }
+
+  private boolean matches(Subscription subscription, Message message) {
+    try {
+      return readContext.filters().of(subscription).matches(message);
+    } catch (BrokerException _) {
+      return true; // pulls with this expression are rejected, so the message has not been filtered
+                   // out
+    }
+  }
+
+  /** Returns the visible copies of the message in one of the group's topics, oldest first. */
+  private List<Message> copies(String topic, Message message) {
+    Optional<String> key = message.uniqueKey();
+    if (key.isEmpty()) {
+      return List.of();
+    }
+    return UnresolvedDeadLetters.copies(readContext.storage().index(), topic, key.get(), 0).stream()
+        .filter(copy -> isCopy(copy, message))
+        .sorted(OLDEST_FIRST)
+        .toList();
+  }
+
+  private static boolean isCopy(Message copy, Message message) {
+    String topic = MessageOrigin.of(message).orElse(message.topic());
+    return MessageOrigin.of(copy).orElse(topic).equals(topic);
+  }
+
+  /** Returns the next retry if it is still held until its delivery time. */
+  private Optional<HeldMessage> pendingRetry(String group, Message last) {
+    String retry = TopicNames.retryOf(group);
+    Escrow escrow = readContext.storage().escrow();
+    for (int copy = 0; copy < DelayedMessages.RECALLABLE_COPIES; copy++) {
+      HoldId id = IdGenerator.ofRetry(retry, last.position(), copy);
+      Optional<HeldMessage> held = escrow.get(id);
+      if (held.filter(it -> it.message().uniqueKey().equals(last.uniqueKey())).isPresent()) {
+        return held;
+      }
+      if (held.isEmpty() && escrow.status(id).state() == HoldStatus.State.UNKNOWN) {
+        return Optional.empty();
+      }
+    }
+    return Optional.empty();
+  }
+
+  private List<Step> steps(Copies copies) {
+    Set<Step> steps = new LinkedHashSet<>();
+    copies
+        .all()
+        .flatMap(copy -> AttemptHistory.of(copy.propertiesText()).stream())
+        .forEach(it -> steps.add(new Step(Event.GIVEN_BACK, it.atMs(), it.number(), "")));
+    for (Message retry : copies.retries()) {
+      if (retry.reconsumeTimes() > 0) {
+        steps.add(new Step(Event.DUE, retry.storeTimeMs(), retry.reconsumeTimes(), ""));
+      }
+    }
+    copies
+        .pendingRetry()
+        .ifPresent(it ->
+            steps.add(
+                new Step(Event.DUE, it.entry().wakeAtMs(), it.message().reconsumeTimes(), "")));
+    copies.letters().forEach(letter -> addDeadLetterSteps(letter, steps));
+    List<Step> sorted = new ArrayList<>(steps);
+    sorted.sort(Comparator.comparingLong(Step::atMs).thenComparing(Step::event));
+    return sorted;
+  }
+
+  private void addDeadLetterSteps(Message letter, Set<Step> steps) {
+    String why =
+        DeathReason.of(letter.propertiesText())
+            .map(reason ->
+                switch (reason) {
+                  case ATTEMPTS_USED_UP -> "every attempt failed";
+                  case GIVEN_UP -> "a consumer gave it up";
+                })
+            .orElse("");
+    steps.add(new Step(Event.DEAD, letter.storeTimeMs(), letter.reconsumeTimes(), why));
+    letters
+        .resends(letter.queueId(), List.of(letter.queueOffset()))
+        .values()
+        .forEach(
+            it -> steps.add(new Step(Event.RESENT, it.atMs(), letter.reconsumeTimes(), text(it))));
+  }
+
+  private static String text(DeadLetterDesk.Resend resend) {
+    String to =
+        switch (resend.target()) {
+          case GROUP -> "to this group";
+          case TOPIC -> "to its topic, for all groups";
+        };
+    String why = resend.reason().isEmpty() ? "" : ": " + resend.reason();
+    return to + " by " + resend.operator() + why;
+  }
+}

@@ -1,0 +1,124 @@
+package io.escrowmq.broker.letters;
+
+import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.letters.AttemptHistory;
+import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Target;
+import io.escrowmq.spi.protocol.letters.DeathReason;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.QueueId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Builds the message for resending a dead letter, with its failure history removed. Reads the
+ * store.
+ */
+record ResendMessageFactory(
+    MessageLog log, TopicManager topicManager, SendRequestEncoder sendRequestEncoder) {
+
+  private static final int POSITION_DIGITS = 16;
+
+  /** The properties that describe the dead-lettering and the preceding attempts. */
+  private static final List<String> DEAD_LETTER_PROPERTIES =
+      List.of(
+          MessageProperties.DEAD_LETTER_ORIGIN_TOPIC,
+          MessageProperties.DEAD_LETTER_ORIGIN_MESSAGE_ID,
+          MessageProperties.DELAY_LEVEL,
+          AttemptHistory.PROPERTY,
+          DeathReason.PROPERTY);
+
+  /** Returns the message to send to the target, with its attempt count reset to zero. */
+  Message of(Message letter, Target target) {
+    String text = letter.propertiesText();
+    for (String name : DEAD_LETTER_PROPERTIES) {
+      text = MessageProperties.remove(text, name);
+    }
+    QueueId queue =
+        switch (target) {
+          case GROUP -> retryQueue(letter);
+          case TOPIC -> topicQueue(letter);
+        };
+    if (target == Target.TOPIC) {
+      text = MessageProperties.remove(text, MessageProperties.RETRY_TOPIC);
+      text = MessageProperties.remove(text, MessageProperties.ORIGIN_MESSAGE_ID);
+    } else if (hasSeveralOrigins(letter)) {
+      // The group consumed the message from another group's dead-letter topic, so keep its original
+      // topic.
+      String first = MessageOrigin.of(letter).orElseThrow();
+      text = MessageProperties.set(text, MessageProperties.DEAD_LETTER_ORIGIN_TOPIC, first);
+    }
+    return letter.toBuilder()
+        .queue(queue)
+        .storeHost(sendRequestEncoder.storeHost())
+        .reconsumeTimes(0)
+        .propertiesText(text)
+        .build();
+  }
+
+  private static boolean hasSeveralOrigins(Message letter) {
+    String own = MessageProperties.remove(letter.propertiesText(), MessageOrigin.MADE_OF);
+    return MessageOrigin.all(letter.topic(), own).size() > 1;
+  }
+
+  private QueueId retryQueue(Message letter) {
+    TopicConfig retry =
+        topicManager.require(TopicNames.retryOf(TopicNames.groupOf(letter.topic())));
+    return new QueueId(retry.name(), spread(letter, retry));
+  }
+
+  /** Selects the message's original queue if possible, so that related messages stay together. */
+  private QueueId topicQueue(Message letter) {
+    String name =
+        MessageOrigin.of(letter)
+            .orElseThrow(() ->
+                new BrokerException(
+                    ErrorCode.ILLEGAL_OPERATION,
+                    "dead letter %s of %s does not record its original topic"
+                        .formatted(letter.queueOffset(), letter.queueId()),
+                    "Send its content to the correct topic as a new message."));
+    TopicConfig topic = topicManager.require(name);
+    TopicManager.requireWritable(topic);
+    if (topicManager.isSystemName(
+        name)) { // the original topic comes from the dead letter's own properties
+      throw new BrokerException(
+          ErrorCode.NO_PERMISSION,
+          "the topic " + name + " belongs to the system and does not accept resent dead letters",
+          "Send the content as a new message, so that it is validated.");
+    }
+    int queue =
+        letter
+            .property(MessageProperties.DEAD_LETTER_ORIGIN_MESSAGE_ID)
+            .flatMap(this::at)
+            .filter(original -> original.topic().equals(name))
+            .filter(original -> original.uniqueKey().equals(letter.uniqueKey()))
+            .map(Message::queue)
+            .filter(number -> number < topic.writeQueues())
+            .orElseGet(() -> spread(letter, topic));
+    return new QueueId(name, queue);
+  }
+
+  private Optional<Message> at(String offsetId) {
+    if (offsetId.length() < POSITION_DIGITS) {
+      return Optional.empty();
+    }
+    try {
+      String digits = offsetId.substring(offsetId.length() - POSITION_DIGITS);
+      long position = Long.parseLong(digits, 16);
+      return position < 0 ? Optional.empty() : log.at(position);
+    } catch (NumberFormatException _) {
+      return Optional.empty(); // not an offset id of this server
+    }
+  }
+
+  private static int spread(Message letter, TopicConfig topic) {
+    return (int) Math.floorMod(letter.queueOffset(), (long) Math.max(1, topic.writeQueues()));
+  }
+}

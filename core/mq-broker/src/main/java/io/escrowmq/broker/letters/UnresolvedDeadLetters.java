@@ -1,0 +1,102 @@
+package io.escrowmq.broker.letters;
+
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Open;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.MessageIndex;
+import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.Storage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the dead letters that have not been resent or otherwise resolved. Blocks. Thread-safe. */
+record UnresolvedDeadLetters(Storage storage, OffsetTable offsets) {
+
+  /**
+   * The maximum number of dead letters that are read to check whether they were resolved by a tool
+   * that records no resend.
+   */
+  private static final int MAX_INSPECTED = 20;
+
+  private static final int MAX_COPIES = 64;
+
+  Open in(QueueId letters, long fromOffset, long endOffset) {
+    List<Long> sentAgain = new ArrayList<>();
+    ResendRows.forEach(
+        storage.tables(), letters, fromOffset, endOffset, (offset, _) -> sentAgain.add(offset));
+    List<Long> first = new ArrayList<>();
+    long count = 0;
+    long at = fromOffset;
+    for (long resent : sentAgain) {
+      addAll(first, at, resent);
+      count += resent - at;
+      at = resent + 1;
+    }
+    addAll(first, at, endOffset);
+    count += Math.max(0, endOffset - at);
+    List<Long> settled = first.stream().filter(it -> isResolved(letters, it)).toList();
+    long firstOpen = first.stream().filter(it -> !settled.contains(it)).findFirst().orElse(at);
+    return new Open(count - settled.size(), firstOpen);
+  }
+
+  private static void addAll(List<Long> first, long from, long end) {
+    for (long offset = from; offset < end && first.size() < MAX_INSPECTED; offset++) {
+      first.add(offset);
+    }
+  }
+
+  /**
+   * Whether the message was sent to its original topic again after it became a dead letter, and was
+   * then consumed.
+   */
+  private boolean isResolved(QueueId letters, long offset) {
+    Optional<Message> letter = read(storage.log(), letters, offset);
+    Optional<String> topic =
+        letter.flatMap(it ->
+            it.property(MessageProperties.RETRY_TOPIC)
+                .or(() -> it.property(MessageProperties.DEAD_LETTER_ORIGIN_TOPIC)));
+    Optional<String> id = letter.flatMap(Message::uniqueKey);
+    if (topic.isEmpty() || id.isEmpty()) {
+      return false;
+    }
+    long diedAtMs = letter.get().storeTimeMs();
+    String group = TopicNames.groupOf(letters.topic());
+    return copies(storage.index(), topic.get(), id.get(), diedAtMs).stream()
+        .anyMatch(copy ->
+            copy.storeTimeMs() > diedAtMs
+                && offsets.find(group, copy.queueId()).orElse(0) > copy.queueOffset());
+  }
+
+  /**
+   * Returns the topic's messages that have the unique key and were stored at or after the given
+   * time.
+   */
+  static List<Message> copies(MessageIndex index, String topic, String key, long fromMs) {
+    return index
+        .find(
+            new MessageIndex.Query(
+                topic,
+                MessageIndex.Field.UNIQUE_ID,
+                key,
+                fromMs,
+                Long.MAX_VALUE,
+                MAX_COPIES,
+                Optional.empty()))
+        .messages();
+  }
+
+  static Optional<Message> read(MessageLog log, QueueId queue, long offset) {
+    try (MessageBatch batch = log.read(queue, offset, new ReadLimits(1, 1))) {
+      return batch.messages().stream()
+          .filter(message -> message.queueOffset() == offset)
+          .map(Message::copy)
+          .findFirst();
+    }
+  }
+}

@@ -1,0 +1,6 @@
+package io.escrowmq.broker.members;
+
+import io.escrowmq.spi.protocol.ClientConnection;
+
+/** Identifies one client on one connection. */
+record ClientEndpoint(ClientConnection connection, String clientId) {}

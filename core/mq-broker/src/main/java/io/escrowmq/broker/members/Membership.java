@@ -1,8 +1,0 @@
-package io.escrowmq.broker.members;
-
-import io.escrowmq.spi.protocol.ClientConnection;
-
-/**
- * Identifies one client on one connection.
- */
-record Membership(ClientConnection connection, String clientId) {}

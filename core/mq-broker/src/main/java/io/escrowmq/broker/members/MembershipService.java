@@ -1,0 +1,137 @@
+package io.escrowmq.broker.members;
+
+import io.escrowmq.broker.filter.FilterCompiler;
+import io.escrowmq.broker.filter.MessageFilter;
+import io.escrowmq.broker.topics.GroupTable;
+import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ClientConnection;
+import io.escrowmq.spi.protocol.GroupServices;
+import io.escrowmq.spi.protocol.Heartbeat;
+import io.escrowmq.spi.protocol.Subscription;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Registers clients and their group memberships from heartbeats. */
+public record MembershipService(
+    Registry registry, TopicManager topics, FilterCompiler filters, StartOffsets startOffsets)
+    implements GroupServices {
+
+  private static final Logger LOG = LoggerFactory.getLogger(MembershipService.class);
+
+  /** The four registries of groups, clients, consumers and producers. */
+  public record Registry(
+      GroupTable table,
+      ClientRegistry clients,
+      ConsumerGroups consumers,
+      ProducerGroups producers) {}
+
+  @Override
+  public boolean heartbeat(ClientConnection connection, Heartbeat heartbeat) {
+    ClientEndpoint member = new ClientEndpoint(connection, heartbeat.clientId());
+    registry.clients().recordHeartbeat(member);
+    heartbeat.producerGroups().forEach(group -> registry.producers().join(member, group));
+    boolean changed = false;
+    for (Heartbeat.Consumer consumer : heartbeat.consumers()) {
+      changed |= join(member, consumer);
+    }
+    if (!connection.isOpen()) {
+      // The connection closed during registration, and its close event may have been handled before
+      // the member was added.
+      connectionClosed(connection);
+    }
+    return changed;
+  }
+
+  @Override
+  public void unregister(
+      ClientConnection connection, String clientId, String producerGroup, String consumerGroup) {
+    ClientEndpoint member = new ClientEndpoint(connection, clientId);
+    if (!producerGroup.isEmpty()) {
+      registry.producers().leave(member, producerGroup);
+    }
+    if (!consumerGroup.isEmpty()) {
+      registry.consumers().leave(member, consumerGroup);
+    }
+  }
+
+  @Override
+  public void connectionClosed(ClientConnection connection) {
+    registry.clients().remove(connection);
+    registry.producers().leaveAll(connection);
+    registry.consumers().leaveAll(connection);
+  }
+
+  @Override
+  public List<String> members(String consumerGroup) {
+    return registry.consumers().members(consumerGroup);
+  }
+
+  @Override
+  public List<String> sharedClientIds(String consumerGroup) {
+    return registry.consumers().sharedIds(consumerGroup);
+  }
+
+  @Override
+  public void checkSubscription(String consumerGroup, Subscription subscription) {
+    MessageFilter _ = filters.of(subscription);
+  }
+
+  /** Removes the clients whose heartbeats have timed out. */
+  public void expire() {
+    for (ClientConnection silent : registry.clients().timedOutConnections()) {
+      LOG.info(
+          "client on {} exceeded the heartbeat timeout and is removed from its groups",
+          silent.id());
+      connectionClosed(silent);
+    }
+  }
+
+  private boolean join(ClientEndpoint member, Heartbeat.Consumer consumer) {
+    try {
+      registry.table().ensure(consumer.group(), topics);
+    } catch (BrokerException e) {
+      // The client's other groups must not be affected. Pulls for this group will fail with the
+      // reason.
+      LOG.warn("client {} could not join its group: {}", member.clientId(), e.describe());
+      return false;
+    }
+    // Store the start offsets first, because the member may query its offsets as soon as it is
+    // registered.
+    List<Subscription> added = registry.consumers().added(member, consumer);
+    added.forEach(it -> storeStartOffsets(consumer, it));
+    boolean changed = registry.consumers().join(member, consumer);
+    if (changed || !added.isEmpty()) {
+      consumer.subscriptions().forEach(it -> logInvalidFilter(member, consumer, it));
+    }
+    return changed;
+  }
+
+  /** Logs an invalid filter. The client stays in its group, but its pulls will be rejected. */
+  private void logInvalidFilter(
+      ClientEndpoint member, Heartbeat.Consumer consumer, Subscription subscription) {
+    try {
+      checkSubscription(consumer.group(), subscription);
+    } catch (BrokerException e) {
+      LOG.warn(
+          "client {} of group {} gets no messages: {}",
+          member.clientId(),
+          consumer.group(),
+          e.describe());
+    }
+  }
+
+  private void storeStartOffsets(Heartbeat.Consumer consumer, Subscription subscription) {
+    try {
+      startOffsets.subscribed(consumer, subscription);
+    } catch (RuntimeException e) {
+      // Consumption continues while the store rejects writes; the offset is kept in memory.
+      LOG.warn(
+          "the start offsets of group {} for topic {} could not be stored: {}",
+          consumer.group(),
+          subscription.topic(),
+          e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,136 @@
+package io.escrowmq.broker.members;
+
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Notifies consumer groups of membership changes. The first change after a quiet period is sent
+ * immediately to the established members, because the new member gets no queues until they
+ * rebalance. Further changes are debounced and sent to all members together. A client that is
+ * notified of every new member, or of its own join while its heartbeat is in flight, rebalances
+ * with a subscription that the broker has not received, and stalls until its next heartbeat
+ * (observed in push client 5.5.0: {@code RebalancePushImpl.messageQueueChanged}). Thread-safe.
+ */
+public final class RebalanceNotifier {
+
+  /**
+   * The time without changes after which a group is notified. Half of a new queue owner's wait for
+   * the previous owner.
+   */
+  public static final Duration QUIET_PERIOD = Duration.ofMillis(500);
+
+  /** The maximum delay of a notification while members keep joining or leaving. */
+  public static final Duration MAX_NOTIFICATION_DELAY = Duration.ofSeconds(3);
+
+  private final BrokerRuntime brokerRuntime;
+  private final Audience audience;
+  private final Map<String, Change> changes = new HashMap<>();
+
+  /** Sends notifications to the members of a group. Neither method may block. */
+  interface Audience {
+
+    /** Notifies the established members other than the changed member, and returns them. */
+    Set<ClientEndpoint> notifyEstablished(String group, ClientEndpoint changed);
+
+    void notifyMembers(String group, Set<ClientEndpoint> excluded);
+  }
+
+  /** The notification state of a group whose quiet period has not yet elapsed. */
+  private static final class Change {
+    private long firstNanos;
+    private long lastNanos;
+    private boolean notificationPending = true;
+    private boolean alone;
+    private Set<ClientEndpoint> notified = Set.of();
+
+    Change(long nowNanos) {
+      this.firstNanos = nowNanos;
+      this.lastNanos = nowNanos;
+    }
+
+    private void recordChange(long nowNanos, boolean inEmptyGroup) {
+      alone = inEmptyGroup;
+      firstNanos = notificationPending ? firstNanos : nowNanos;
+      lastNanos = nowNanos;
+      notificationPending = true;
+      notified = Set.of();
+    }
+
+    private long leftNanos(long nowNanos) {
+      long quiet = lastNanos + QUIET_PERIOD.toNanos() - nowNanos;
+      return notificationPending
+          ? Math.min(quiet, firstNanos + MAX_NOTIFICATION_DELAY.toNanos() - nowNanos)
+          : quiet;
+    }
+
+    private Set<ClientEndpoint> markNotified(long nowNanos) {
+      Set<ClientEndpoint> excluded = notified;
+      lastNanos = nowNanos;
+      notificationPending = false;
+      notified = Set.of();
+      return excluded;
+    }
+  }
+
+  RebalanceNotifier(BrokerRuntime brokerRuntime, Audience audience) {
+    this.brokerRuntime = brokerRuntime;
+    this.audience = audience;
+  }
+
+  /**
+   * Called when a member joins, leaves or changes its subscriptions.
+   *
+   * @param alone whether the group has no other member, in which case the next change is treated as
+   *     a first change
+   */
+  void changed(String group, ClientEndpoint member, boolean alone) {
+    long now = brokerRuntime.time().nanos();
+    boolean quiet;
+    synchronized (changes) {
+      Change change = changes.get(group);
+      quiet = change == null;
+      if (change == null) {
+        change = new Change(now);
+        changes.put(group, change);
+      }
+      boolean first = quiet || change.alone;
+      change.recordChange(now, alone);
+      if (first) {
+        change.notified = audience.notifyEstablished(group, member);
+      }
+    }
+    if (quiet) {
+      checkGroup(group, QUIET_PERIOD.toNanos());
+    }
+  }
+
+  private void checkGroup(String group, long afterNanos) {
+    long afterMs = Math.ceilDiv(afterNanos, TimeUnit.MILLISECONDS.toNanos(1));
+    brokerRuntime.scheduler().after(afterMs, () -> checkGroup(group));
+  }
+
+  private void checkGroup(String group) {
+    long leftNanos;
+    synchronized (changes) {
+      Change known = changes.get(group);
+      if (known == null) {
+        return;
+      }
+      long now = brokerRuntime.time().nanos();
+      leftNanos = known.leftNanos(now);
+      if (leftNanos <= 0) {
+        if (!known.notificationPending) {
+          changes.remove(group);
+          return;
+        }
+        audience.notifyMembers(group, known.markNotified(now));
+        leftNanos = QUIET_PERIOD.toNanos();
+      }
+    }
+    checkGroup(group, leftNanos);
+  }
+}

@@ -1,0 +1,131 @@
+package io.escrowmq.broker.offsets;
+
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.ReadChecks;
+import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.OffsetServices;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.MessageIndex;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.Storage;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Serves clients' requests for consumer offsets, queue bounds and message lookups. */
+public record BrokerOffsetService(
+    Storage storage, TopicManager topics, OffsetTable table, ReadChecks checks)
+    implements OffsetServices {
+
+  private static final int MAX_RESULTS = 1024;
+  private static final int MAX_BROWSE_BYTES = 1 << 20;
+
+  @Override
+  public OptionalLong committed(String consumerGroup, QueueId queue, boolean zeroIfYoung) {
+    return BrokerExceptions.translate(() -> {
+      OptionalLong stored = table.find(consumerGroup, queue);
+      if (stored.isPresent() || !zeroIfYoung) {
+        return stored;
+      }
+      return storage.log().bounds(queue).min() == 0 ? OptionalLong.of(0) : OptionalLong.empty();
+    });
+  }
+
+  @Override
+  public void commit(String consumerGroup, QueueId queue, long offset) {
+    check(topics, consumerGroup, queue, offset);
+    checks.requireMovableOffsets(consumerGroup, queue.topic());
+    BrokerExceptions.run(() -> {
+      requireQueue(consumerGroup, queue);
+      table.commit(consumerGroup, queue, offset);
+    });
+  }
+
+  /**
+   * Rejects a queue that the topic does not have, so that clients cannot fill the store with
+   * offsets. A queue that was removed from the topic is accepted if the group already has an offset
+   * there.
+   */
+  private void requireQueue(String consumerGroup, QueueId queue) {
+    TopicConfig topic = topics.require(queue.topic());
+    int queues = Math.max(topic.readQueues(), topic.writeQueues());
+    if (queue.queue() >= queues && table.find(consumerGroup, queue).isEmpty()) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "topic " + topic.name() + " has no queue " + queue.queue() + ", only " + queues,
+          "Fetch the route of the topic again.");
+    }
+  }
+
+  /** Rejects an invalid group name, an unknown topic or a negative offset. */
+  public static void check(
+      TopicManager topicManager, String consumerGroup, QueueId queue, long offset) {
+    TopicNames.checkGroup(consumerGroup);
+    topicManager.require(queue.topic());
+    if (offset < 0) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "group " + consumerGroup + " cannot be at offset " + offset + " of " + queue,
+          "Offsets are 0 or greater.");
+    }
+  }
+
+  @Override
+  public QueueBounds bounds(QueueId queue) {
+    topics.require(queue.topic());
+    return BrokerExceptions.translate(() -> storage.log().bounds(queue));
+  }
+
+  @Override
+  public long offsetAt(QueueId queue, long timeMs, boolean upper) {
+    topics.require(queue.topic());
+    return BrokerExceptions.translate(() -> {
+      if (!upper || timeMs == Long.MAX_VALUE) {
+        return storage.log().offsetAt(queue, timeMs);
+      }
+      QueueBounds bounds = storage.log().bounds(queue);
+      long firstLater = storage.log().offsetAt(queue, timeMs + 1);
+      return Math.max(bounds.min(), firstLater - 1);
+    });
+  }
+
+  @Override
+  public List<Message> look(QueueId queue, long fromOffset, int limit) {
+    topics.require(queue.topic());
+    return BrokerExceptions.translate(() -> {
+      ReadLimits limits = new ReadLimits(Math.clamp(limit, 1, MAX_RESULTS), MAX_BROWSE_BYTES);
+      try (MessageBatch batch = storage.log().read(queue, fromOffset, limits)) {
+        return batch.messages().stream().map(Message::copy).toList();
+      }
+    });
+  }
+
+  @Override
+  public Optional<Message> at(long position) {
+    return position < 0
+        ? Optional.empty()
+        : BrokerExceptions.translate(() -> storage.log().at(position))
+            .filter(it -> !TopicNames.isRepartitionTopic(it.topic()));
+  }
+
+  @Override
+  public MessageIndex.Answer find(MessageIndex.Query query) {
+    MessageIndex.Query bounded =
+        new MessageIndex.Query(
+            query.topic(),
+            query.field(),
+            query.value(),
+            query.fromMs(),
+            query.toMs(),
+            Math.clamp(query.limit(), 1, MAX_RESULTS),
+            query.continuation());
+    return BrokerExceptions.translate(() -> storage.index().find(bounded));
+  }
+}

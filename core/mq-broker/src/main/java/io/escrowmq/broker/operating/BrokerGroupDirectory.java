@@ -1,0 +1,260 @@
+package io.escrowmq.broker.operating;
+
+import io.escrowmq.broker.members.MembershipService;
+import io.escrowmq.broker.offsets.BrokerOffsetService;
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.GroupRateLimiter;
+import io.escrowmq.broker.topics.GroupTable;
+import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.GroupDirectory;
+import io.escrowmq.spi.protocol.GroupProgress;
+import io.escrowmq.spi.protocol.OffsetServices;
+import io.escrowmq.spi.protocol.ReadRules;
+import io.escrowmq.spi.protocol.RetryPolicy;
+import io.escrowmq.spi.protocol.ServerPush;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.storage.Escrow;
+import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Administers groups for operators.
+ *
+ * @param escrow holds the messages that wait for a retry
+ * @param resetListener called with the group and its new offsets after an operator's reset
+ * @param requireOrdinary rejects a group whose offsets operators may not change
+ */
+public record BrokerGroupDirectory(
+    MembershipService.Registry registry,
+    TopicManager topics,
+    OffsetTable offsets,
+    OffsetServices queues,
+    Escrow escrow,
+    BiConsumer<String, Map<QueueId, Long>> resetListener,
+    java.util.function.Consumer<String> requireOrdinary)
+    implements GroupDirectory {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BrokerGroupDirectory.class);
+  private static final int MAX_RETRIES = 10_000;
+  private static final long MAX_DELAY_MS = Duration.ofDays(365).toMillis();
+
+  @Override
+  public List<GroupConfig> list() {
+    return registry.table().list();
+  }
+
+  @Override
+  public Optional<GroupConfig> find(String consumerGroup) {
+    return Optional.ofNullable(registry.table().find(consumerGroup));
+  }
+
+  @Override
+  public void createOrUpdate(GroupConfig group) {
+    TopicNames.checkGroup(group.name());
+    checkNumber(group, "retry queues", group.retryQueues(), 1, topics.maxQueues());
+    checkNumber(group, "retries", group.maxRetries(), 0, MAX_RETRIES);
+    checkPolicy(group);
+    GroupRateLimiter.check(group);
+    registry.table().put(group, topics);
+    LOG.info("consumer group {} created or changed: {}", group.name(), group);
+  }
+
+  @Override
+  public void delete(String consumerGroup, boolean withOffsets) {
+    requireOrdinary.accept(consumerGroup);
+    if (registry.table().contains(consumerGroup)) {
+      registry.table().remove(consumerGroup);
+      topics.delete(TopicNames.retryOf(consumerGroup));
+      topics.delete(TopicNames.deadLetterOf(consumerGroup));
+    }
+    if (withOffsets) {
+      BrokerExceptions.run(() -> offsets.delete(consumerGroup));
+    }
+  }
+
+  @Override
+  public List<Consumer> consumers(String consumerGroup) {
+    return registry.consumers().all(consumerGroup);
+  }
+
+  @Override
+  public Map<String, List<Producer>> producers() {
+    return registry.producers().all();
+  }
+
+  @Override
+  public GroupProgress progress() {
+    return new StoredProgress();
+  }
+
+  @Override
+  public ReadRules readRules() {
+    return new StoredReadRules(registry.table(), topics);
+  }
+
+  /** Group progress according to the stored offsets. */
+  private final class StoredProgress implements GroupProgress {
+
+    @Override
+    public Map<QueueId, Long> of(String consumerGroup) {
+      return inTopics(BrokerExceptions.translate(() -> offsets.all(consumerGroup)));
+    }
+
+    @Override
+    public Map<String, Map<QueueId, Long>> all() {
+      Map<String, Map<QueueId, Long>> all = new LinkedHashMap<>();
+      BrokerExceptions.translate(offsets::all)
+          .forEach((group, its) -> all.put(group, inTopics(its)));
+      return all;
+    }
+
+    /**
+     * Omits the internal queues between the steps of a stream application, because tools would
+     * treat them as topics and request their routes. Their names contain a colon, which topic names
+     * cannot.
+     */
+    private static Map<QueueId, Long> inTopics(Map<QueueId, Long> all) {
+      Map<QueueId, Long> some = new LinkedHashMap<>(all);
+      some.keySet().removeIf(queue -> queue.topic().contains(":"));
+      return some;
+    }
+
+    @Override
+    public Map<QueueId, Place> places(String consumerGroup, Set<String> topicNames) {
+      Map<QueueId, Long> committed = of(consumerGroup);
+      Map<QueueId, Place> places = new LinkedHashMap<>();
+      for (String name : topicNames) {
+        TopicConfig topic = topics.find(name);
+        for (int number = 0; topic != null && number < topic.readQueues(); number++) {
+          QueueId queue = new QueueId(name, number);
+          places.put(queue, place(queue, committed.get(queue)));
+        }
+      }
+      return places;
+    }
+
+    private Place place(QueueId queue, @Nullable Long committed) {
+      QueueBounds bounds = queues.bounds(queue);
+      long offset = committed == null ? bounds.min() : Math.max(committed, bounds.min());
+      long consumedUntilMs =
+          offset == 0
+              ? 0
+              : queues.look(queue, offset - 1, 1).stream()
+                  .filter(message -> message.queueOffset() == offset - 1)
+                  .mapToLong(Message::storeTimeMs)
+                  .findFirst()
+                  .orElse(0);
+      return new Place(offset, bounds.max(), consumedUntilMs);
+    }
+
+    @Override
+    public void move(String consumerGroup, Map<QueueId, Long> target) {
+      requireOrdinary.accept(consumerGroup);
+      target.forEach(
+          (queue, offset) -> BrokerOffsetService.check(topics, consumerGroup, queue, offset));
+      BrokerExceptions.run(() -> offsets.move(consumerGroup, target));
+      resetListener.accept(consumerGroup, target);
+    }
+
+    @Override
+    public Map<String, Long> waitingForRetry() {
+      Map<String, Long> waiting = new TreeMap<>();
+      BrokerExceptions.translate(escrow::counts)
+          .forEach((held, count) -> {
+            if (held.kind() == HoldKind.DELAY && TopicNames.isRetry(held.topic())) {
+              waiting.merge(TopicNames.groupOf(held.topic()), count, Long::sum);
+            }
+          });
+      return waiting;
+    }
+
+    @Override
+    public void announce(String consumerGroup, String topic, Map<QueueId, Long> target) {
+      ServerPush push = new ServerPush.OffsetsReset(topic, consumerGroup, target, Map.of());
+      for (Consumer member : registry.consumers().all(consumerGroup)) {
+        // A client that cannot be notified is disconnected, and reads its offset again when it
+        // reconnects.
+        boolean _ = member.connection().push(push);
+      }
+    }
+  }
+
+  /** The read rules that are stored alongside the groups. */
+  private record StoredReadRules(GroupTable groups, TopicManager topicManager)
+      implements ReadRules {
+
+    @Override
+    public Set<String> forbidden(String consumerGroup) {
+      return groups.bans().of(consumerGroup);
+    }
+
+    @Override
+    public void forbid(String consumerGroup, String topic, boolean forbidden) {
+      topicManager.require(topic);
+      if (!groups.contains(consumerGroup)) {
+        throw new BrokerException(
+            ErrorCode.GROUP_NOT_FOUND,
+            "consumer group " + consumerGroup + " does not exist",
+            "Create it, or check its name.");
+      }
+      groups.bans().set(consumerGroup, topic, forbidden);
+      LOG.info(
+          "consumer group {} may {}read topic {}", consumerGroup, forbidden ? "not " : "", topic);
+    }
+  }
+
+  private static void checkPolicy(GroupConfig group) {
+    boolean legal =
+        switch (group.retryPolicy()) {
+          case RetryPolicy.Levels _ -> true;
+          case RetryPolicy.Exponential growing ->
+              growing.initialMs() >= 1
+                  && growing.maxMs() >= growing.initialMs()
+                  && growing.maxMs() <= MAX_DELAY_MS
+                  && growing.multiplier() >= 1;
+          case RetryPolicy.Customized listed ->
+              !listed.delaysMs().isEmpty()
+                  && listed.delaysMs().size() <= MAX_RETRIES
+                  && listed.delaysMs().stream()
+                      .allMatch(delayMs -> delayMs >= 0 && delayMs <= MAX_DELAY_MS);
+        };
+    if (!legal) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "group " + group.name() + " cannot have the retry policy " + group.retryPolicy(),
+          "Give delays from 0 to "
+              + MAX_DELAY_MS
+              + " ms; an exponential policy needs an initial delay and a multiplier of at"
+              + " least 1, and a maximum delay no shorter than the initial delay.");
+    }
+  }
+
+  private static void checkNumber(
+      GroupConfig group, String quantity, int number, int min, int max) {
+    if (number < min || number > max) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "group " + group.name() + " cannot have " + number + " " + quantity,
+          "Use " + min + " to " + max + ".");
+    }
+  }
+}

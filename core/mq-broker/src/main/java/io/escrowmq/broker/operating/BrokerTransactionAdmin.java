@@ -1,0 +1,133 @@
+package io.escrowmq.broker.operating;
+
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.spi.protocol.JointServices;
+import io.escrowmq.spi.protocol.transactions.CheckRulesDesk;
+import io.escrowmq.spi.protocol.transactions.PullChecks;
+import io.escrowmq.spi.protocol.transactions.TransactionContents;
+import io.escrowmq.spi.protocol.transactions.TransactionDesk;
+import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.tx.OperatorDecisions;
+import io.escrowmq.tx.TransactionCoordinator;
+import io.escrowmq.tx.requests.DecisionMaker;
+import io.escrowmq.tx.requests.DecisionRequest;
+import io.escrowmq.tx.requests.TxHandle;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Exposes the transaction coordinator's register and manual decisions to operators. Changes are
+ * subject to the broker's admission control.
+ */
+public record BrokerTransactionAdmin(
+    TransactionCoordinator coordinator,
+    OperatorDecisions decisions,
+    CheckRulesDesk rules,
+    BrokerAdmissionControl gate)
+    implements TransactionDesk {
+
+  @Override
+  public TransactionContents contents() {
+    return (handle, from, limit) ->
+        checked(() -> coordinator.contents().of(TxHandle.parse(handle), from, limit));
+  }
+
+  @Override
+  public PullChecks pullChecks() {
+    return new PullChecks() {
+      @Override
+      public Page open(String producerGroup, int limit, Optional<String> cursor) {
+        return list(
+            new Query(
+                Set.of(),
+                Optional.of(producerGroup),
+                Optional.empty(),
+                Optional.empty(),
+                0,
+                limit,
+                cursor));
+      }
+
+      @Override
+      public Optional<Message> message(String handle, String group) {
+        return find(handle)
+            .map(Details::entry)
+            .filter(entry -> entry.producerGroup().equals(group))
+            .filter(entry -> !entry.topic().equals(JointServices.TOPIC))
+            .flatMap(_ -> contents().of(handle, 0, 1).stream().findFirst())
+            .flatMap(TransactionContents.Part::message);
+      }
+
+      @Override
+      public Verdict answer(String handle, String group, Decision decision, String identity) {
+        DecisionMaker answerer = new DecisionMaker(DecisionMaker.Kind.PULL_CHECK, identity, "");
+        return checkedWrite(() -> {
+          DecisionRequest request =
+              new DecisionRequest(TxHandle.parse(handle), group, decision, answerer);
+          return OperatorDecisions.verdict(BrokerExceptions.await(coordinator.end(request)));
+        });
+      }
+    };
+  }
+
+  @Override
+  public Page list(Query query) {
+    return checked(() -> coordinator.register().list(query));
+  }
+
+  @Override
+  public Optional<Details> find(String handle) {
+    return checked(() -> {
+      TxHandle parsed = TxHandle.parse(handle);
+      return coordinator
+          .register()
+          .find(parsed)
+          .map(found ->
+              new Details(
+                  found.entry(), found.events(), found.complete(), decisions.proposal(parsed)));
+    });
+  }
+
+  @Override
+  public Trail trail(TrailQuery query) {
+    return checked(() -> coordinator.register().events(query));
+  }
+
+  @Override
+  public Verdict decide(String handle, Decision decision, String operator, String reason) {
+    return checkedWrite(() -> decisions.decide(TxHandle.parse(handle), decision, operator, reason));
+  }
+
+  @Override
+  public boolean rearm(String handle, String operator, String reason) {
+    return checkedWrite(() -> decisions.rearm(TxHandle.parse(handle), operator, reason));
+  }
+
+  @Override
+  public boolean withdraw(String handle, String operator, String reason) {
+    return checkedWrite(() -> decisions.withdraw(TxHandle.parse(handle), operator, reason));
+  }
+
+  @Override
+  public List<Proposal> proposals() {
+    return checked(decisions::proposals);
+  }
+
+  private <T> T checkedWrite(Supplier<T> call) {
+    return checked(() -> {
+      gate.checkOpen();
+      return call.get();
+    });
+  }
+
+  private static <T> T checked(Supplier<T> call) {
+    return BrokerExceptions.translate(
+        call,
+        "docs/operating/transactions.md describes handles, cursors, limits and manual"
+            + " decisions.");
+  }
+}

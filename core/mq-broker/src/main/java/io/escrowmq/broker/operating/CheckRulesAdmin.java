@@ -1,0 +1,67 @@
+package io.escrowmq.broker.operating;
+
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.spi.protocol.transactions.CheckRulesDesk;
+import io.escrowmq.tx.audit.AuditJson;
+import io.escrowmq.tx.rules.CheckRuleRegistry;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
+
+/**
+ * Exposes the coordinator's check-back rules to operators. Changes are subject to the broker's
+ * admission control.
+ */
+public record CheckRulesAdmin(
+    CheckRuleRegistry book, BrokerAdmissionControl gate, StoredAuditLog audit)
+    implements CheckRulesDesk {
+
+  @Override
+  public List<Entry> all() {
+    return book.all();
+  }
+
+  @Override
+  public Rules of(String producerGroup, String topic) {
+    return book.of(producerGroup, topic).rules();
+  }
+
+  @Override
+  public void put(Scope scope, String name, Rules rules, String operator) {
+    checked(() -> {
+      gate.checkOpen();
+      switch (scope) {
+        case GROUP -> TopicNames.checkGroup(name);
+        case TOPIC -> TopicNames.requireLegal("topic", name);
+      }
+      book.put(scope, name, rules, operator, record("rules.set", scope, name));
+      return true;
+    });
+  }
+
+  @Override
+  public boolean remove(Scope scope, String name, String operator) {
+    return checked(() -> {
+      gate.checkOpen();
+      return book.remove(scope, name, operator, record("rules.remove", scope, name));
+    });
+  }
+
+  private CheckRuleRegistry.ExtraMutations record(String action, Scope scope, String name) {
+    return (before, after) ->
+        List.of(
+            audit.record(
+                action,
+                scope.name().toLowerCase(Locale.ROOT) + " " + name,
+                AuditJson.read(before),
+                AuditJson.read(after)));
+  }
+
+  private static boolean checked(Supplier<Boolean> call) {
+    return BrokerExceptions.translate(
+        call, "docs/transactions.md describes the rules and their ranges.");
+  }
+}

@@ -1,0 +1,96 @@
+package io.escrowmq.broker.operating;
+
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.GroupTable;
+import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.RequestModes;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.WriteBatch;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores request modes as rows of the table {@code request-modes}. The key is {@code topic@group}
+ * in UTF-8. The value is one byte (1 for POP) and an int32, the number of members with which a
+ * member shares its queues.
+ */
+public record StoredRequestModes(
+    Storage storage, TopicManager topics, GroupTable groups, StoredAuditLog audit)
+    implements RequestModes {
+
+  private static final Logger LOG = LoggerFactory.getLogger(StoredRequestModes.class);
+  private static final String TABLE = "request-modes";
+  private static final char SEPARATOR = '@';
+  private static final byte POPS = 1;
+  private static final byte PULLS = 0;
+
+  @Override
+  public Optional<Mode> find(String consumerGroup, String topic) {
+    return BrokerExceptions.translate(() ->
+        storage.tables().get(TABLE, key(consumerGroup, topic)).map(StoredRequestModes::decode));
+  }
+
+  @Override
+  public List<Mode> all() {
+    return BrokerExceptions.translate(() ->
+        TableScan.all(storage.tables(), TABLE).stream().map(StoredRequestModes::decode).toList());
+  }
+
+  @Override
+  public void set(Mode mode) {
+    if (TopicNames.isRetry(mode.topic())) {
+      throw new BrokerException(
+          ErrorCode.NO_PERMISSION,
+          "the retry topic " + mode.topic() + " is always pulled",
+          "Set the mode of the topic that the group subscribes to.");
+    }
+    topics.require(mode.topic());
+    groups.ensure(mode.consumerGroup(), topics);
+    ByteBuffer value = ByteBuffer.allocate(1 + Integer.BYTES);
+    value.put(mode.pops() ? POPS : PULLS).putInt(mode.sharedQueues());
+    Mutation put =
+        new Mutation.Put(TABLE, key(mode.consumerGroup(), mode.topic()), Bytes.wrap(value.array()));
+    Map<String, Object> before =
+        find(mode.consumerGroup(), mode.topic())
+            .map(StoredRequestModes::described)
+            .orElse(Map.of());
+    Mutation record =
+        audit.record("group.request-mode", mode.consumerGroup(), before, described(mode));
+    BrokerExceptions.await(storage.write(WriteBatch.of(put, record)));
+    LOG.info(
+        "group {} {} topic {} from now on",
+        mode.consumerGroup(),
+        mode.pops() ? "pops" : "pulls",
+        mode.topic());
+  }
+
+  private static Map<String, Object> described(Mode mode) {
+    return new TreeMap<>(
+        Map.of("topic", mode.topic(), "pops", mode.pops(), "sharedQueues", mode.sharedQueues()));
+  }
+
+  private static Bytes key(String group, String topic) {
+    return Bytes.utf8(topic + SEPARATOR + group);
+  }
+
+  private static Mode decode(TableRow row) {
+    String key = row.key().asUtf8();
+    int at = key.indexOf(SEPARATOR);
+    ByteBuffer value = ByteBuffer.wrap(row.value().toArray());
+    return new Mode(
+        key.substring(at + 1), key.substring(0, at), value.get() == POPS, value.getInt());
+  }
+}

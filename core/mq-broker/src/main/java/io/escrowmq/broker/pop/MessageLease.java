@@ -1,0 +1,35 @@
+package io.escrowmq.broker.pop;
+
+import java.util.Comparator;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * Messages of one queue that were delivered together and are not yet acknowledged. Not thread-safe.
+ *
+ * @param visibleAtMs the time at which the messages may be redelivered, in milliseconds since the
+ *     epoch; used after a restart
+ * @param endsAtMs the same time on the monotonic clock, which never goes backward
+ * @param attemptId the consumer's id for the request, or empty if there is none
+ * @param attempts the number of earlier deliveries of each message, by offset; modified only by the
+ *     lease's owner
+ */
+record MessageLease(
+    LeaseId id,
+    long visibleAtMs,
+    long endsAtMs,
+    String attemptId,
+    NavigableMap<Long, Integer> attempts) {
+
+  static final Comparator<MessageLease> BY_EXPIRY =
+      Comparator.comparingLong(MessageLease::endsAtMs).thenComparing(MessageLease::id);
+
+  MessageLease {
+    attempts = new TreeMap<>(attempts);
+  }
+
+  /** Whether the lease has expired at the given time of the monotonic clock. */
+  boolean isExpired(long steadyMs) {
+    return endsAtMs <= steadyMs;
+  }
+}

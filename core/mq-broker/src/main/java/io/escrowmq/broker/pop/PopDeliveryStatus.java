@@ -1,0 +1,34 @@
+package io.escrowmq.broker.pop;
+
+import io.escrowmq.spi.storage.QueueId;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The last written delivery status of one message for a POP group.
+ *
+ * @param inFlight whether the message has been delivered and is not yet settled
+ * @param failures the number of earlier deliveries that were not acknowledged
+ */
+public record PopDeliveryStatus(boolean inFlight, int failures) {
+
+  /**
+   * Returns the status, or empty if the group does not pop from the queue or has not reached the
+   * offset. Reads the store.
+   */
+  public static Optional<PopDeliveryStatus> of(
+      ReadContext readContext, String group, QueueId queue, long offset) {
+    PopRows rows = new PopRows(group, queue);
+    OptionalLong cursor = rows.cursor(readContext.storage().tables());
+    if (cursor.isEmpty() || offset >= cursor.getAsLong()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        rows.leases(readContext.storage().tables(), readContext.time()).stream()
+            .flatMap(
+                messageLease -> Optional.ofNullable(messageLease.attempts().get(offset)).stream())
+            .findFirst()
+            .map(failures -> new PopDeliveryStatus(true, failures))
+            .orElse(new PopDeliveryStatus(false, 0)));
+  }
+}

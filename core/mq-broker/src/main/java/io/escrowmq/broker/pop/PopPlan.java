@@ -1,0 +1,54 @@
+package io.escrowmq.broker.pop;
+
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.Mutation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * The changes that a request would make to a queue's state, collected before any of them is
+ * applied.
+ */
+final class PopPlan {
+
+  final List<Message> messages = new ArrayList<>();
+  final List<MessageBatch> sources = new ArrayList<>();
+  final NavigableMap<Long, Integer> attempts = new TreeMap<>();
+
+  /** The dead letters to append, by the offset of the original message. */
+  final Map<Long, Mutation.Append> deadLetters = new HashMap<>();
+
+  /** The offsets of messages that retention has deleted. */
+  final List<Long> lost = new ArrayList<>();
+
+  long cursor;
+  long end;
+  int redeliveries;
+
+  /** Set when a message could not be read now, because later messages must not overtake it. */
+  boolean stopped;
+
+  /** Set when no examined message matched and there are more new messages to examine. */
+  boolean unfinished;
+
+  PopPlan(long cursor) {
+    this.cursor = cursor;
+    this.end = cursor;
+  }
+
+  void addDelivery(Message message, int attempt) {
+    messages.add(
+        attempt == 0 ? message : message.withReconsumeTimes(message.reconsumeTimes() + attempt));
+    attempts.put(message.queueOffset(), attempt);
+    redeliveries += attempt == 0 ? 0 : 1;
+  }
+
+  void close() {
+    sources.forEach(MessageBatch::close);
+  }
+}

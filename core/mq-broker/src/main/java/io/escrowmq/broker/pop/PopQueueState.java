@@ -1,0 +1,289 @@
+package io.escrowmq.broker.pop;
+
+import io.escrowmq.spi.protocol.Delivery;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The POP state of one group in one queue. All offsets below the cursor have been examined, and
+ * every delivered but unacknowledged message belongs to a lease. Tracks which leases have changed
+ * since they were last written. All times are on the monotonic clock. Does no I/O and reads no
+ * clock; not thread-safe.
+ */
+final class PopQueueState {
+
+  private long cursor;
+  private long notifiedMs = Long.MIN_VALUE;
+  private final NavigableMap<Long, MessageLease> byOffset = new TreeMap<>();
+  private final NavigableSet<MessageLease> byExpiry = new TreeSet<>(MessageLease.BY_EXPIRY);
+  private final Map<LeaseId, MessageLease> byId = new HashMap<>();
+  private final Set<LeaseId> changed = new HashSet<>();
+
+  /** Starts at the given offset with no messages in flight. */
+  PopQueueState(long cursor) {
+    this.cursor = cursor;
+  }
+
+  static PopQueueState restored(long cursor, List<MessageLease> messageLeases) {
+    PopQueueState restored = new PopQueueState(cursor);
+    messageLeases.forEach(restored::put);
+    return restored;
+  }
+
+  record RedeliveryCandidate(long offset, int attempt) {}
+
+  /** Returns the first offset that has never been examined. */
+  long cursor() {
+    return cursor;
+  }
+
+  /** Returns the offset below which all messages are settled. */
+  long committed() {
+    return byOffset.isEmpty() ? cursor : Math.min(cursor, byOffset.firstKey());
+  }
+
+  /** Returns the number of delivered but unacknowledged messages. */
+  int size() {
+    return byOffset.size();
+  }
+
+  /** Advances the cursor; offsets below it need not be examined again. */
+  void advance(long to) {
+    cursor = Math.max(cursor, to);
+  }
+
+  /**
+   * Whether an ordered request must wait because an unexpired lease belongs to a different request.
+   */
+  boolean blocks(String attemptId, long nowMs) {
+    for (MessageLease messageLease : byExpiry.descendingSet()) {
+      if (messageLease.isExpired(nowMs)) {
+        return false;
+      }
+      if (attemptId.isEmpty() || !messageLease.attemptId().equals(attemptId)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns up to {@code max} messages with expired leases, each with the number of its next
+   * attempt.
+   */
+  List<RedeliveryCandidate> due(long nowMs, int max) {
+    List<RedeliveryCandidate> due = new ArrayList<>();
+    for (MessageLease messageLease : byExpiry) {
+      if (!messageLease.isExpired(nowMs) || due.size() >= max) {
+        break;
+      }
+      for (Map.Entry<Long, Integer> entry : messageLease.attempts().entrySet()) {
+        if (due.size() >= max) {
+          break;
+        }
+        due.add(new RedeliveryCandidate(entry.getKey(), entry.getValue() + 1));
+      }
+    }
+    return due;
+  }
+
+  /**
+   * Returns the first in-flight messages for an ordered request that is not blocked, in offset
+   * order. A message with an expired lease counts as a new attempt; a message still leased to this
+   * same request does not.
+   */
+  List<RedeliveryCandidate> inOrder(long nowMs, int max) {
+    List<RedeliveryCandidate> next = new ArrayList<>();
+    long lastOut = lastLeasedOffset(nowMs);
+    for (Map.Entry<Long, MessageLease> entry : byOffset.entrySet()) {
+      if (next.size() >= max && entry.getKey() > lastOut) {
+        break;
+      }
+      int attempt = attemptOf(entry.getKey(), entry.getValue());
+      boolean over = entry.getValue().isExpired(nowMs);
+      next.add(new RedeliveryCandidate(entry.getKey(), over ? attempt + 1 : attempt));
+    }
+    return next;
+  }
+
+  private long lastLeasedOffset(long nowMs) {
+    long last = -1;
+    for (MessageLease messageLease : byExpiry.descendingSet()) {
+      if (messageLease.isExpired(nowMs)) {
+        break;
+      }
+      last = Math.max(last, messageLease.attempts().lastKey());
+    }
+    return last;
+  }
+
+  /** Whether any message has an unexpired lease. */
+  boolean hasUnexpiredLease(long nowMs) {
+    return !byExpiry.isEmpty() && !byExpiry.last().isExpired(nowMs);
+  }
+
+  int dueCount(long nowMs) {
+    int count = 0;
+    for (MessageLease messageLease : byExpiry) {
+      if (!messageLease.isExpired(nowMs)) {
+        break;
+      }
+      count += messageLease.attempts().size();
+    }
+    return count;
+  }
+
+  /**
+   * Returns the earliest lease expiry of which waiting requests have not been notified. It may be
+   * in the past, because time passes while a change is written.
+   */
+  OptionalLong nextExpiry() {
+    for (MessageLease messageLease : byExpiry) {
+      if (!messageLease.isExpired(notifiedMs)) {
+        return OptionalLong.of(messageLease.endsAtMs());
+      }
+    }
+    return OptionalLong.empty();
+  }
+
+  /**
+   * Records that waiting requests are notified of all leases that have expired by the given time.
+   */
+  void markNotified(long nowMs) {
+    notifiedMs = nowMs;
+  }
+
+  /** Leases messages, removing them from their previous leases. */
+  void lease(MessageLease messageLease) {
+    messageLease.attempts().keySet().forEach(this::remove);
+    put(messageLease);
+    changed.add(messageLease.id());
+  }
+
+  Delivery.Outcome ack(long offset, LeaseId id) {
+    Delivery.Outcome outcome = checkLease(offset, id);
+    if (outcome == Delivery.Outcome.DONE) {
+      remove(offset);
+    }
+    return outcome;
+  }
+
+  /**
+   * Checks whether a lease may settle a message. Returns {@link Delivery.Outcome#DONE} if the
+   * message belongs to this lease, or is already settled.
+   */
+  Delivery.Outcome checkLease(long offset, LeaseId id) {
+    MessageLease messageLease = byOffset.get(offset);
+    if (messageLease == null) {
+      return offset < cursor ? Delivery.Outcome.DONE : Delivery.Outcome.UNKNOWN;
+    }
+    return messageLease.id().equals(id) ? Delivery.Outcome.DONE : Delivery.Outcome.STALE;
+  }
+
+  /** Changes the expiry of the lease that contains the message, for all messages of that lease. */
+  Delivery.Outcome hold(long offset, LeaseId id, long visibleAtMs, long endsAtMs) {
+    Delivery.Outcome outcome = checkLease(offset, id);
+    MessageLease messageLease = byOffset.get(offset);
+    if (messageLease != null
+        && outcome == Delivery.Outcome.DONE
+        && messageLease.endsAtMs() != endsAtMs) {
+      byExpiry.remove(messageLease);
+      put(
+          new MessageLease(
+              id, visibleAtMs, endsAtMs, messageLease.attemptId(), messageLease.attempts()));
+      changed.add(id);
+    }
+    return outcome;
+  }
+
+  /**
+   * Moves one message to a new lease with a different expiry. A message that is no longer leased is
+   * unchanged.
+   */
+  Delivery.Outcome move(long offset, LeaseId id, LeaseId newId, long visibleAtMs, long endsAtMs) {
+    MessageLease messageLease = byOffset.get(offset);
+    if (messageLease == null) {
+      return offset < cursor ? Delivery.Outcome.STALE : Delivery.Outcome.UNKNOWN;
+    }
+    if (!messageLease.id().equals(id)) {
+      return Delivery.Outcome.STALE;
+    }
+    NavigableMap<Long, Integer> one = new TreeMap<>();
+    one.put(offset, attemptOf(offset, messageLease));
+    lease(new MessageLease(newId, visibleAtMs, endsAtMs, "", one));
+    return Delivery.Outcome.DONE;
+  }
+
+  /** Removes the message from its lease, so that it is never delivered again. */
+  void remove(long offset) {
+    MessageLease messageLease = byOffset.remove(offset);
+    if (messageLease == null) {
+      return;
+    }
+    messageLease.attempts().remove(offset);
+    changed.add(messageLease.id());
+    if (messageLease.attempts().isEmpty()) {
+      byExpiry.remove(messageLease);
+      byId.remove(messageLease.id());
+    }
+  }
+
+  /** Whether the message has been delivered and is not yet settled. */
+  boolean isInFlight(long offset) {
+    return byOffset.containsKey(offset);
+  }
+
+  /**
+   * Returns the number of earlier deliveries of an in-flight message, or 0 if the message is not in
+   * flight.
+   */
+  int attemptOf(long offset) {
+    MessageLease messageLease = byOffset.get(offset);
+    return messageLease == null ? 0 : attemptOf(offset, messageLease);
+  }
+
+  /** Drops all leases and continues at the given offset. */
+  void reset(long offset) {
+    changed.addAll(byId.keySet());
+    byOffset.clear();
+    byExpiry.clear();
+    byId.clear();
+    cursor = offset;
+  }
+
+  int changes() {
+    return changed.size();
+  }
+
+  /**
+   * Returns the leases that changed since the last call, each with its current state, or null if
+   * the lease was removed.
+   */
+  Map<LeaseId, @Nullable MessageLease> takeChanges() {
+    Map<LeaseId, @Nullable MessageLease> taken = HashMap.newHashMap(changed.size());
+    changed.forEach(id -> taken.put(id, byId.get(id)));
+    changed.clear();
+    return taken;
+  }
+
+  private void put(MessageLease messageLease) {
+    byId.put(messageLease.id(), messageLease);
+    byExpiry.add(messageLease);
+    messageLease.attempts().keySet().forEach(offset -> byOffset.put(offset, messageLease));
+  }
+
+  private static int attemptOf(long offset, MessageLease messageLease) {
+    Integer attempt = messageLease.attempts().get(offset);
+    return attempt == null ? 0 : attempt;
+  }
+}

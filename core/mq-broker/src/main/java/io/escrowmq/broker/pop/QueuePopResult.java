@@ -1,0 +1,23 @@
+package io.escrowmq.broker.pop;
+
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import java.util.List;
+
+/**
+ * The result of a request in one queue.
+ *
+ * @param sources the batches that back the messages; the last owner must close them
+ * @param remaining the number of further messages available to the group in the queue
+ * @param unfinished whether the scan ended early without finding a message, so that it should be
+ *     repeated
+ */
+record QueuePopResult(
+    List<Message> messages, List<MessageBatch> sources, long remaining, boolean unfinished) {
+
+  static final QueuePopResult EMPTY = new QueuePopResult(List.of(), List.of(), 0, false);
+
+  void close() {
+    sources.forEach(MessageBatch::close);
+  }
+}

@@ -1,0 +1,87 @@
+package io.escrowmq.broker.pop;
+
+import io.escrowmq.broker.filter.FilterCompiler;
+import io.escrowmq.broker.filter.MessageFilter;
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
+import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.sending.RedeliveryService;
+import io.escrowmq.broker.topics.ReadChecks;
+import io.escrowmq.spi.protocol.Subscription;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TimeSource;
+import java.util.Optional;
+
+/** The components and access checks that pull and POP requests share. Thread-safe; may block. */
+public record ReadContext(
+    Storage storage,
+    BrokerRuntime background,
+    BrokerAdmissionControl gate,
+    ReadChecks checks,
+    FilterCompiler filters,
+    OffsetTable offsets,
+    RedeliveryService redelivery,
+    BrokerCounters counters) {
+
+  /**
+   * Returns the number of queues that the group may read, or rejects a group that may not read the
+   * topic.
+   */
+  int readQueues(String group, String topic) {
+    gate.checkOpen();
+    checks.ensure(group);
+    checks.requireConsumable(group, topic);
+    checks.requireMovableOffsets(group, topic);
+    return checks.readable(topic).readQueues();
+  }
+
+  /**
+   * Returns the number of queues in which the group may have in-flight messages, or 0 if the group
+   * or topic does not exist. A group may settle its in-flight messages regardless of its current
+   * read permissions.
+   */
+  int settleableQueues(String group, String topic) {
+    gate.checkOpen();
+    TopicConfig found = checks.groups().contains(group) ? checks.topics().find(topic) : null;
+    return found == null ? 0 : Math.max(found.readQueues(), found.writeQueues());
+  }
+
+  /**
+   * Returns the subscription's filter, or a filter that matches all messages if there is no
+   * subscription.
+   */
+  MessageFilter filter(String topic, Optional<Subscription> subscription) {
+    return filters.of(
+        subscription.orElseGet(
+            () -> new Subscription(topic, Subscription.TAG, Subscription.ALL, 0)));
+  }
+
+  /**
+   * Returns the number of retries after the first attempt before a message of the group becomes a
+   * dead letter.
+   */
+  int maxRetries(String group) {
+    return checks.groups().maxRetries(group);
+  }
+
+  public void recordDelivery(String group, String topic, int messages, long bytes) {
+    counters.flow.pulled(topic, group, messages, bytes);
+    checks.throttle().recordConsumed(group, messages);
+  }
+
+  public MessageLog log() {
+    return storage.log();
+  }
+
+  public TimeSource time() {
+    return background.time();
+  }
+
+  /** Returns the time of the monotonic clock, which never goes backward. */
+  long steadyMs() {
+    return time().steadyMs();
+  }
+}

@@ -1,0 +1,32 @@
+package io.escrowmq.broker.pop;
+
+/**
+ * The counts of one round, which are added to the counters once the round is written. Not
+ * thread-safe.
+ */
+final class RoundCounts {
+
+  /**
+   * True if the round delivered ordered messages or confirms any other operation to a client, such
+   * as an acknowledgement. Such a round is written with the store's configured durability. Plain
+   * deliveries may be lost in a power failure, in which case the messages are delivered again.
+   */
+  boolean requiresDurability;
+
+  int popped;
+  long poppedBytes;
+  int redelivered;
+  int acknowledged;
+  int stale;
+  int deadLettered;
+  int lost;
+
+  void addTo(PopCounters counters) {
+    counters.popped.add(popped);
+    counters.redelivered.add(redelivered);
+    counters.acknowledged.add(acknowledged);
+    counters.stale.add(stale);
+    counters.deadLettered.add(deadLettered);
+    counters.lost.add(lost);
+  }
+}

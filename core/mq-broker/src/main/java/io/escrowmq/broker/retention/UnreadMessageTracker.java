@@ -1,0 +1,284 @@
+package io.escrowmq.broker.retention;
+
+import io.escrowmq.broker.letters.ResendRetention;
+import io.escrowmq.broker.members.MembershipService;
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.ChunkedWrite;
+import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.broker.sagas.SagaEngine;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.TopicAttributes;
+import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.RetentionReport;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.QueueReaders;
+import io.escrowmq.spi.storage.RetentionClock;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.WriteBatch;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Protects unread messages from retention as far as the settings require, and records the unread
+ * messages that are deleted nevertheless. Thread-safe; blocks.
+ */
+public record UnreadMessageTracker(
+    Storage storage,
+    RetentionClock clock,
+    TopicManager topics,
+    MembershipService.Registry registry,
+    OffsetTable offsets,
+    Function<Set<QueueId>, Map<QueueId, Long>> readByDevices,
+    BrokerSettings settings,
+    BrokerCounters counters,
+    TimeSource time)
+    implements QueueReaders, RetentionReport {
+
+  private static final Logger LOG = LoggerFactory.getLogger(UnreadMessageTracker.class);
+  private static final Duration REPORT_RETENTION = Duration.ofDays(7);
+
+  /**
+   * A message counts as at risk once it reaches this percentage of its maximum age. The same
+   * percentage applies to the store's maximum size.
+   */
+  private static final int AT_RISK_PERCENT = 75;
+
+  @Override
+  public Map<QueueId, Long> readUntil(Set<QueueId> queues) {
+    Map<QueueId, Long> read = new HashMap<>();
+    if (settings.retention().unreadWhenFull()) {
+      queues.forEach(queue -> read.put(queue, Long.MAX_VALUE));
+      return read;
+    }
+    TopicReaders readers = readersOf(queues);
+    Set<QueueId> ofGroups = new HashSet<>();
+    for (QueueId queue : queues) {
+      if (topics.isSagaTopic(queue.topic())) {
+        read.put(queue, SagaEngine.readUntil(storage.tables()));
+      } else if (isInternal(queue.topic())) {
+        read.put(queue, Long.MAX_VALUE);
+      } else {
+        readers
+            .readUntil(queue)
+            .ifPresent(offset -> {
+              read.put(queue, offset);
+              ofGroups.add(queue);
+            });
+      }
+    }
+    readByDevices(ofGroups).forEach((queue, offset) -> read.merge(queue, offset, Math::min));
+    return read;
+  }
+
+  /** Reads the rows of all device sessions, unless the set of queues is empty. */
+  private Map<QueueId, Long> readByDevices(Set<QueueId> queues) {
+    return queues.isEmpty() ? Map.of() : readByDevices.apply(queues);
+  }
+
+  private TopicReaders readersOf(Set<QueueId> queues) {
+    Set<String> names = queues.stream().map(QueueId::topic).collect(Collectors.toSet());
+    return TopicReaders.of(names, registry, offsets);
+  }
+
+  @Override
+  public synchronized void forgotten(Map<QueueId, QueueBounds> messages) {
+    TopicReaders readers = readersOf(messages.keySet());
+    // A device session that has missed messages is reported when it reconnects.
+    Set<QueueId> ofDevices =
+        readByDevices(
+                messages.keySet().stream()
+                    .filter(it -> readers.of(it.topic()).isEmpty() && !isInternal(it.topic()))
+                    .collect(Collectors.toSet()))
+            .keySet();
+    List<Unread> lost = new ArrayList<>();
+    messages.forEach((queue, gone) -> {
+      String topic = queue.topic();
+      Map<String, Map<QueueId, Long>> groups = readers.of(topic);
+      groups.forEach(
+          (group, offsets) -> lost.add(lost(group, queue, gone, offsets.getOrDefault(queue, 0L))));
+      if (groups.isEmpty()
+          && !readers.isBroadcast(topic)
+          && !isInternal(topic)
+          && !ofDevices.contains(queue)) {
+        String owner = TopicNames.isDeadLetter(topic) ? TopicNames.groupOf(topic) : "";
+        long handled = ResendRetention.countResent(storage.tables(), queue, gone);
+        lost.add(lost(owner, queue, gone, gone.min() + handled));
+      }
+    });
+    lost.removeIf(unread -> unread.messages() <= 0);
+    if (!lost.isEmpty()) {
+      recordLosses(lost);
+    }
+  }
+
+  /**
+   * Whether the topic holds records about messages, which expire together with those messages,
+   * rather than application messages.
+   */
+  private boolean isInternal(String topic) {
+    return topics.isSystemName(topic) || topic.equals(TopicNames.TRACE);
+  }
+
+  private Unread lost(String group, QueueId queue, QueueBounds gone, long readUntil) {
+    long messages = gone.max() - Math.max(gone.min(), readUntil);
+    return new Unread(group, queue.topic(), messages, time.nowMs());
+  }
+
+  private void recordLosses(List<Unread> lost) {
+    Map<String, Unread> sums = new HashMap<>();
+    for (Unread unread : lost) {
+      String key = UnreadDeletionRows.key(unread.consumerGroup(), unread.topic()).asUtf8();
+      Unread before =
+          Optional.ofNullable(sums.get(key))
+              .or(() -> known(unread))
+              .orElse(new Unread(unread.consumerGroup(), unread.topic(), 0, unread.sinceMs()));
+      sums.put(
+          key,
+          new Unread(
+              before.consumerGroup(),
+              before.topic(),
+              before.messages() + unread.messages(),
+              before.sinceMs()));
+      counters.deletedUnread.add(unread.messages());
+    }
+    WriteBatch.Builder batch = WriteBatch.builder();
+    long nowMs = time.nowMs();
+    for (Unread sum : sums.values()) {
+      batch.add(UnreadDeletionRows.put(sum, nowMs));
+      LOG.warn(
+          "retention has deleted {} messages of topic {} that {}",
+          sum.messages(),
+          sum.topic(),
+          sum.consumerGroup().isEmpty()
+              ? "no consumer had read"
+              : "group " + sum.consumerGroup() + " had not read");
+    }
+    BrokerExceptions.await(storage.write(batch.build()));
+  }
+
+  private Optional<Unread> known(Unread unread) {
+    return storage
+        .tables()
+        .get(
+            UnreadDeletionRows.TABLE,
+            UnreadDeletionRows.key(unread.consumerGroup(), unread.topic()))
+        .map(UnreadDeletionRows::decode);
+  }
+
+  /** Deletes loss records that are older than {@link #REPORT_RETENTION}. */
+  public synchronized void deleteOldRecords() {
+    long beforeMs = clock.storedBefore(REPORT_RETENTION);
+    ChunkedWrite.write(
+        storage,
+        TableScan.all(storage.tables(), UnreadDeletionRows.TABLE).stream()
+            .filter(row -> UnreadDeletionRows.lastMs(row) < beforeMs)
+            .<Mutation>map(row -> new Mutation.Delete(UnreadDeletionRows.TABLE, row.key()))
+            .toList());
+  }
+
+  @Override
+  public List<Unread> deleted() {
+    return BrokerExceptions.translate(() ->
+        TableScan.all(storage.tables(), UnreadDeletionRows.TABLE).stream()
+            .map(UnreadDeletionRows::decode)
+            .filter(lost -> topics.find(lost.topic()) != null)
+            .filter(lost ->
+                lost.consumerGroup().isEmpty() || registry.table().contains(lost.consumerGroup()))
+            .toList());
+  }
+
+  @Override
+  public List<Unread> endangered() {
+    return BrokerExceptions.translate(() -> {
+      Map<String, TopicConfig> byName =
+          topics.list().stream().collect(Collectors.toMap(TopicConfig::name, it -> it));
+      TopicReaders readers = TopicReaders.of(byName.keySet(), registry, offsets);
+      RiskThreshold riskThreshold =
+          new RiskThreshold(
+              isNearlyTooLarge(), storedBefore(settings.retention().store().maxAge()));
+      List<Unread> found = new ArrayList<>();
+      for (TopicConfig topic : byName.values()) {
+        readers
+            .of(topic.name())
+            .forEach((group, offsets) -> {
+              long messages = endangered(topic, offsets, riskThreshold);
+              if (messages > 0) {
+                found.add(new Unread(group, topic.name(), messages, 0));
+              }
+            });
+      }
+      return found;
+    });
+  }
+
+  /**
+   * @param tooLarge whether the store is approaching its maximum size
+   * @param beforeMs messages stored before this time are approaching their maximum age
+   */
+  private record RiskThreshold(boolean tooLarge, long beforeMs) {}
+
+  private long endangered(
+      TopicConfig topic, Map<QueueId, Long> offsets, RiskThreshold riskThreshold) {
+    long beforeMs =
+        TopicAttributes.reserveTime(topic)
+            .map(kept -> Math.max(riskThreshold.beforeMs(), storedBefore(kept)))
+            .orElse(riskThreshold.beforeMs());
+    long messages = 0;
+    for (int number = 0; number < topic.readQueues(); number++) {
+      QueueId queue = new QueueId(topic.name(), number);
+      QueueBounds bounds = storage.log().bounds(queue);
+      long from = Math.max(bounds.min(), offsets.getOrDefault(queue, 0L));
+      if (from < bounds.max()) {
+        long old = storage.log().offsetAt(queue, Math.max(0, beforeMs));
+        long oldest = bounds.min() + bounds.size() * (100 - AT_RISK_PERCENT) / 100;
+        messages += Math.max(0, (riskThreshold.tooLarge() ? Math.max(old, oldest) : old) - from);
+      }
+    }
+    return messages;
+  }
+
+  private long storedBefore(Duration kept) {
+    return clock.storedBefore(kept.multipliedBy(AT_RISK_PERCENT).dividedBy(100));
+  }
+
+  private boolean isNearlyTooLarge() {
+    long maxBytes = settings.retention().store().maxBytes();
+    long usedBytes = storage.maintenance().statistics().getOrDefault("used-bytes", 0L);
+    return maxBytes != Long.MAX_VALUE && usedBytes > maxBytes / 100 * AT_RISK_PERCENT;
+  }
+
+  @Override
+  public Optional<Duration> keptFor(String topic) {
+    Duration ofStore = settings.retention().store().maxAge();
+    return Optional.ofNullable(topics.find(topic))
+        .flatMap(TopicAttributes::reserveTime)
+        .filter(own -> own.compareTo(ofStore) < 0)
+        .or(() -> Optional.of(ofStore));
+  }
+
+  @Override
+  public Duration unseen() {
+    return BrokerExceptions.translate(() -> {
+      Duration kept = settings.retention().store().maxAge();
+      long demandedMs = time.nowMs() - kept.toMillis();
+      return Duration.ofMillis(Math.max(0, demandedMs - clock.storedBefore(kept)));
+    });
+  }
+}

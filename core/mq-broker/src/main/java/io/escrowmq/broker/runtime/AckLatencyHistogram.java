@@ -1,0 +1,41 @@
+package io.escrowmq.broker.runtime;
+
+import io.escrowmq.spi.storage.TimeSource;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+
+/**
+ * A histogram of the time from a message's arrival until it is stored with the durability that is
+ * acknowledged to its sender.
+ */
+public final class AckLatencyHistogram extends DurationHistogram {
+  private final TimeSource time;
+
+  AckLatencyHistogram(TimeSource time) {
+    super("acknowledge-us", upperBoundsUs());
+    this.time = time;
+  }
+
+  /**
+   * Returns bucket bounds from 50 µs to 10 s, six per decade, which makes percentiles accurate to
+   * about 20%.
+   */
+  private static long[] upperBoundsUs() {
+    long[] steps = {10, 15, 20, 30, 50, 70};
+    return LongStream.iterate(1, decade -> decade <= 1_000_000, decade -> decade * 10)
+        .flatMap(decade -> Arrays.stream(steps).map(step -> step * decade))
+        .filter(bound -> bound >= 50 && bound <= 10_000_000)
+        .toArray();
+  }
+
+  /** Returns the arrival time of a message, to be passed to {@link #acknowledged}. */
+  public long arrived() {
+    return time.nanos();
+  }
+
+  /** Records that the message has been stored. */
+  public void acknowledged(long arrived) {
+    add(TimeUnit.NANOSECONDS.toMicros(time.nanos() - arrived));
+  }
+}

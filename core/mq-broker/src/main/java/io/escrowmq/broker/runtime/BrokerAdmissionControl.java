@@ -1,0 +1,109 @@
+package io.escrowmq.broker.runtime;
+
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Controls whether the broker serves requests, and limits the message bytes in flight to the store.
+ * Never blocks. Thread-safe.
+ */
+public final class BrokerAdmissionControl {
+
+  private final long maxInFlightBytes;
+  private final AtomicLong inFlightBytes = new AtomicLong();
+  private final AtomicInteger requests = new AtomicInteger();
+  private final BrokerCounters brokerCounters;
+  private volatile boolean open = true;
+  private volatile BooleanSupplier mayServe = () -> true;
+
+  public BrokerAdmissionControl(long maxInFlightBytes, BrokerCounters brokerCounters) {
+    this.maxInFlightBytes = maxInFlightBytes;
+    this.brokerCounters = brokerCounters;
+  }
+
+  /** Rejects the request if the broker is shutting down or may not serve at the moment. */
+  public void checkOpen() {
+    if (!open) {
+      throw new BrokerException(
+          ErrorCode.NOT_SERVING,
+          "the broker is shutting down",
+          "Send again: clients move to another broker or wait for this one to come back.");
+    }
+    if (!mayServe.getAsBoolean()) {
+      throw new BrokerException(
+          ErrorCode.NOT_SERVING,
+          "this server's lease on the broker's data has expired; another server may hold it",
+          "Fetch the route, which names the server that holds the lease, and send again.");
+    }
+  }
+
+  /**
+   * Serves only while the condition is true. Every request evaluates the condition, so it must be
+   * fast.
+   */
+  public void serveWhile(BooleanSupplier condition) {
+    mayServe = condition;
+  }
+
+  /** Reserves capacity for a message. {@link #release} releases it. */
+  public void acquire(long bytes) {
+    long before = inFlightBytes.getAndAdd(bytes);
+    // A single message is always admitted, so that a limit below the message size cannot block all
+    // sends.
+    if (before > 0 && before + bytes > maxInFlightBytes) {
+      inFlightBytes.addAndGet(-bytes);
+      brokerCounters.overloaded.increment();
+      throw new BrokerException(
+          ErrorCode.OVERLOADED,
+          before + " bytes are waiting for the store, the limit is " + maxInFlightBytes,
+          "Send again after some milliseconds, or raise the limit on bytes in flight.");
+    }
+  }
+
+  /** Runs a request that reserves no bytes but that the broker must finish before it stops. */
+  public <T> CompletionStage<T> track(Supplier<CompletionStage<T>> request) {
+    requests.incrementAndGet();
+    CompletionStage<T> stage;
+    try {
+      stage = request.get();
+    } catch (RuntimeException e) {
+      requests.decrementAndGet();
+      throw e;
+    }
+    stage.whenComplete((_, _) -> requests.decrementAndGet());
+    return stage;
+  }
+
+  /**
+   * Serves a non-blocking request if the broker is open. Shutdown waits for the request, and every
+   * failure completes the returned stage with a {@link BrokerException}.
+   */
+  public <T> CompletionStage<T> serve(Supplier<CompletionStage<T>> request) {
+    return BrokerExceptions.translateStage(() -> {
+      checkOpen();
+      return track(() -> BrokerExceptions.unwrapped(request.get()));
+    });
+  }
+
+  public void release(long bytes) {
+    inFlightBytes.addAndGet(-bytes);
+  }
+
+  public long inFlightBytes() {
+    return inFlightBytes.get();
+  }
+
+  /** Whether any accepted request is still in progress. */
+  public boolean busy() {
+    return inFlightBytes.get() > 0 || requests.get() > 0;
+  }
+
+  public void close() {
+    open = false;
+  }
+}

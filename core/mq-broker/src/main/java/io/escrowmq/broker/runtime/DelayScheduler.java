@@ -1,0 +1,19 @@
+package io.escrowmq.broker.runtime;
+
+import io.escrowmq.spi.storage.Registration;
+
+/** Runs tasks after a delay. Thread-safe. */
+public interface DelayScheduler extends AutoCloseable {
+
+  /**
+   * Runs the task once after the delay, unless the registration is closed first. Tasks share one
+   * thread and must not block.
+   *
+   * @param delayMs the delay in milliseconds; 0 or less runs the task as soon as possible
+   */
+  Registration after(long delayMs, Runnable task);
+
+  /** Stops the scheduler's threads. Pending tasks do not run. */
+  @Override
+  default void close() {}
+}

@@ -1,0 +1,76 @@
+package io.escrowmq.broker.runtime;
+
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes messages to the store, with admission control before the write and failure translation
+ * after it.
+ */
+public record MessageWriter(
+    Storage storage, BrokerAdmissionControl gate, AckLatencyHistogram times) {
+
+  /**
+   * Writes the batch. Does not block.
+   *
+   * @param bytes the size that the batch counts for in admission control
+   * @param then converts the receipt into the result; runs on an engine thread
+   */
+  public <T> CompletableFuture<T> write(
+      WriteBatch batch, long bytes, Function<WriteReceipt, T> then) {
+    gate.acquire(bytes);
+    long arrived = times.arrived();
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    try {
+      storage
+          .write(batch)
+          .whenComplete((receipt, failure) -> {
+            gate.release(bytes);
+            if (failure == null) {
+              times.acknowledged(arrived);
+            }
+            settle(answer, receipt, failure, then);
+          });
+    } catch (RuntimeException e) {
+      gate.release(bytes);
+      throw e;
+    }
+    return answer;
+  }
+
+  /** Writes a batch of appends and table rows, and blocks until the store has answered. */
+  public WriteReceipt writeAndWait(WriteBatch batch) {
+    long bytes = 0;
+    for (Mutation mutation : batch.mutations()) {
+      bytes +=
+          switch (mutation) {
+            case Mutation.Append append -> append.message().size();
+            case Mutation.Put put -> put.key().size() + put.value().size();
+            case Mutation.Delete delete -> delete.key().size();
+            default -> 0;
+          };
+    }
+    return BrokerExceptions.await(write(batch, bytes, receipt -> receipt));
+  }
+
+  private static <T> void settle(
+      CompletableFuture<T> answer,
+      WriteReceipt receipt,
+      @Nullable Throwable failure,
+      Function<WriteReceipt, T> then) {
+    if (failure != null) {
+      answer.completeExceptionally(BrokerExceptions.of(failure));
+      return;
+    }
+    try {
+      answer.complete(then.apply(receipt));
+    } catch (RuntimeException e) {
+      answer.completeExceptionally(BrokerExceptions.of(e));
+    }
+  }
+}

@@ -1,0 +1,186 @@
+package io.escrowmq.broker.sagas;
+
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.sending.SagaChecks;
+import io.escrowmq.saga.coordinator.OperatorActions;
+import io.escrowmq.saga.coordinator.SagaDigests;
+import io.escrowmq.saga.coordinator.SagaInstance;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.audit.Author;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.protocol.sagas.SagaDetails;
+import io.escrowmq.spi.protocol.sagas.SagaEntry;
+import io.escrowmq.spi.protocol.sagas.SagaStatus;
+import io.escrowmq.spi.protocol.sagas.SagaWish;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.tx.OperatorDecisions;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Serves operators' saga requests. Reads sagas from the store, and applies changes between two
+ * batches of the engine.
+ *
+ * @param fourEyes the same approval rule as for transactions
+ */
+public record BrokerSagaAdmin(
+    SagaEngine engine, SagaEngine.Dependencies dependencies, OperatorDecisions.FourEyes fourEyes)
+    implements SagaDesk {
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
+
+  /** The maximum number of sagas examined for one page of a search. */
+  private static final int MAX_SCANNED = 2_000;
+
+  @Override
+  public Page list(Query query) {
+    if (query.limit() < 1 || query.limit() > MAX_LIMIT) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "a page cannot have " + query.limit() + " sagas",
+          "Use 1 to " + MAX_LIMIT + ".");
+    }
+    return BrokerExceptions.translate(
+        () -> {
+          if (query.saga().isEmpty() || query.key().isEmpty()) {
+            return scan(query);
+          }
+          Optional<SagaInstance> only =
+              tables().saga(SagaDigests.sagaId(tables().secret(), query.saga(), query.key()));
+          return new Page(
+              only.map(SagaInstance::entry).filter(it -> matches(it, query)).stream().toList(),
+              Optional.empty());
+        },
+        "Start again without a cursor.");
+  }
+
+  private Page scan(Query query) {
+    List<SagaEntry> found = new ArrayList<>();
+    Optional<Bytes> after = query.cursor().map(Bytes::utf8);
+    int left = query.saga().isEmpty() && query.key().isEmpty() ? query.limit() : MAX_SCANNED;
+    for (SagaStatus status : statusesFrom(query)) {
+      for (SagaTables.TimedEntry line : tables().listed(status, after, left)) {
+        // A saga whose status has changed since the list was read is reported under its new status.
+        tables()
+            .saga(line.id())
+            .map(SagaInstance::entry)
+            .filter(it -> it.status() == status && matches(it, query))
+            .ifPresent(found::add);
+        left--;
+        if (left == 0 || found.size() == query.limit()) {
+          return new Page(found, Optional.of(line.key().asUtf8()));
+        }
+      }
+      after = Optional.empty();
+    }
+    return new Page(found, Optional.empty());
+  }
+
+  private static List<SagaStatus> statusesFrom(Query query) {
+    List<SagaStatus> rest =
+        Stream.of(SagaStatus.values())
+            .filter(query.statuses()::contains)
+            .dropWhile(status ->
+                query.cursor().filter(it -> !it.startsWith(SagaTables.prefix(status))).isPresent())
+            .toList();
+    if (query.cursor().filter(it -> rest.isEmpty() || it.length() > Byte.MAX_VALUE).isPresent()) {
+      throw new IllegalArgumentException("the cursor does not belong to this list");
+    }
+    return rest;
+  }
+
+  private static boolean matches(SagaEntry saga, Query query) {
+    return query.statuses().contains(saga.status())
+        && (query.saga().isEmpty() || query.saga().equals(saga.saga()))
+        && (query.key().isEmpty() || query.key().equals(saga.key()));
+  }
+
+  @Override
+  public Optional<SagaDetails> find(String id) {
+    return ID.matcher(id).matches()
+        ? BrokerExceptions.translate(() ->
+            tables()
+                .saga(id)
+                .map(it -> it.details(tables(), dependencies.background().time().nowMs())))
+        : Optional.empty();
+  }
+
+  @Override
+  public Verdict steer(String id, SagaWish requested, String operator, String reason) {
+    SagaWish action =
+        BrokerExceptions.translate(
+            () -> {
+              OperatorDecisions.check(operator, reason);
+              return OperatorActions.validated(requested);
+            },
+            "See './mq saga --help'.");
+    AtomicReference<Verdict> verdict = new AtomicReference<>(new Verdict.NotFound());
+    if (ID.matcher(id).matches()) {
+      BrokerExceptions.run(() ->
+          engine.write(batch ->
+              batch
+                  .saga(id)
+                  .flatMap(sagaInstance -> {
+                    SagaEntry before = sagaInstance.entry();
+                    OperatorActions.ActionResult actionResult =
+                        new OperatorActions(
+                                batch.stateMachine(sagaInstance),
+                                Optional.of(fourEyes.window()).filter(_ -> fourEyes.required()))
+                            .execute(action, operator, reason);
+                    verdict.set(actionResult.verdict());
+                    actionResult
+                        .effects()
+                        .ifPresent(effects -> {
+                          batch.add(effects);
+                          batch.add(
+                              record(before, action, actionResult.verdict(), operator, reason));
+                        });
+                    return actionResult.effects();
+                  })
+                  .isPresent()));
+    }
+    return Objects.requireNonNull(verdict.get());
+  }
+
+  private Mutation record(
+      SagaEntry saga, SagaWish action, Verdict verdict, String operator, String reason) {
+    Map<String, Object> after = new LinkedHashMap<>();
+    after.put("saga", saga.saga());
+    after.put("key", saga.key());
+    after.put("wish", action.kind());
+    if (action.kind().answers()) {
+      after.put("step", action.step());
+    }
+    after.put(
+        "status", verdict instanceof Verdict.Applied(SagaStatus status) ? status : saga.status());
+    Author author = Author.of(operator, Author.current().from(), reason);
+    return dependencies
+        .audit()
+        .record(
+            author,
+            verdict instanceof Verdict.Proposed ? "saga.propose" : "saga.steer",
+            saga.id(),
+            Map.of("status", saga.status()),
+            after);
+  }
+
+  @Override
+  public List<String> topicsOf(ByteBuffer body, int systemFlag) {
+    return dependencies.messageEncoder().topics().isSagaTopic(TOPIC)
+        ? SagaChecks.read(body, systemFlag).topics()
+        : List.of();
+  }
+
+  private SagaTables tables() {
+    return new SagaTables(dependencies.storage().tables());
+  }
+}

@@ -1,0 +1,45 @@
+package io.escrowmq.broker.sagas;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.sending.MessageAdmission;
+import io.escrowmq.broker.sending.SendOrigin;
+import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.saga.coordinator.SagaMessages;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendRequestBuilder;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TimeSource;
+import java.nio.ByteBuffer;
+
+/** Encodes the messages that sagas send. Thread-safe. */
+public record SagaMessageEncoder(
+    TopicManager topics, SendRequestEncoder encoder, MessageAdmission admission, TimeSource time) {
+  private static final String PRODUCER_GROUP = "escrowmq-sagas";
+
+  /**
+   * Blocks if the topic has to be created, because an accepted saga must not stall on a missing
+   * topic.
+   */
+  Mutation.Append append(SagaMessages.OutgoingMessage message) {
+    String text =
+        MessageProperties.append(
+            MessageProperties.append("", MessageProperties.TAGS, message.tag()),
+            MessageProperties.KEYS,
+            message.keys());
+    SendRequest request =
+        new SendRequestBuilder(message.topic())
+            .sender(PRODUCER_GROUP, "", encoder.storeHost(), time.nowMs())
+            .contents(text, ByteBuffer.wrap(message.body().getBytes(UTF_8)))
+            .build();
+    TopicConfig topic = admission.awaitTopic(request, SendOrigin.SAGA);
+    int queues = Math.clamp(topic.writeQueues(), 1, topic.readQueues());
+    QueueId queue = new QueueId(topic.name(), Math.floorMod(message.keys().hashCode(), queues));
+    return new Mutation.Append(
+        queue, admission.admit(request, topic, queue, SendOrigin.SAGA).encode());
+  }
+}

@@ -1,0 +1,111 @@
+package io.escrowmq.broker.sagas;
+
+import io.escrowmq.saga.coordinator.SagaInstance;
+import io.escrowmq.spi.protocol.sagas.SagaStatus;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.OwnCommand;
+import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.Storage;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The saga engine's progress and counters. Thread-safe. */
+final class SagaMetrics {
+  private static final Logger LOG = LoggerFactory.getLogger(SagaMetrics.class);
+
+  final LongAdder stepFailures = new LongAdder();
+  final LongAdder conflicts = new LongAdder();
+  final LongAdder setAside = new LongAdder();
+  volatile SagaTables.Progress progress = SagaTables.Progress.NONE;
+
+  /** A lower bound on the time of the next timer. Written by the thread that builds a batch. */
+  volatile long nextTimerMs;
+
+  private final LongAdder started = new LongAdder();
+  private final LongAdder completed = new LongAdder();
+  private final LongAdder undone = new LongAdder();
+
+  /**
+   * A lower bound on the start time of running sagas. A scan from the beginning of the list would
+   * have to skip all deleted rows.
+   */
+  private final AtomicLong runningFromMs = new AtomicLong();
+
+  /** Called when a saga has been stored with a new status. */
+  void onStatusChanged(SagaInstance sagaInstance, boolean isNew) {
+    if (isNew) {
+      started.increment();
+    }
+    switch (sagaInstance.status()) {
+      case COMPLETE -> completed.increment();
+      case UNDONE -> undone.increment();
+      case PARKED ->
+          LOG.warn(
+              "saga {} is parked: a step has had no successful reply for 72 hours. '{}'"
+                  + " shows which step",
+              sagaInstance.id(),
+              OwnCommand.in("./mq saga show " + sagaInstance.id()));
+      case RUNNING -> runningFromMs.accumulateAndGet(sagaInstance.listedAtMs(), Math::min);
+      case FAILING, TURNING_BACK -> {}
+    }
+  }
+
+  /** Adds the statistics that are kept in memory. */
+  void addTo(Map<String, Long> statistics) {
+    SagaTables.Progress now = progress;
+    statistics.put("sagas-running", now.count(SagaStatus.RUNNING));
+    statistics.put("sagas-turning-back", now.count(SagaStatus.TURNING_BACK));
+    statistics.put("sagas-failing", now.count(SagaStatus.FAILING));
+    statistics.put("sagas-parked", now.count(SagaStatus.PARKED));
+    statistics.put("sagas-started-total", started.sum());
+    statistics.put("sagas-completed-total", completed.sum());
+    statistics.put("sagas-undone-total", undone.sum());
+    statistics.put("sagas-step-failures-total", stepFailures.sum());
+    statistics.put("sagas-conflicts-total", conflicts.sum());
+    statistics.put("sagas-events-set-aside-total", setAside.sum());
+  }
+
+  /** Adds the age and backlog statistics. Reads the store if it has sagas. */
+  void addWaiting(Map<String, Long> statistics, Storage storage, boolean used, long nowMs) {
+    SagaTables.Progress now = progress;
+    long oldestMs = nowMs;
+    for (SagaStatus status : SagaStatus.values()) {
+      if (status.isOpen() && now.count(status) > 0) {
+        oldestMs =
+            Math.min(oldestMs, firstMs(new SagaTables(storage.tables()), status).orElse(nowMs));
+      }
+    }
+    statistics.put("sagas-oldest-ms", nowMs - oldestMs);
+    long waiting =
+        used ? Math.max(0, storage.log().bounds(SagaTables.EVENTS).max() - now.offset()) : 0;
+    statistics.put("sagas-events-waiting", waiting);
+    statistics.put(
+        "sagas-oldest-event-ms", waiting == 0 ? 0 : waitedMs(storage.log(), now.offset(), nowMs));
+  }
+
+  private Optional<Long> firstMs(SagaTables tables, SagaStatus status) {
+    boolean running = status == SagaStatus.RUNNING;
+    long fromMs = running ? runningFromMs.get() : 0;
+    Optional<Long> first =
+        tables.listed(status, Optional.of(SagaTables.listKey(status, fromMs, "")), 1).stream()
+            .findFirst()
+            .map(SagaTables.TimedEntry::atMs);
+    if (running) {
+      first.ifPresent(atMs -> runningFromMs.compareAndSet(fromMs, atMs));
+    }
+    return first;
+  }
+
+  private static long waitedMs(MessageLog log, long offset, long nowMs) {
+    try (MessageBatch next = log.read(SagaTables.EVENTS, offset, new ReadLimits(1, 1))) {
+      return next.messages().isEmpty()
+          ? 0
+          : Math.max(0, nowMs - next.messages().getFirst().storeTimeMs());
+    }
+  }
+}

@@ -1,0 +1,185 @@
+package io.escrowmq.broker.sending;
+
+import io.escrowmq.broker.messages.PropertyScan;
+import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.IdGenerator;
+import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.spi.protocol.SendReceipt;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendServices.SendKey;
+import io.escrowmq.spi.protocol.SendServices.SentOnce;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.messages.PlainMessage;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.HeldMessage;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageIndex;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.WriteBatch;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Stores messages exactly once, under hold ids derived from their idempotency keys. The store
+ * remembers which holds it has released, even after a restart or failover. Non-blocking.
+ *
+ * <p>A message that is visible immediately is held and released in one batch. A message with a
+ * delivery time is only held, under a different kind of id; otherwise an undelayed message with the
+ * same key would release it early.
+ */
+public final class IdempotentMessageWriter {
+
+  private final MessageAdmission admission;
+  private final Storage storage;
+  private final BrokerRuntime brokerRuntime;
+  private final MessageWriter messageWriter;
+  private final DelayedMessages delayed;
+  private final BrokerCounters brokerCounters;
+
+  public IdempotentMessageWriter(
+      MessageAdmission admission,
+      BrokerRuntime brokerRuntime,
+      MessageWriter messageWriter,
+      DelayedMessages delayed,
+      BrokerCounters brokerCounters) {
+    this.admission = admission;
+    this.storage = messageWriter.storage();
+    this.brokerRuntime = brokerRuntime;
+    this.messageWriter = messageWriter;
+    this.delayed = delayed;
+    this.brokerCounters = brokerCounters;
+  }
+
+  /** Admits a message and stores it, unless a message with the same key is already stored. */
+  CompletionStage<SentOnce> send(SendRequest request, SendKey key) {
+    return admission.withTopic(
+        request, SendOrigin.KEYED, (valid, topic) -> place(valid, topic, key));
+  }
+
+  private CompletionStage<SentOnce> place(SendRequest request, TopicConfig topic, SendKey key) {
+    boolean later = new PropertyScan(request.propertiesText()).hasDelay();
+    HoldId id = IdGenerator.ofKey(key, later);
+    QueueId queue = admission.queueFor(request, topic);
+    AdmittedMessage admitted =
+        admission.admit(request, topic, queue, SendOrigin.KEYED, () -> IdGenerator.uniqueKeyOf(id));
+    Message message = admitted.encode();
+    // Hold the message even if its delivery time has passed, so that a retry looks for it under the
+    // same id.
+    CompletionStage<SentOnce> storing =
+        later
+            ? hold(id, message, Math.max(brokerRuntime.time().nowMs(), admitted.deliverAtMs()))
+            : append(id, message);
+    return storing.thenApply(sent -> counted(message, sent));
+  }
+
+  private SentOnce counted(Message message, SentOnce sent) {
+    if (sent instanceof SentOnce.Stored stored) {
+      if (stored.repeated()) {
+        brokerCounters.repeated.increment();
+      } else {
+        brokerCounters.sent(message.topic(), 1, message.size());
+      }
+    }
+    return sent;
+  }
+
+  /** Stores a message that is visible immediately. */
+  private CompletionStage<SentOnce> append(HoldId id, Message message) {
+    Mutation hold =
+        new Mutation.Hold(
+            id, message.queueId(), message, HoldKind.DELAY, Mutation.Hold.NEVER, Bytes.EMPTY);
+    return messageWriter
+        .write(WriteBatch.of(hold, new Mutation.Release(id)), message.size(), receipt -> receipt)
+        .thenCompose(receipt ->
+            DelayedMessages.isFresh(receipt.outcome(0))
+                ? stored(
+                    receipt(
+                        message, receipt.outcome(1).queueOffset(), receipt.outcome(1).position()))
+                : compare(id, message));
+  }
+
+  /** Stores a message that becomes visible at the given time. */
+  private CompletionStage<SentOnce> hold(HoldId id, Message message, long deliverAtMs) {
+    return delayed
+        .holdOnce(id, message, deliverAtMs)
+        .thenCompose(held ->
+            DelayedMessages.isFresh(held) ? stored(waiting(message, id)) : compare(id, message));
+  }
+
+  private static CompletionStage<SentOnce> stored(SendReceipt receipt) {
+    return CompletableFuture.completedStage(new SentOnce.Stored(receipt, false));
+  }
+
+  /** Determines whether an id that is already taken belongs to this same message. */
+  private CompletionStage<SentOnce> compare(HoldId id, Message again) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          Optional<Message> held = storage.escrow().get(id).map(HeldMessage::message);
+          return held.isPresent()
+              ? answer(held.get(), again, waiting(held.get(), id))
+              : visible(id, again)
+                  .map(it -> answer(it, again, receiptOf(it)))
+                  .orElseGet(SentOnce.Deleted::new);
+        },
+        brokerRuntime.workers());
+  }
+
+  /**
+   * Compares the content that the application supplied, except for the delivery time, which may
+   * have been relative.
+   */
+  private static SentOnce answer(Message first, Message again, SendReceipt receipt) {
+    return PlainMessage.of(first)
+            .withDeliverAtMs(0)
+            .equals(PlainMessage.of(again).withDeliverAtMs(0))
+        ? new SentOnce.Stored(receipt, true)
+        : new SentOnce.OtherMessage(receipt.uniqueKey());
+  }
+
+  private Optional<Message> visible(HoldId id, Message again) {
+    long position = storage.escrow().status(id).position();
+    if (position >= 0) {
+      return storage.log().at(position);
+    }
+    // A copied store knows which holds were released, but not their current positions.
+    MessageIndex.Query query =
+        new MessageIndex.Query(
+            again.topic(),
+            MessageIndex.Field.UNIQUE_ID,
+            again.uniqueKey().orElse(""),
+            0,
+            Long.MAX_VALUE,
+            1,
+            Optional.empty());
+    return storage.index().find(query).messages().stream().findFirst();
+  }
+
+  /**
+   * Returns the receipt of a held message. It has no position yet, so a number that no message has
+   * keeps the ids distinct.
+   */
+  private static SendReceipt waiting(Message message, HoldId id) {
+    return receipt(message, 0, id.low() >>> 1);
+  }
+
+  /** Returns the receipt of a message that was read from its queue. */
+  static SendReceipt receiptOf(Message visible) {
+    return receipt(visible, visible.queueOffset(), visible.position());
+  }
+
+  private static SendReceipt receipt(Message message, long queueOffset, long position) {
+    return new SendReceipt(
+        message.queue(),
+        queueOffset,
+        List.of(position),
+        message.uniqueKey().orElse(""),
+        Optional.empty());
+  }
+}

@@ -1,0 +1,108 @@
+package io.escrowmq.broker.sending;
+
+import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
+import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.JointServices;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.tx.MultiMessageCoordinator;
+import io.escrowmq.tx.requests.MultiMessageEntry;
+import io.escrowmq.tx.requests.TxHandle;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The entry point of multi-message transactions. Validates and encodes the messages that are added,
+ * and forwards all requests to the coordinator. Non-blocking.
+ */
+final class MultiMessageTxService implements JointServices {
+
+  private final MultiMessageCoordinator transactions;
+  private final MessageAdmission admission;
+  private final BrokerAdmissionControl brokerAdmissionControl;
+  private final BrokerCounters brokerCounters;
+
+  MultiMessageTxService(
+      MultiMessageCoordinator transactions,
+      MessageAdmission admission,
+      BrokerAdmissionControl brokerAdmissionControl,
+      BrokerCounters brokerCounters) {
+    this.transactions = transactions;
+    this.admission = admission;
+    this.brokerAdmissionControl = brokerAdmissionControl;
+    this.brokerCounters = brokerCounters;
+  }
+
+  @Override
+  public CompletionStage<Opened> open(OpenRequest request) {
+    return brokerAdmissionControl.serve(() -> {
+      TopicNames.checkGroup(request.producerGroup());
+      return transactions.open(request);
+    });
+  }
+
+  @Override
+  public CompletionStage<Added> add(AddRequest request) {
+    return brokerAdmissionControl.serve(() ->
+        admission.withTopic(
+            request.message(),
+            SendOrigin.TRANSACTION,
+            (valid, topic) -> add(request, admission.admit(valid, topic, SendOrigin.TRANSACTION))));
+  }
+
+  @Override
+  public CompletionStage<Ended> end(EndRequest request) {
+    return brokerAdmissionControl.serve(() -> transactions.end(request));
+  }
+
+  @Override
+  public CompletionStage<View> view(String transactionId, String producerGroup) {
+    return brokerAdmissionControl.serve(() -> transactions.view(transactionId, producerGroup));
+  }
+
+  private CompletionStage<Added> add(AddRequest request, AdmittedMessage admitted) {
+    SendRequest message = SendRequestEncoder.owned(admitted.request());
+    QueueId queue = admitted.queue();
+    TxHandle txHandle = MultiMessageCoordinator.handle(request.transactionId());
+    MultiMessageEntry held;
+    try {
+      held =
+          new MultiMessageEntry(
+              txHandle,
+              message.producerGroup(),
+              request.sequence(),
+              queue,
+              message.propertiesText(),
+              message.body(),
+              admitted.deliverAtMs(),
+              TransactionService.committed(admitted, admitted.propertiesText())
+                  .withPreparedTransactionOffset(txHandle.a()));
+    } catch (IllegalArgumentException e) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "" + e.getMessage(),
+          "Use several transactions, or fewer messages.",
+          e);
+    }
+    int sizeBytes = held.message().size();
+    brokerAdmissionControl.acquire(sizeBytes);
+    CompletionStage<Added> adding;
+    try {
+      adding = transactions.add(held);
+    } catch (RuntimeException e) {
+      brokerAdmissionControl.release(sizeBytes);
+      throw e;
+    }
+    return adding
+        .whenComplete((_, _) -> brokerAdmissionControl.release(sizeBytes))
+        .thenApply(added -> {
+          if (!added.repeated()) {
+            brokerCounters.sent(queue.topic(), 1, sizeBytes);
+          }
+          return added;
+        });
+  }
+}

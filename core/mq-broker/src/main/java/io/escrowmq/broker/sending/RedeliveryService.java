@@ -1,0 +1,288 @@
+package io.escrowmq.broker.sending;
+
+import io.escrowmq.broker.messages.DeliveryTimes;
+import io.escrowmq.broker.messages.OffsetIds;
+import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.broker.settings.DelayLevels;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.GroupTable;
+import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.SendBackRequest;
+import io.escrowmq.spi.protocol.SendReceipt;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.letters.AttemptHistory;
+import io.escrowmq.spi.protocol.letters.AttemptHistory.Attempt;
+import io.escrowmq.spi.protocol.letters.DeathReason;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Outcome;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.WriteBatch;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Handles a message that a consumer failed to process: schedules a delayed retry through the
+ * group's retry topic, or moves the message to the group's dead-letter topic (source of names and
+ * rules: Apache RocketMQ 4.x/5.x, CONSUMER_SEND_MSG_BACK). Non-blocking.
+ */
+public final class RedeliveryService {
+
+  private static final int ONLY_QUEUE = 0;
+
+  private final Storage storage;
+  private final BrokerRuntime brokerRuntime;
+  private final Dependencies dependencies;
+  private final DeliveryTimes deliveryTimes;
+  private final GroupTable groups;
+
+  public RedeliveryService(
+      Storage storage,
+      BrokerRuntime brokerRuntime,
+      Dependencies dependencies,
+      DeliveryTimes deliveryTimes,
+      GroupTable groups) {
+    this.storage = storage;
+    this.brokerRuntime = brokerRuntime;
+    this.dependencies = dependencies;
+    this.deliveryTimes = deliveryTimes;
+    this.groups = groups;
+  }
+
+  /** The components that redelivery uses. */
+  public record Dependencies(
+      TopicManager topics,
+      MessageWriter inlet,
+      SendRequestEncoder encoder,
+      DelayedMessages delayed,
+      SendBackDeduplicator sendBacks,
+      BrokerCounters counters) {}
+
+  /** Schedules a retry of a stored message, or appends a copy to the dead-letter topic. */
+  public CompletionStage<Void> sendBack(SendBackRequest request) {
+    TopicNames.checkGroup(request.consumerGroup());
+    CompletableFuture<Optional<Message>> original = new CompletableFuture<>();
+    brokerRuntime
+        .workers()
+        .execute(() -> {
+          try {
+            original.complete(storage.log().at(request.position()));
+          } catch (RuntimeException e) {
+            original.completeExceptionally(e);
+          }
+        });
+    return BrokerExceptions.unwrapped(
+        original.thenCompose(found -> {
+          Message meant =
+              found
+                  .filter(message -> !TopicNames.isRepartitionTopic(message.topic()))
+                  .filter(message -> isRequestedMessage(request, message))
+                  .orElseThrow(() -> notFound(request));
+          return dependencies
+              .sendBacks()
+              .once(request.consumerGroup(), request.position(), () -> sendBack(request, meant));
+        }));
+  }
+
+  /**
+   * Whether the message found is the one that the request refers to. After a rejection the consumer
+   * resends the body itself, so rejecting is safer than retrying the wrong message.
+   */
+  private static boolean isRequestedMessage(SendBackRequest request, Message found) {
+    String id = request.messageId();
+    return id.isEmpty()
+        || found.uniqueKey().filter(id::equals).isPresent()
+        || OffsetIds.of(found.storeHost(), found.position()).equals(id);
+  }
+
+  /**
+   * Stores as a dead letter a message that its consumer sent to the retry topic after the final
+   * attempt.
+   */
+  public CompletionStage<SendReceipt> deadLetter(SendRequest request) {
+    SendRequest owned = SendRequestEncoder.owned(request);
+    String topic = TopicNames.deadLetterOf(TopicNames.groupOf(request.topic()));
+    return BrokerExceptions.unwrapped(
+        dependencies
+            .topics()
+            .ensureGroupTopic(topic)
+            .thenCompose(_ -> {
+              QueueId queue = new QueueId(topic, ONLY_QUEUE);
+              String text = asDeadLetter(owned.propertiesText(), DeathReason.ATTEMPTS_USED_UP);
+              return appendDeadLetter(dependencies.encoder().plain(owned, queue, text));
+            }));
+  }
+
+  /**
+   * Builds the group's dead letter from a message after its final delivery. Ensures that the
+   * dead-letter topic exists, and blocks if it has to be created.
+   *
+   * @param last the message, whose reconsume count is the number of failures before the final
+   *     attempt
+   */
+  public Mutation.Append deadLetterOf(String group, Message last) {
+    String topic = TopicNames.deadLetterOf(group);
+    TopicConfig _ = BrokerExceptions.await(dependencies.topics().ensureGroupTopic(topic));
+    DeathReason reason = reason(last, groups.maxRetries(group));
+    Message letter = copyTo(last, topic, asDeadLetter(withOrigin(last), reason));
+    return new Mutation.Append(letter.queueId(), letter);
+  }
+
+  private CompletionStage<Void> sendBack(SendBackRequest request, Message original) {
+    int max =
+        request.maxReconsumeTimes().orElseGet(() -> groups.maxRetries(request.consumerGroup()));
+    String text = withOrigin(original);
+    if (original.reconsumeTimes() >= max || request.delayLevel() < 0) {
+      String topic = TopicNames.deadLetterOf(request.consumerGroup());
+      return dependencies
+          .topics()
+          .ensureGroupTopic(topic)
+          .thenCompose(_ ->
+              appendDeadLetter(copyTo(original, topic, asDeadLetter(text, reason(original, max)))))
+          .thenApply(_ -> null);
+    }
+    String topic = TopicNames.retryOf(request.consumerGroup());
+    return dependencies
+        .topics()
+        .ensureGroupTopic(topic)
+        .thenCompose(_ -> retry(request, original, topic, text));
+  }
+
+  private static DeathReason reason(Message last, int maxRetries) {
+    return last.reconsumeTimes() >= maxRetries
+        ? DeathReason.ATTEMPTS_USED_UP
+        : DeathReason.GIVEN_UP;
+  }
+
+  private CompletionStage<Void> retry(
+      SendBackRequest request, Message original, String topic, String text) {
+    OptionalLong exactMs = exactDelayMs(request, original);
+    long nowMs = brokerRuntime.time().nowMs();
+    int level =
+        request.delayLevel() > 0
+            ? request.delayLevel()
+            : DelayLevels.RETRY_BASE + original.reconsumeTimes();
+    String withDelay =
+        exactMs.isPresent()
+            ? MessageProperties.remove(text, MessageProperties.DELAY_LEVEL)
+            : MessageProperties.set(text, MessageProperties.DELAY_LEVEL, Integer.toString(level));
+    Attempt failed = new Attempt(original.reconsumeTimes() + 1, nowMs);
+    Message message = copyTo(original, topic, AttemptHistory.add(withDelay, failed));
+    int size = message.size();
+    // Always hold the retry, even if the delay levels are configured to zero; otherwise a failing
+    // consumer would spin.
+    long atMs =
+        exactMs.isPresent()
+            ? nowMs + Math.max(1, exactMs.getAsLong())
+            : Math.max(1, deliveryTimes.ofLevel(level, nowMs));
+    return dependencies
+        .delayed()
+        .holdForRetry(message.queueId(), message, original.position(), atMs)
+        .thenApply(_ -> {
+          dependencies.counters().retried.increment();
+          dependencies.counters().flow.givenBack(original.topic(), request.consumerGroup(), size);
+          return null;
+        });
+  }
+
+  /**
+   * Returns the delay in milliseconds that the consumer requested or the group's policy defines, or
+   * empty if a delay level applies.
+   */
+  private OptionalLong exactDelayMs(SendBackRequest request, Message original) {
+    if (request.delayLevel() >= DelayLevels.MILLISECONDS) {
+      return OptionalLong.of(request.delayLevel());
+    }
+    return request.delayLevel() > 0
+        ? OptionalLong.empty()
+        : groups.retryPolicy(request.consumerGroup()).delayMs(original.reconsumeTimes());
+  }
+
+  private Message copyTo(Message original, String topic, String text) {
+    TopicConfig target = dependencies.topics().find(topic);
+    int queues = target == null ? 1 : target.writeQueues();
+    return original.toBuilder()
+        .queue(new QueueId(topic, (int) Math.floorMod(original.queueOffset(), (long) queues)))
+        .storeHost(dependencies.encoder().storeHost())
+        .reconsumeTimes(original.reconsumeTimes() + 1)
+        .preparedTransactionOffset(0)
+        .propertiesText(text)
+        .build();
+  }
+
+  private CompletionStage<SendReceipt> appendDeadLetter(Message message) {
+    return dependencies
+        .inlet()
+        .write(
+            WriteBatch.of(new Mutation.Append(message.queueId(), message)),
+            message.size(),
+            receipt -> {
+              dependencies.counters().deadLettered.increment();
+              Outcome outcome = receipt.outcome(0);
+              return new SendReceipt(
+                  message.queue(),
+                  outcome.queueOffset(),
+                  List.of(outcome.position()),
+                  message.uniqueKey().orElse(""),
+                  Optional.empty());
+            });
+  }
+
+  /**
+   * Records the message's origin, unless an earlier attempt did. Permission checks depend on the
+   * origin, so values set by the sender of an ordinary message are discarded.
+   */
+  private static String withOrigin(Message original) {
+    String text = original.propertiesText();
+    boolean again = MessageOrigin.isRetry(original.topic());
+    if (!MessageOrigin.holdsFailed(original.topic())) {
+      text = MessageProperties.remove(text, MessageProperties.DEAD_LETTER_ORIGIN_TOPIC);
+      text = MessageProperties.remove(text, MessageProperties.DEAD_LETTER_ORIGIN_MESSAGE_ID);
+      text = MessageProperties.remove(text, MessageOrigin.MADE_OF);
+    }
+    if (!again || MessageProperties.find(text, MessageProperties.RETRY_TOPIC).isEmpty()) {
+      text = MessageProperties.set(text, MessageProperties.RETRY_TOPIC, original.topic());
+    }
+    if (!again || MessageProperties.find(text, MessageProperties.ORIGIN_MESSAGE_ID).isEmpty()) {
+      String id = OffsetIds.of(original.storeHost(), original.position());
+      text = MessageProperties.set(text, MessageProperties.ORIGIN_MESSAGE_ID, id);
+    }
+    return text;
+  }
+
+  private static String asDeadLetter(String text, DeathReason reason) {
+    String result = reason.in(MessageProperties.remove(text, MessageProperties.DELAY_LEVEL));
+    Optional<String> topic = MessageProperties.find(text, MessageProperties.RETRY_TOPIC);
+    if (topic.isPresent() && !MessageOrigin.holdsFailed(topic.get())) {
+      result =
+          MessageProperties.set(result, MessageProperties.DEAD_LETTER_ORIGIN_TOPIC, topic.get());
+    }
+    Optional<String> id = MessageProperties.find(text, MessageProperties.ORIGIN_MESSAGE_ID);
+    if (id.isPresent() && topic.filter(MessageOrigin::holdsFailed).isEmpty()) {
+      result =
+          MessageProperties.set(result, MessageProperties.DEAD_LETTER_ORIGIN_MESSAGE_ID, id.get());
+    }
+    return result;
+  }
+
+  private static BrokerException notFound(SendBackRequest request) {
+    return new BrokerException(
+        ErrorCode.MESSAGE_NOT_FOUND,
+        "there is no message at address " + request.position() + " to send back",
+        "The message was deleted by retention, it belongs to another server, or the store"
+            + " was moved.");
+  }
+}

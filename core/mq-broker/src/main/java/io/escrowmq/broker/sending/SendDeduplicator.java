@@ -1,0 +1,134 @@
+package io.escrowmq.broker.sending;
+
+import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.IdGenerator;
+import io.escrowmq.spi.protocol.SendReceipt;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageIndex;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.WriteBatch;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/**
+ * Detects a sender's retries of a message. The attempts for one message run sequentially, and a
+ * later attempt checks the store's index before it writes. Thread-safe, non-blocking.
+ *
+ * <p>The first attempt may arrive last, because a server that was paused reads the sender's
+ * abandoned connection alongside the new one. Later attempts are therefore remembered. Keeping them
+ * in memory is sufficient, because connections do not outlive the broker.
+ */
+public final class SendDeduplicator {
+
+  /** The maximum number of remembered retries, far more than senders have outstanding at a time. */
+  private static final int MAX_REMEMBERED = 65_536;
+
+  /**
+   * The maximum number of copies with the same unique key that are compared. Well-behaved senders
+   * produce only one.
+   */
+  private static final int MAX_COMPARED = 16;
+
+  private final Storage storage;
+  private final BrokerRuntime brokerRuntime;
+  private final IdGenerator idGenerator;
+  private final BrokerCounters brokerCounters;
+
+  /** The completion of each message's newest attempt. */
+  private final Map<String, CompletableFuture<Void>> newest = new ConcurrentHashMap<>();
+
+  /** Oldest first. Guarded by its own monitor. */
+  private final Queue<SendAttempt> remembered = new ArrayDeque<>();
+
+  private record SendAttempt(String uniqueKey, CompletableFuture<Void> end) {}
+
+  public SendDeduplicator(
+      Storage storage,
+      BrokerRuntime brokerRuntime,
+      IdGenerator idGenerator,
+      BrokerCounters brokerCounters) {
+    this.storage = storage;
+    this.brokerRuntime = brokerRuntime;
+    this.idGenerator = idGenerator;
+    this.brokerCounters = brokerCounters;
+  }
+
+  /**
+   * Handles one send attempt of a message that is visible immediately.
+   *
+   * @param store stores the message like any other; does not throw
+   */
+  CompletionStage<SendReceipt> send(
+      SendRequest request,
+      String uniqueKey,
+      boolean repeated,
+      Function<SendRequest, CompletionStage<SendReceipt>> store) {
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    CompletableFuture<Void> earlier = newest.put(uniqueKey, end);
+    if (earlier == null && !repeated) {
+      CompletionStage<SendReceipt> first = store.apply(request);
+      first.whenComplete((_, _) -> {
+        newest.remove(uniqueKey, end);
+        end.complete(null);
+      });
+      return first;
+    }
+    remember(new SendAttempt(uniqueKey, end));
+    SendRequest owned = SendRequestEncoder.owned(request);
+    return BrokerExceptions.unwrapped(
+        (earlier == null ? CompletableFuture.<Void>completedFuture(null) : earlier)
+            .thenCompose(_ -> writeBarrier())
+            .thenApplyAsync(_ -> find(owned, uniqueKey), brokerRuntime.workers())
+            .thenCompose(found -> found.isPresent() ? duplicateOf(found.get()) : store.apply(owned))
+            .whenComplete((_, _) -> end.complete(null)));
+  }
+
+  private void remember(SendAttempt later) {
+    synchronized (remembered) {
+      remembered.add(later);
+      if (remembered.size() > MAX_REMEMBERED) {
+        SendAttempt oldest = remembered.remove();
+        var _ = oldest.end().thenRun(() -> newest.remove(oldest.uniqueKey(), oldest.end()));
+      }
+    }
+  }
+
+  /**
+   * Writes a batch that changes nothing. When it completes, any earlier write that failed with an
+   * unknown outcome has either taken effect or never will.
+   */
+  private CompletionStage<?> writeBarrier() {
+    return storage.write(WriteBatch.of(new Mutation.Discard(idGenerator.newHoldId())));
+  }
+
+  private Optional<Message> find(SendRequest request, String uniqueKey) {
+    MessageIndex.Query query =
+        new MessageIndex.Query(
+            request.topic(),
+            MessageIndex.Field.UNIQUE_ID,
+            uniqueKey,
+            0,
+            Long.MAX_VALUE,
+            MAX_COMPARED,
+            Optional.empty());
+    return storage.index().find(query).messages().stream()
+        .filter(it -> it.bornTimeMs() == request.bornTimeMs() && it.body().equals(request.body()))
+        .findFirst();
+  }
+
+  private CompletionStage<SendReceipt> duplicateOf(Message stored) {
+    brokerCounters.repeated.increment();
+    return CompletableFuture.completedStage(IdempotentMessageWriter.receiptOf(stored));
+  }
+}

@@ -1,0 +1,372 @@
+package io.escrowmq.broker.sending;
+
+import static io.escrowmq.broker.sending.SendOrigin.illegalBatch;
+
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.messages.PropertyScan;
+import io.escrowmq.broker.messages.RecallHandle;
+import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.runtime.BrokerAdmissionControl;
+import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.IdGenerator;
+import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.GroupTable;
+import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.BatchSendRequest;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.JointServices;
+import io.escrowmq.spi.protocol.RepeatableSends;
+import io.escrowmq.spi.protocol.SendBackRequest;
+import io.escrowmq.spi.protocol.SendReceipt;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendServices;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.TransactionServices;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Outcome;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.tx.MultiMessageCoordinator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The send path. Runs on the caller's thread, usually an event loop: validates the message, scans
+ * its properties once, encodes it and submits it to the store. The topic and properties determine
+ * the destination: a queue, a hold until the delivery time, the transaction coordinator, or the
+ * dead-letter topic.
+ */
+public final class SendService implements SendServices {
+
+  /**
+   * The maximum unique key length of a retriable send. The keys of official clients have 32 or 56
+   * characters.
+   */
+  private static final int MAX_UNIQUE_KEY_LENGTH = 64;
+
+  /**
+   * Distinguishes unique keys from the idempotency keys that applications choose, whose numbers
+   * start at 0.
+   */
+  private static final int UNIQUE_KEY_NUMBER = -1;
+
+  private final Dependencies dependencies;
+  private final MessageAdmission admission;
+  private final BrokerSettings settings;
+  private final JointServices joint;
+
+  public SendService(
+      Dependencies dependencies, BrokerSettings settings, MultiMessageCoordinator joint) {
+    this.dependencies = dependencies;
+    this.admission = dependencies.admission();
+    this.settings = settings;
+    this.joint =
+        new MultiMessageTxService(joint, admission, dependencies.gate(), dependencies.counters());
+  }
+
+  /** The components of the send path. */
+  public record Dependencies(
+      BrokerAdmissionControl gate,
+      TopicManager topics,
+      GroupTable groups,
+      MessageWriter inlet,
+      MessageAdmission admission,
+      IdGenerator ids,
+      DelayedDelivery delivery,
+      DelayedMessages delayed,
+      IdempotentMessageWriter keyed,
+      SendDeduplicator deduplicator,
+      TransactionService transactions,
+      RedeliveryService redelivery,
+      ReplyForwarder replies,
+      StoredAuditLog audit,
+      BrokerCounters counters) {}
+
+  @Override
+  public CompletionStage<SendReceipt> send(SendRequest request) {
+    return BrokerExceptions.translateStage(() -> send(request, Optional.empty()));
+  }
+
+  @Override
+  public CompletionStage<SendReceipt> sendByHand(SendRequest request) {
+    return BrokerExceptions.translateStage(() -> {
+      SendRequest named = withUniqueKey(request);
+      String key =
+          MessageProperties.find(named.propertiesText(), MessageProperties.UNIQUE_KEY).orElse("");
+      Map<String, ?> details = Map.of("key", key, "bytes", request.body().remaining());
+      return send(
+          named,
+          Optional.of(
+              dependencies.audit().record("message.send", request.topic(), Map.of(), details)));
+    });
+  }
+
+  /** Ensures that the request has a unique key, which links the audit record to the message. */
+  private SendRequest withUniqueKey(SendRequest request) {
+    String text = request.propertiesText();
+    if (MessageProperties.find(text, MessageProperties.UNIQUE_KEY).isPresent()) {
+      return request;
+    }
+    String named =
+        MessageProperties.append(
+            text, MessageProperties.UNIQUE_KEY, dependencies.ids().uniqueKey());
+    return request.toBuilder().contents(named, request.body()).build();
+  }
+
+  /**
+   * Sends a message.
+   *
+   * @param record the audit record to write with the message if an operator sends it
+   */
+  private CompletionStage<SendReceipt> send(SendRequest request, Optional<Mutation> record) {
+    return admission.withTopic(
+        request, SendOrigin.CLIENT, (valid, topic) -> route(valid, topic, record));
+  }
+
+  @Override
+  public CompletionStage<SentOnce> sendOnce(SendRequest request, SendKey key) {
+    return dependencies.gate().serve(() -> dependencies.keyed().send(request, key));
+  }
+
+  @Override
+  public RepeatableSends repeatable() {
+    return this::sendRepeatable;
+  }
+
+  private CompletionStage<SendReceipt> sendRepeatable(SendRequest request, boolean repeated) {
+    return BrokerExceptions.translateStage(() -> {
+      dependencies.gate().checkOpen();
+      admission.checkSize(request);
+      PropertyScan scan = PropertyScan.sentBy(request.producerGroup(), request.propertiesText());
+      String key = scan.uniqueKey;
+      if (key == null || key.isEmpty() || key.length() > MAX_UNIQUE_KEY_LENGTH) {
+        throw new BrokerException(
+            ErrorCode.INVALID_PARAMETER,
+            "a retriable message has no unique key, or its unique key is too long",
+            "Set the property UNIQ_KEY to a value of 1 to "
+                + MAX_UNIQUE_KEY_LENGTH
+                + " characters.");
+      }
+      if (scan.isTransactional()) {
+        return send(
+            request); // the handle is derived from the message, so a retry is held only once anyway
+      }
+      if (scan.hasDelay()) { // a held message is not in the index
+        return BrokerExceptions.unwrapped(
+            sendOnce(request, new SendKey("", key, UNIQUE_KEY_NUMBER))
+                .thenApply(SentOnce::receiptOrRefusal));
+      }
+      return dependencies
+          .gate()
+          .track(() -> dependencies.deduplicator().send(request, key, repeated, this::send));
+    });
+  }
+
+  @Override
+  public CompletionStage<SendReceipt> sendBatch(BatchSendRequest request) {
+    return BrokerExceptions.translateStage(() -> {
+      dependencies.gate().checkOpen();
+      SendRequest envelope = request.envelope();
+      checkBatch(request);
+      TopicConfig topic = dependencies.topics().find(envelope.topic());
+      if (topic != null) {
+        return appendBatch(request, topic);
+      }
+      BatchSendRequest owned =
+          new BatchSendRequest(
+              envelope, request.entries().stream().map(SendRequestEncoder::owned).toList());
+      return admission.withNewTopic(envelope, made -> appendBatch(owned, made));
+    });
+  }
+
+  @Override
+  public CompletionStage<Void> sendBack(SendBackRequest request) {
+    return dependencies.gate().serve(() -> dependencies.redelivery().sendBack(request));
+  }
+
+  @Override
+  public CompletionStage<SendReceipt> reply(SendRequest request) {
+    return BrokerExceptions.translateStage(() -> {
+      dependencies.gate().checkOpen();
+      admission.checkSize(request);
+      return dependencies.replies().forward(request);
+    });
+  }
+
+  @Override
+  public CompletionStage<String> recall(String topic, String recallHandle) {
+    return dependencies
+        .gate()
+        .serve(() -> {
+          RecallHandle handle = RecallHandle.decode(recallHandle);
+          if (!handle.topic().equals(topic)) {
+            throw new BrokerException(
+                ErrorCode.ILLEGAL_OPERATION,
+                "the recall handle is for topic " + handle.topic() + ", not " + topic,
+                "Recall with the topic that the message was sent to.");
+          }
+          return dependencies.delayed().recall(handle);
+        });
+  }
+
+  @Override
+  public TransactionServices transactions() {
+    return dependencies.transactions();
+  }
+
+  @Override
+  public JointServices joint() {
+    return joint;
+  }
+
+  private CompletionStage<SendReceipt> route(
+      SendRequest request, TopicConfig topic, Optional<Mutation> record) {
+    boolean retry = TopicNames.isRetry(topic.name());
+    QueueId queue = admission.queueFor(request, topic);
+    if (retry && request.reconsumeTimes() >= maxReconsumeTimes(request)) {
+      admission.checkSize(request);
+      return dependencies.redelivery().deadLetter(request);
+    }
+    AdmittedMessage admitted = admission.admit(request, topic, queue, SendOrigin.CLIENT);
+    if (admitted.scan().isTransactional() && !retry && !TopicNames.isDeadLetter(topic.name())) {
+      int sizeBytes = request.body().remaining();
+      return dependencies
+          .transactions()
+          .prepare(admitted)
+          .thenApply(receipt -> {
+            dependencies.counters().sent(queue.topic(), 1, sizeBytes);
+            return receipt;
+          });
+    }
+    Message message = admitted.encode();
+    return admitted.isDelayed()
+        ? hold(queue, message, admitted.uniqueKey(), admitted.deliverAtMs(), record)
+        : append(queue, message, admitted.uniqueKey(), record);
+  }
+
+  private CompletionStage<SendReceipt> append(
+      QueueId queue, Message message, String key, Optional<Mutation> record) {
+    int size = message.size();
+    Mutation append = new Mutation.Append(queue, message);
+    return dependencies
+        .inlet()
+        .write(
+            record.isPresent() ? WriteBatch.of(append, record.get()) : WriteBatch.of(append),
+            size,
+            receipt -> {
+              Outcome outcome = receipt.outcome(0);
+              dependencies.counters().sent(queue.topic(), 1, size);
+              return new SendReceipt(
+                  queue.queue(),
+                  outcome.queueOffset(),
+                  List.of(outcome.position()),
+                  key,
+                  Optional.empty());
+            });
+  }
+
+  private CompletionStage<SendReceipt> hold(
+      QueueId queue, Message message, String key, long deliverAtMs, Optional<Mutation> record) {
+    int size = message.size();
+    return BrokerExceptions.unwrapped(
+        dependencies
+            .delayed()
+            .hold(queue, message, key, deliverAtMs, record)
+            .thenApply(id -> {
+              dependencies.counters().sent(queue.topic(), 1, size);
+              // A held message has no position yet, so use a number that no message has, to keep
+              // ids distinct.
+              return new SendReceipt(
+                  queue.queue(),
+                  0,
+                  List.of(id.low() >>> 1),
+                  key,
+                  new RecallHandle(queue.topic(), settings.name(), deliverAtMs, key).encode());
+            }));
+  }
+
+  private CompletionStage<SendReceipt> appendBatch(BatchSendRequest request, TopicConfig topic) {
+    SendRequest envelope = request.envelope();
+    QueueId queue = admission.queueFor(envelope, topic);
+    WriteBatch.Builder batch = WriteBatch.builder();
+    long bytes = 0;
+    String firstKey = "";
+    for (BatchSendRequest.Entry entry : request.entries()) {
+      SendRequest single =
+          envelope.toBuilder()
+              .flags(entry.flag(), envelope.systemFlag())
+              .contents(entry.propertiesText(), entry.body())
+              .build();
+      AdmittedMessage admitted = admission.admit(single, topic, queue, SendOrigin.BATCH);
+      if (admitted.isDelayed()) {
+        throw SendOrigin.BATCH.unsupportedKind();
+      }
+      firstKey = firstKey.isEmpty() ? admitted.uniqueKey() : firstKey;
+      Message message = admitted.encode();
+      bytes += message.size();
+      batch.add(new Mutation.Append(queue, message));
+    }
+    return writeBatch(queue, batch.build(), bytes, firstKey);
+  }
+
+  private CompletionStage<SendReceipt> writeBatch(
+      QueueId queue, WriteBatch batch, long bytes, String firstKey) {
+    return dependencies
+        .inlet()
+        .write(
+            batch,
+            bytes,
+            receipt -> {
+              dependencies.counters().sent(queue.topic(), batch.mutations().size(), bytes);
+              return new SendReceipt(
+                  queue.queue(),
+                  receipt.outcome(0).queueOffset(),
+                  receipt.outcomes().stream().map(Outcome::position).toList(),
+                  firstKey,
+                  Optional.empty());
+            });
+  }
+
+  private void checkBatch(BatchSendRequest request) {
+    String topic = request.envelope().topic();
+    SendOrigin.BATCH.checkTopic(topic);
+    if (dependencies.topics().isSagaTopic(topic)) {
+      throw illegalBatch("a batch cannot go to the topic " + topic);
+    }
+    int count = request.entries().size();
+    if (count == 0 || count > WriteBatch.MAX_MUTATIONS) {
+      throw illegalBatch(
+          "a batch of " + count + " messages; it may have 1 to " + WriteBatch.MAX_MUTATIONS);
+    }
+    long bytes = 0;
+    for (BatchSendRequest.Entry entry : request.entries()) {
+      bytes += entry.body().remaining() + (long) entry.propertiesText().length();
+      if (MessageProperties.find(entry.propertiesText(), PropertyNames.IDEMPOTENCY_KEY)
+          .isPresent()) {
+        throw illegalBatch("a message of a batch cannot have " + PropertyNames.IDEMPOTENCY_KEY);
+      }
+    }
+    if (bytes > settings.limits().maxMessageBytes()) {
+      throw illegalBatch(
+          "a batch of "
+              + bytes
+              + " bytes; the limit is "
+              + settings.limits().maxMessageBytes()
+              + " for all its messages together");
+    }
+  }
+
+  private int maxReconsumeTimes(SendRequest request) {
+    String group = TopicNames.groupOf(request.topic());
+    return request.maxReconsumeTimes().orElseGet(() -> dependencies.groups().maxRetries(group));
+  }
+}

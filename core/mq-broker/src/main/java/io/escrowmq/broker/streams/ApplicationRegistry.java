@@ -1,0 +1,222 @@
+package io.escrowmq.broker.streams;
+
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.ChunkedWrite;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.stream.coordinator.ApplicationRow;
+import io.escrowmq.stream.coordinator.Open;
+import io.escrowmq.stream.coordinator.Plan;
+import io.escrowmq.stream.coordinator.StateSize;
+import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.TaskAssignment;
+import io.escrowmq.stream.coordinator.TaskName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+
+/** The stream applications of a broker, all cached in memory. Thread-safe. */
+final class ApplicationRegistry {
+  /** An upper bound on the membership changes of one application per millisecond. */
+  private static final int REVISIONS_PER_MS = 1_000;
+
+  private final StreamEngine.Dependencies dependencies;
+  private final Map<String, ApplicationState> known = new ConcurrentSkipListMap<>();
+
+  /** Loads the applications. Blocks. */
+  ApplicationRegistry(StreamEngine.Dependencies dependencies) {
+    this.dependencies = dependencies;
+    for (ApplicationRow row : dependencies.tables().applications()) {
+      dependencies.tables().tasks(row.name()).forEach(add(row)::stored);
+    }
+  }
+
+  private ApplicationState add(ApplicationRow row) {
+    ApplicationState application =
+        new ApplicationState(row, dependencies.nowMs() * REVISIONS_PER_MS);
+    known.put(row.name(), application);
+    return application;
+  }
+
+  Optional<ApplicationState> find(String name) {
+    return Optional.ofNullable(known.get(name));
+  }
+
+  /** Returns all applications in name order. */
+  List<ApplicationState> all() {
+    return List.copyOf(known.values());
+  }
+
+  /**
+   * Returns the application that an instance refers to. Rejects the request if the broker is not
+   * serving or the application was reset.
+   */
+  ApplicationState require(String name, String id) {
+    dependencies.readContext().gate().checkOpen();
+    ApplicationState application = known.get(name);
+    if (application == null
+        || application.row().resetting()
+        || !application.row().layout().id().equals(id)) {
+      throw new BrokerException(
+          ErrorCode.GROUP_NOT_FOUND,
+          "broker %s does not know this instance's version of application %s: it was reset"
+              .formatted(dependencies.broker(), name),
+          "Start the instance again.");
+    }
+    return application;
+  }
+
+  /** Updates the application's tasks and members, and returns the assignment revision. */
+  long refresh(ApplicationState application) {
+    List<TaskName> tasks =
+        application
+            .row()
+            .tasks(
+                dependencies.broker(),
+                topic ->
+                    dependencies
+                        .topicManager()
+                        .configured(topic)
+                        .map(TopicConfig::readQueues)
+                        .orElse(0));
+    long steadyMs = dependencies.steadyMs();
+    return application.withAssignment(it -> {
+      it.update(tasks, steadyMs);
+      return it.revision();
+    });
+  }
+
+  /** Stores the definition of the application that an instance runs. Blocks. */
+  synchronized void define(String name, Open.Definition definition) {
+    Optional<ApplicationState> before = find(name);
+    ApplicationRow row = ApplicationRow.opened(name, before.map(ApplicationState::row), definition);
+    if (before.isEmpty()) {
+      checkNew(name);
+    }
+    prepare(row);
+    if (before.isEmpty() || !before.get().row().equals(row)) {
+      BrokerExceptions.await(
+          dependencies.readContext().storage().write(WriteBatch.of(StreamTables.put(row))));
+      before.ifPresentOrElse(it -> it.stored(row), () -> add(row));
+      before.ifPresent(it -> it.deleteObsoleteOffsets(dependencies.readContext().offsets()));
+    }
+  }
+
+  private void checkNew(String name) {
+    int limit = dependencies.settings().streams().applications();
+    if (known.size() >= limit) {
+      throw new StreamRefusal(
+          "this broker has " + limit + " stream applications, which is its limit",
+          "Reset one that is no longer needed, or raise escrowmq.streams.max-applications.");
+    }
+    if (!dependencies.groups().members(name).isEmpty()
+        || !dependencies.readContext().offsets().all(name).isEmpty()) {
+      throw new StreamRefusal(
+          "the consumer group "
+              + name
+              + " is in use, and an application needs the group of its name",
+          "Give the application another name, or delete the group with its offsets.");
+    }
+  }
+
+  /** Rejects topics that the plan may not use, and creates the missing group and output topics. */
+  private void prepare(ApplicationRow row) {
+    Plan plan = row.plan();
+    for (String topic : Stream.concat(plan.inputs().stream(), plan.outputs().stream()).toList()) {
+      TopicNames.checkTopic(topic);
+      boolean ownRetries =
+          topic.equals(TopicNames.retryOf(row.name())) && !plan.outputs().contains(topic);
+      if (MessageOrigin.holdsFailed(topic) && !ownRetries) {
+        throw new StreamRefusal(
+            "a stream can neither read nor write the retry or dead-letter topic " + topic,
+            "Use an application topic.");
+      }
+    }
+    for (String topic : plan.outputs()) {
+      dependencies
+          .admission()
+          .checkTakesPlainMessages(dependencies.topicManager().requireOpenForSend(topic));
+    }
+    dependencies.readContext().checks().ensure(row.name());
+    for (String topic : plan.outputs()) {
+      if (dependencies.topicManager().find(topic) == null) {
+        TopicConfig _ =
+            BrokerExceptions.await(dependencies.topicManager().createForSend(topic, "", 0));
+      }
+    }
+  }
+
+  /** Deletes an application. No instance can start during the reset. Blocks. */
+  synchronized void reset(ApplicationState application) {
+    application.changeLock.lock();
+    try {
+      long _ = refresh(application);
+      List<String> members = application.withAssignment(TaskAssignment::members);
+      if (!members.isEmpty()) {
+        throw new StreamRefusal(
+            "application %s is still running: %s"
+                .formatted(application.name(), String.join(", ", members)),
+            "Stop its instances first.");
+      }
+      markResetting(application);
+    } finally {
+      application.changeLock.unlock();
+    }
+    deleteData(application.row());
+    known.remove(application.name());
+  }
+
+  private void markResetting(ApplicationState application) {
+    ApplicationRow row = application.row().beingReset();
+    StateSize size = application.size();
+    Map<String, ?> before =
+        Map.of(
+            "inputs",
+            String.join(",", row.plan().inputs()),
+            "rows",
+            size.rows(),
+            "bytes",
+            size.bytes());
+    Mutation record = dependencies.audit().record("streams.reset", row.name(), before, Map.of());
+    BrokerExceptions.await(
+        dependencies.readContext().storage().write(WriteBatch.of(StreamTables.put(row), record)));
+    application.stored(row);
+  }
+
+  /**
+   * Deletes the tasks first, because an in-flight commit cannot be applied without its task row.
+   */
+  private void deleteData(ApplicationRow row) {
+    dependencies.tables().deleteAll(StreamTables.TASKS, row.name());
+    dependencies.tables().deleteAll(StreamTables.STATE, row.name());
+    dependencies.readContext().offsets().delete(row.name());
+    List<Mutation> rest = new ArrayList<>();
+    for (Plan.Step step : row.everyStep()) {
+      for (int partition = 0;
+          step.handsOver() && partition < row.layout().partitions();
+          partition++) {
+        QueueId queue = new QueueId(row.handOverTopic(step.name()), partition);
+        QueueBounds bounds = dependencies.readContext().log().bounds(queue);
+        if (bounds.size() > 0) {
+          rest.add(new Mutation.Trim(queue, bounds.max()));
+        }
+      }
+    }
+    // The inputs will be read again, so resent dead letters would be counted twice.
+    QueueId retries = new QueueId(TopicNames.retryOf(row.name()), 0);
+    rest.add(new Mutation.Trim(retries, dependencies.readContext().log().bounds(retries).max()));
+    rest.add(new Mutation.Delete(StreamTables.APPLICATIONS, Bytes.utf8(row.name())));
+    ChunkedWrite.write(dependencies.readContext().storage(), rest);
+  }
+}

@@ -1,0 +1,140 @@
+package io.escrowmq.broker.streams;
+
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.stream.coordinator.ApplicationRow;
+import io.escrowmq.stream.coordinator.StateSize;
+import io.escrowmq.stream.coordinator.TaskAssignment;
+import io.escrowmq.stream.coordinator.TaskName;
+import io.escrowmq.stream.coordinator.TaskRow;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * A broker's in-memory state of one application. The cached task rows may be older than the
+ * store's: they are a lower bound on a task's progress, and are never used to decide a commit.
+ * Thread-safe.
+ */
+final class ApplicationState {
+  /**
+   * How long a rejection is reported. An instance whose commit was rejected retries sooner than
+   * this.
+   */
+  private static final long REFUSAL_REPORT_MS = 10_000;
+
+  /** Held while the application's row is written or tasks change owner. May be held during I/O. */
+  final ReentrantLock changeLock = new ReentrantLock();
+
+  /** True once a commit has misreported a row's size. From then on, all rows are verified. */
+  volatile boolean distrusted;
+
+  private final TaskAssignment taskAssignment;
+  private final Map<TaskName, TaskRow> rows = new ConcurrentHashMap<>();
+  private final Map<QueueId, Long> publishedOffsets = new ConcurrentHashMap<>();
+  private volatile ApplicationRow row;
+  private volatile long version;
+  private volatile Refusal refusal = new Refusal("", 0);
+
+  private record Refusal(String reason, long steadyMs) {}
+
+  ApplicationState(ApplicationRow row, long firstRevision) {
+    this.taskAssignment = new TaskAssignment(firstRevision);
+    this.row = row;
+    this.version = row.plan().version();
+  }
+
+  ApplicationRow row() {
+    return row;
+  }
+
+  String name() {
+    return row.name();
+  }
+
+  /** Returns the version of the application's plan. */
+  long version() {
+    return version;
+  }
+
+  void stored(ApplicationRow next) {
+    row = next;
+    version = next.plan().version();
+    assign(TaskAssignment::touch);
+  }
+
+  void stored(TaskRow task) {
+    rows.merge(task.name(), task, (known, update) -> isBefore(update, known) ? known : update);
+  }
+
+  private static boolean isBefore(TaskRow one, TaskRow other) {
+    return one.epoch() < other.epoch()
+        || (one.epoch() == other.epoch() && one.commit() < other.commit());
+  }
+
+  Optional<TaskRow> task(TaskName name) {
+    return Optional.ofNullable(rows.get(name));
+  }
+
+  void refused(String reason, long steadyMs) {
+    refusal = new Refusal(reason, steadyMs);
+  }
+
+  /**
+   * Returns the reason for a recent commit rejection, even if other instances' commits have
+   * succeeded since, or an empty string if there was none.
+   */
+  String refusal(long steadyMs) {
+    Refusal last = refusal;
+    return steadyMs - last.steadyMs() < REFUSAL_REPORT_MS ? last.reason() : "";
+  }
+
+  StateSize size() {
+    return rows.values().stream().map(TaskRow::size).reduce(StateSize.NONE, StateSize::plus);
+  }
+
+  /** Reads or changes the task assignment under its lock. The function must not block. */
+  <T> T withAssignment(Function<TaskAssignment, T> call) {
+    synchronized (taskAssignment) {
+      return call.apply(taskAssignment);
+    }
+  }
+
+  void assign(Consumer<TaskAssignment> change) {
+    synchronized (taskAssignment) {
+      change.accept(taskAssignment);
+    }
+  }
+
+  /**
+   * Publishes a task's position as the consumer group's offset, for lag monitoring and retention.
+   */
+  void publishOffset(QueueId queue, long position, OffsetTable offsets) {
+    if (position > publishedOffsets.getOrDefault(queue, 0L)) {
+      offsets.commitAsync(name(), queue, publishedOffsets.merge(queue, position, Math::max));
+    }
+  }
+
+  /**
+   * Deletes the group's offsets in topics that the application no longer reads, so that they count
+   * neither as lag nor as unread. The task rows keep the positions.
+   */
+  void deleteObsoleteOffsets(OffsetTable offsets) {
+    ApplicationRow now = row;
+    Set<String> read = new HashSet<>(now.plan().inputs());
+    now.plan().handOvers().forEach(step -> read.add(now.handOverTopic(step)));
+    Predicate<String> dropped =
+        topic ->
+            !read.contains(topic)
+                && (now.formerInputs().contains(topic) || TopicNames.isRepartitionTopic(topic));
+    publishedOffsets.keySet().removeIf(queue -> dropped.test(queue.topic()));
+    offsets.delete(name(), dropped);
+  }
+}

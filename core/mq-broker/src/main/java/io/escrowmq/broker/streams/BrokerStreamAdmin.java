@@ -1,0 +1,170 @@
+package io.escrowmq.broker.streams;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.streams.StreamApplication;
+import io.escrowmq.spi.protocol.streams.StreamDesk;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.stream.coordinator.ApplicationRow;
+import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.TaskAssignment;
+import io.escrowmq.stream.coordinator.TaskName;
+import io.escrowmq.stream.coordinator.TaskRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Serves operators' queries and actions on stream applications. Thread-safe; blocks. */
+record BrokerStreamAdmin(
+    StreamEngine.Dependencies dependencies,
+    ApplicationRegistry applicationRegistry,
+    FetchWaiters fetchWaiters)
+    implements StreamDesk {
+
+  @Override
+  public List<StreamApplication> list() {
+    return StreamEngine.serve(() -> applicationRegistry.all().stream().map(this::view).toList());
+  }
+
+  @Override
+  public Optional<StreamApplication> find(String application) {
+    return StreamEngine.serve(() -> applicationRegistry.find(application).map(this::view));
+  }
+
+  private StreamApplication view(ApplicationState application) {
+    String refusal = application.refusal(dependencies.steadyMs());
+    try {
+      long _ = applicationRegistry.refresh(application);
+    } catch (StreamRefusal e) {
+      refusal = e.getMessage() + ". " + e.remedy();
+    }
+    List<StreamApplication.Task> tasks = new ArrayList<>();
+    Map<TaskName, StreamApplication.Backlog> backlogs = new TreeMap<>();
+    for (TaskName name : application.withAssignment(TaskAssignment::tasks)) {
+      TaskRow row = application.task(name).orElseGet(() -> TaskRow.first(name, 0, 0));
+      tasks.add(
+          new StreamApplication.Task(
+              row, application.withAssignment(it -> it.ownerOf(name)).orElse("")));
+      if (!name.isPartition()) {
+        add(
+            backlogs,
+            name,
+            new QueueId(name.topic(), name.number()),
+            row.progress().position(TaskRow.SOURCE));
+      }
+    }
+    ApplicationRow row = application.row();
+    Map<QueueId, Long> offsets = dependencies.readContext().offsets().all(row.name());
+    for (String step : row.plan().handOvers()) {
+      for (int partition = 0; partition < row.layout().partitions(); partition++) {
+        QueueId queue = new QueueId(row.handOverTopic(step), partition);
+        add(backlogs, TaskName.partition(partition), queue, offsets.getOrDefault(queue, 0L));
+      }
+    }
+    return new StreamApplication(
+        row,
+        application.withAssignment(TaskAssignment::members),
+        tasks,
+        backlogs,
+        dependencies.settings().streams(),
+        refusal);
+  }
+
+  private void add(
+      Map<TaskName, StreamApplication.Backlog> backlogs,
+      TaskName task,
+      QueueId queue,
+      long position) {
+    QueueBounds bounds = dependencies.readContext().log().bounds(queue);
+    if (bounds.sizeFrom(position) == 0) {
+      return;
+    }
+    try (MessageBatch oldest =
+        dependencies
+            .readContext()
+            .log()
+            .read(queue, Math.max(position, bounds.min()), new ReadLimits(1, 1))) {
+      for (Message message : oldest.messages()) {
+        backlogs.merge(
+            task,
+            new StreamApplication.Backlog(bounds.sizeFrom(position), message.storeTimeMs()),
+            (one, other) ->
+                new StreamApplication.Backlog(
+                    one.events() + other.events(), Math.min(one.oldestMs(), other.oldestMs())));
+      }
+    }
+  }
+
+  @Override
+  public List<TaskName> resume(String application, String task, boolean skip) {
+    return StreamEngine.serve(() -> {
+      dependencies.readContext().gate().checkOpen();
+      return applicationRegistry
+          .find(application)
+          .map(it -> resume(it, task, skip))
+          .orElse(List.of());
+    });
+  }
+
+  private List<TaskName> resume(ApplicationState application, String task, boolean skip) {
+    application.changeLock.lock();
+    try {
+      List<TaskName> resumed = new ArrayList<>();
+      for (TaskRow row : dependencies.tables().tasks(application.name())) {
+        if (row.stop().isPresent() && (task.isEmpty() || task.equals(row.name().toString()))) {
+          resume(application, row.name(), skip);
+          resumed.add(row.name());
+        }
+      }
+      return resumed.stream().sorted().toList();
+    } finally {
+      application.changeLock.unlock();
+      application.assign(TaskAssignment::touch);
+      fetchWaiters.wake(application.name());
+    }
+  }
+
+  private void resume(ApplicationState application, TaskName name, boolean skip) {
+    StreamTables.TaskRows stored = dependencies.tables().tasks(application.name(), List.of(name));
+    TaskRow before = requireNonNull(stored.rows().get(name));
+    TaskRow after = before.resumed(skip);
+    Map<String, ?> details =
+        Map.of(
+            "task", name.toString(), "origin", before.stop().map(TaskRow.Stop::origin).orElse(""));
+    WriteBatch.Builder batch =
+        WriteBatch.builder().addAll(stored.replacing(application.name(), after));
+    batch.add(
+        dependencies
+            .audit()
+            .record(
+                skip ? "streams.skip" : "streams.resume", application.name(), details, Map.of()));
+    if (!BrokerExceptions.await(dependencies.readContext().storage().write(batch.build()))
+        .applied()) {
+      throw new BrokerException(
+          ErrorCode.OVERLOADED,
+          "task " + name + " was changed concurrently",
+          "Check the task's state, and try again.");
+    }
+    application.stored(after);
+  }
+
+  @Override
+  public boolean reset(String application) {
+    return StreamEngine.serve(() -> {
+      dependencies.readContext().gate().checkOpen();
+      Optional<ApplicationState> found = applicationRegistry.find(application);
+      found.ifPresent(applicationRegistry::reset);
+      return found.isPresent();
+    });
+  }
+}

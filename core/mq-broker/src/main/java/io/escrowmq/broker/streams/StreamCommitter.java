@@ -1,0 +1,160 @@
+package io.escrowmq.broker.streams;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.CommitRules;
+import io.escrowmq.stream.coordinator.StateSize;
+import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.TaskName;
+import io.escrowmq.stream.coordinator.TaskRow;
+import io.escrowmq.tx.DecisionLoop;
+import io.escrowmq.tx.DecisionLoop.Step;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Applies a stream commit as one batch. Thread-safe; blocks. */
+record StreamCommitter(StreamEngine.Dependencies dependencies) {
+  /** A retry reads the changes that happened between the previous read and the write. */
+  private static final int MAX_ATTEMPTS = 3;
+
+  private static final Step<Commit.Verdict> RETRY =
+      new Step.Retry<>(MAX_ATTEMPTS, () -> Commit.Verdict.FENCED);
+
+  private static final int LOOKUP_BATCH_SIZE = 64;
+
+  Commit.Verdict apply(ApplicationState application, Commit commit, InetSocketAddress from) {
+    CommitRules.check(commit, application.row(), dependencies.maxChanges());
+    List<TaskName> names = commit.tasks().stream().map(it -> it.row().name()).toList();
+    Supplier<StreamTables.TaskRows> read =
+        () -> dependencies.tables().tasks(application.name(), names);
+    return DecisionLoop.runBlocking(
+        dependencies.inlet()::writeAndWait,
+        read,
+        (stored, _) -> {
+          Commit.Verdict verdict = CommitRules.judge(commit, stored.rows());
+          if (verdict != Commit.Verdict.APPLIED) {
+            stored.rows().values().forEach(application::stored);
+            return new Step.Complete<>(verdict);
+          }
+          if (reportedSizesMatch(application, commit)) {
+            return write(application, commit, stored, from);
+          }
+          // The mismatch is an error, unless a duplicate of this request was applied in the
+          // meantime.
+          if (stored.equals(read.get())) {
+            application.distrusted = true;
+            throw new StreamRefusal(
+                "a commit reports a wrong previous size for a state row",
+                "Start the instance again. If the store was changed manually, reset the"
+                    + " application.");
+          }
+          return RETRY;
+        });
+  }
+
+  /**
+   * Verifies the sizes that a commit reports for the rows it replaces, on which the state limits
+   * depend. Checks one random row, or all rows if the application has misreported before.
+   */
+  private boolean reportedSizesMatch(ApplicationState application, Commit commit) {
+    List<Commit.Change> changes = new ArrayList<>();
+    commit.tasks().forEach(task -> changes.addAll(task.changes()));
+    List<Commit.Change> sample =
+        application.distrusted || changes.isEmpty()
+            ? changes
+            : List.of(
+                changes.get(
+                    Math.floorMod(dependencies.ids().newHoldId().hashCode(), changes.size())));
+    byte[] prefix = StreamTables.prefix(application.name()).toArray();
+    for (int from = 0; from < sample.size(); from += LOOKUP_BATCH_SIZE) {
+      List<Commit.Change> some =
+          sample.subList(from, Math.min(sample.size(), from + LOOKUP_BATCH_SIZE));
+      List<Bytes> keys = some.stream().map(it -> StreamTables.stateKey(prefix, it.key())).toList();
+      Map<Bytes, TableRow> found =
+          dependencies.readContext().storage().tables().getAll(StreamTables.STATE, keys);
+      for (int i = 0; i < keys.size(); i++) {
+        TableRow row = found.get(keys.get(i));
+        if (some.get(i).bytesBefore()
+            != (row == null ? Commit.Change.ABSENT : row.value().size())) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  private Step<Commit.Verdict> write(
+      ApplicationState application,
+      Commit commit,
+      StreamTables.TaskRows stored,
+      InetSocketAddress from) {
+    List<Mutation> batch = new ArrayList<>(commit.changes());
+    List<TaskRow> rows = new ArrayList<>();
+    byte[] prefix = StreamTables.prefix(application.name()).toArray();
+    StateSize growth = StateSize.NONE;
+    for (Commit.Task task : commit.tasks()) {
+      StateSize its = task.growth();
+      growth = growth.plus(its);
+      rows.add(
+          task.row()
+              .withSize(requireNonNull(stored.rows().get(task.row().name())).size().plus(its)));
+      batch.addAll(stored.replacing(application.name(), rows.getLast()));
+      for (Commit.Change change : task.changes()) {
+        Bytes key = StreamTables.stateKey(prefix, change.key());
+        batch.add(
+            change.deletes()
+                ? new Mutation.Delete(StreamTables.STATE, key)
+                : new Mutation.Put(StreamTables.STATE, key, Bytes.wrap(change.value())));
+      }
+    }
+    dependencies.settings().streams().check(application.name(), application.size(), growth);
+    CommitOutputEncoder commitOutputEncoder =
+        new CommitOutputEncoder(dependencies, application.row(), from);
+    commit.outputs().forEach(output -> batch.add(commitOutputEncoder.append(output)));
+    commit
+        .letters()
+        .forEach(letter ->
+            batch.add(StreamDeadLetters.append(dependencies, application.row(), letter, from)));
+    WriteBatch whole =
+        new WriteBatch(batch, Optional.empty(), false, batch.size() > WriteBatch.MAX_MUTATIONS);
+    return new Step.Write<>(
+        whole,
+        receipt -> {
+          if (!receipt.applied()) {
+            return RETRY;
+          }
+          commitOutputEncoder.count();
+          dependencies.readContext().counters().deadLettered.add(commit.letters().size());
+          rows.forEach(row -> committed(application, row));
+          return new Step.Complete<>(Commit.Verdict.APPLIED);
+        });
+  }
+
+  private void committed(ApplicationState application, TaskRow row) {
+    application.stored(row);
+    TaskName name = row.name();
+    if (!name.isPartition()) {
+      application.publishOffset(
+          new QueueId(name.topic(), name.number()),
+          row.progress().position(TaskRow.SOURCE),
+          dependencies.readContext().offsets());
+    } else if (!row.progress().positions().isEmpty()) {
+      for (String step : application.row().plan().handOvers()) {
+        application.publishOffset(
+            new QueueId(application.row().handOverTopic(step), name.number()),
+            row.progress().position(TaskRow.input(step, dependencies.broker())),
+            dependencies.readContext().offsets());
+      }
+    }
+  }
+}

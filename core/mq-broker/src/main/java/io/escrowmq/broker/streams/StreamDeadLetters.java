@@ -1,0 +1,154 @@
+package io.escrowmq.broker.streams;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.MessageBuilder;
+import io.escrowmq.spi.storage.MessageFormat;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.stream.coordinator.ApplicationRow;
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.TaskName;
+import java.net.InetSocketAddress;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Builds the dead letters of stream applications, and routes them when they are resent. Stateless.
+ */
+final class StreamDeadLetters {
+  /** The property that holds the step, key and time of a repartitioned event. */
+  private static final String ROUTE = "EMQ_STREAM_ROUTE";
+
+  private static final String CAUSE = "EMQ_STREAM_CAUSE";
+  private static final int MAX_TEXT_LENGTH = 2_000;
+
+  /** Leaves room for the longest cause and for the message's origin. */
+  private static final int MAX_KEPT_BYTES =
+      MessageFormat.MAX_PROPERTIES_BYTES - 4 * MAX_TEXT_LENGTH;
+
+  private StreamDeadLetters() {}
+
+  /** Returns the mutation that appends the dead letter. Blocks. */
+  static Mutation append(
+      StreamEngine.Dependencies dependencies,
+      ApplicationRow application,
+      Commit.Letter letter,
+      InetSocketAddress from) {
+    Message failed =
+        letter.route().isEmpty()
+            ? original(dependencies, application, letter)
+            : fromRepartitionedEvent(application, letter, from);
+    String text =
+        MessageProperties.set(truncatedProperties(failed), CAUSE, checked(letter.cause()));
+    if (MessageProperties.find(text, MessageProperties.UNIQUE_KEY).isEmpty()) {
+      text =
+          MessageProperties.set(text, MessageProperties.UNIQUE_KEY, dependencies.ids().uniqueKey());
+    }
+    if (letter.route().isEmpty() && !MessageOrigin.isRetry(failed.topic())) {
+      text = MessageProperties.remove(text, ROUTE); // ignore a value set by the producer
+    }
+    Message annotated =
+        failed.toBuilder()
+            .propertiesText(text)
+            .build()
+            .stamped(failed.queueOffset(), failed.position(), 0);
+    Mutation.Append dead =
+        dependencies.readContext().redelivery().deadLetterOf(application.name(), annotated);
+    return letter.route().isEmpty() ? dead : withAllInputsAsOrigin(dead, application);
+  }
+
+  /**
+   * Records all inputs as origins. Joins and state may have put data from any input into the event,
+   * so a user who is denied any input may not read it.
+   */
+  private static Mutation withAllInputsAsOrigin(Mutation.Append dead, ApplicationRow application) {
+    String inputs =
+        application.everyInput().stream()
+            .filter(it -> !MessageOrigin.isRetry(it))
+            .collect(Collectors.joining(" "));
+    String text =
+        MessageProperties.append(dead.message().propertiesText(), MessageOrigin.MADE_OF, inputs);
+    return new Mutation.Append(
+        dead.queue(), dead.message().toBuilder().propertiesText(text).build());
+  }
+
+  /**
+   * Returns the message's properties, dropping the longest ones if the dead letter's own properties
+   * would not fit.
+   */
+  private static String truncatedProperties(Message failed) {
+    Map<String, String> properties =
+        new LinkedHashMap<>(MessageProperties.parse(failed.propertiesText()));
+    int bytes = failed.propertiesText().getBytes(UTF_8).length;
+    Comparator<Map.Entry<String, String>> longestFirst =
+        Comparator.comparingInt(it -> -it.getKey().length() - it.getValue().length());
+    for (Map.Entry<String, String> one :
+        Map.copyOf(properties).entrySet().stream().sorted(longestFirst).toList()) {
+      if (bytes > MAX_KEPT_BYTES) {
+        properties.remove(one.getKey());
+        bytes -= (one.getKey() + one.getValue()).getBytes(UTF_8).length + 2;
+      }
+    }
+    return MessageProperties.format(properties);
+  }
+
+  private static Message original(
+      StreamEngine.Dependencies dependencies, ApplicationRow application, Commit.Letter letter) {
+    TaskName source = letter.source();
+    if (application.plan().inputs().contains(source.topic())) {
+      QueueId queue = new QueueId(source.topic(), source.number());
+      try (MessageBatch batch =
+          dependencies.readContext().log().read(queue, letter.offset(), new ReadLimits(1, 1))) {
+        if (!batch.messages().isEmpty()) {
+          return batch.messages().getFirst().copy();
+        }
+      }
+    }
+    throw new StreamRefusal(
+        "message %s of %s cannot become a dead letter: it no longer exists"
+            .formatted(letter.offset(), source),
+        "The task will be parked when it detects the gap.");
+  }
+
+  /** Attributes the event to the topic that caused it, because permissions depend on the topic. */
+  private static Message fromRepartitionedEvent(
+      ApplicationRow application, Commit.Letter letter, InetSocketAddress from) {
+    List<String> inputs = application.plan().inputs();
+    String origin = letter.source().topic();
+    String topic =
+        inputs.contains(origin) && !MessageOrigin.isRetry(origin) ? origin : inputs.getFirst();
+    return new MessageBuilder()
+        .queue(new QueueId(topic, 0))
+        .bornHost(from)
+        .body(letter.body())
+        .propertiesText(MessageProperties.append("", ROUTE, checked(letter.route())))
+        .build();
+  }
+
+  /** Returns the route of a message from the retry topic. */
+  static String routeOf(Message message) {
+    return message.property(ROUTE).or(() -> MessageOrigin.of(message)).orElse("");
+  }
+
+  /** Returns the text, or rejects it if it cannot be stored as a single property. */
+  static String checked(String text) {
+    if (text.length() > MAX_TEXT_LENGTH
+        || text.indexOf('\u0001') >= 0
+        || text.indexOf('\u0002') >= 0) {
+      throw new StreamRefusal(
+          "a key or a cause has more than " + MAX_TEXT_LENGTH + " characters, or U+0001 or U+0002",
+          "Use a release of escrowmq-streams that is compatible with the server.");
+    }
+    return text;
+  }
+}

@@ -1,0 +1,231 @@
+package io.escrowmq.broker.streams;
+
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.stream.coordinator.ApplicationRow;
+import io.escrowmq.stream.coordinator.Layout;
+import io.escrowmq.stream.coordinator.PackedEvents;
+import io.escrowmq.stream.coordinator.Plan;
+import io.escrowmq.stream.coordinator.ReadEvents;
+import io.escrowmq.stream.coordinator.StreamLimits;
+import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.TaskAssignment;
+import io.escrowmq.stream.coordinator.TaskName;
+import io.escrowmq.stream.coordinator.TaskRow;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Reads the queues of an instance. The order of the reads is what makes event time safe: events,
+ * then the clock, then the tasks, then the queues' end offsets. An instance that has read a queue
+ * up to that end offset has therefore received everything that the tasks had sent at their reported
+ * progress. Thread-safe; blocks.
+ */
+record StreamEventReader(
+    StreamEngine.Dependencies dependencies,
+    ApplicationRegistry applicationRegistry,
+    FetchWaiters fetchWaiters) {
+  /** The size of a typical event in a response, excluding its body. */
+  private static final int EVENT_BYTES = 32;
+
+  /** This many messages are still in the CPU cache when they are encoded. */
+  private static final int READ_BATCH_SIZE = 1_024;
+
+  private static final int MAX_CURSORS =
+      StreamLimits.SOURCE_TASKS + Plan.MAX_ELEMENTS * Layout.PARTITIONS;
+
+  ReadEvents.Answer read(ApplicationState application, ReadEvents request) {
+    List<QueueId> queues = queues(application, request.cursors());
+    if (request.waitMs() > 0 && !hasUpdates(application, request, queues)) {
+      Set<QueueId> wanted = new HashSet<>();
+      for (int i = 0; i < queues.size(); i++) {
+        if (request.cursors().get(i).mostEvents() > 0) {
+          wanted.add(queues.get(i));
+        }
+      }
+      try (FetchWaiters.Waiter waiter = fetchWaiters.begin(application.name(), wanted)) {
+        if (!hasUpdates(application, request, queues)) {
+          waiter.await(request.waitMs());
+        }
+      }
+      dependencies.readContext().gate().checkOpen();
+    }
+    return answer(application, request, queues);
+  }
+
+  private boolean hasUpdates(
+      ApplicationState application, ReadEvents request, List<QueueId> queues) {
+    for (int i = 0; i < queues.size(); i++) {
+      ReadEvents.Cursor cursor = request.cursors().get(i);
+      if (cursor.mostEvents() > 0
+          && dependencies.readContext().log().bounds(queues.get(i)).max() != cursor.from()) {
+        return true;
+      }
+    }
+    return application.withAssignment(TaskAssignment::revision) != request.revision();
+  }
+
+  /** Resolves the cursors to queues, and rejects those that the application may not read. */
+  private List<QueueId> queues(ApplicationState application, List<ReadEvents.Cursor> cursors) {
+    if (cursors.size() > MAX_CURSORS) {
+      throw new StreamRefusal(
+          "a request reads at most " + MAX_CURSORS + " queues", "Request fewer queues.");
+    }
+    Optional.ofNullable(dependencies.readContext().checks().groups().stored(application.name()))
+        .ifPresent(dependencies.readContext().checks().throttle()::admit);
+    Map<String, String> steps = new HashMap<>();
+    Map<String, String> inputs = new HashMap<>();
+    List<QueueId> queues = new ArrayList<>(cursors.size());
+    for (ReadEvents.Cursor cursor : cursors) {
+      String topic =
+          (cursor.handedOver() ? steps : inputs)
+              .computeIfAbsent(cursor.name(), _ -> topic(application.row(), cursor));
+      QueueId queue = new QueueId(topic, cursor.queue());
+      if (cursor.committed() > 0
+          && cursor.committed() <= dependencies.readContext().log().bounds(queue).max()) {
+        application.publishOffset(queue, cursor.committed(), dependencies.readContext().offsets());
+      }
+      queues.add(queue);
+    }
+    return queues;
+  }
+
+  private String topic(ApplicationRow row, ReadEvents.Cursor cursor) {
+    String name = cursor.name();
+    if (!(cursor.handedOver() ? row.plan().handOvers() : row.plan().inputs()).contains(name)) {
+      throw new StreamRefusal(
+          "the topology of %s that started last does not read %s".formatted(row.name(), name),
+          "Stop the instances that have another topology.");
+    }
+    if (cursor.handedOver()) {
+      return row.handOverTopic(name);
+    }
+    dependencies.readContext().checks().requireConsumable(row.name(), name);
+    dependencies
+        .topicManager()
+        .configured(name)
+        .ifPresent(_ -> dependencies.readContext().checks().readable(name));
+    return name;
+  }
+
+  private ReadEvents.Answer answer(
+      ApplicationState application, ReadEvents request, List<QueueId> queues) {
+    List<PackedEvents> events =
+        new ArrayList<>(Collections.nCopies(queues.size(), PackedEvents.NONE));
+    int bytes = 0;
+    int count = 0;
+    // Rotate the first queue; otherwise the last queues would starve behind large messages.
+    int first = queues.isEmpty() ? 0 : dependencies.ids().nextRoundRobin(queues.size());
+    for (int n = 0;
+        n < queues.size() && bytes < ReadEvents.MAX_BYTES && count < ReadEvents.MAX_EVENTS;
+        n++) {
+      int i = (first + n) % queues.size();
+      ReadEvents.Cursor cursor = request.cursors().get(i);
+      if (cursor.mostEvents() > 0
+          && dependencies.readContext().log().bounds(queues.get(i)).max() > cursor.from()) {
+
+        ReadLimits limits =
+            new ReadLimits(
+                Math.min(cursor.mostEvents(), ReadEvents.MAX_EVENTS - count),
+                Math.clamp(cursor.mostBytes(), 1, ReadEvents.MAX_BYTES - bytes));
+        events.set(i, read(application, cursor, queues.get(i), limits));
+        bytes += events.get(i).sizeBytes();
+        count += events.get(i).count();
+      }
+    }
+    long revision = applicationRegistry.refresh(application);
+    long nowMs = dependencies.nowMs();
+    List<ReadEvents.Standing> tasks =
+        request.withTasks() ? taskProgress(application, nowMs) : List.of();
+    List<ReadEvents.Page> pages = new ArrayList<>(queues.size());
+    for (int i = 0; i < queues.size(); i++) {
+      QueueBounds bounds = dependencies.readContext().log().bounds(queues.get(i));
+      pages.add(new ReadEvents.Page(bounds.min(), bounds.max(), events.get(i)));
+    }
+    return new ReadEvents.Answer(
+        nowMs, dependencies.clock().servingSinceMs(), revision, pages, tasks);
+  }
+
+  private PackedEvents read(
+      ApplicationState application, ReadEvents.Cursor cursor, QueueId queue, ReadLimits limits) {
+    List<PackedEvents> parts = new ArrayList<>();
+    int count = 0;
+    int storedBytes = 0;
+    boolean more = true;
+    while (more && count < limits.maxMessages() && storedBytes < limits.maxBytes()) {
+      ReadLimits some =
+          new ReadLimits(
+              Math.min(READ_BATCH_SIZE, limits.maxMessages() - count),
+              limits.maxBytes() - storedBytes);
+      try (MessageBatch batch =
+          dependencies.readContext().log().read(queue, cursor.from() + count, some)) {
+        int bytes = batch.messages().stream().mapToInt(Message::size).sum();
+        if (count > 0 && bytes > some.maxBytes()) {
+          break; // a read always returns its first message, regardless of size
+        }
+        parts.add(
+            pack(batch.messages(), cursor.handedOver(), MessageOrigin.isRetry(queue.topic())));
+        count += batch.messages().size();
+        storedBytes += bytes;
+        more = batch.messages().size() == some.maxMessages();
+      }
+    }
+    if (!cursor.handedOver()) {
+      dependencies
+          .readContext()
+          .recordDelivery(application.name(), queue.topic(), count, storedBytes);
+    }
+    return PackedEvents.join(parts);
+  }
+
+  private static PackedEvents pack(List<Message> messages, boolean handedOver, boolean retries) {
+    int bodyBytes = messages.stream().mapToInt(Message::bodyLength).sum();
+    PackedEvents.Packer packer =
+        new PackedEvents.Packer(messages.size(), bodyBytes + EVENT_BYTES * messages.size());
+    for (Message message : messages) {
+      byte[] body = new byte[message.bodyLength()];
+      message.body().get(body);
+      String key = handedOver ? "" : message.property(PropertyNames.ORDERING_KEY).orElse("");
+      String route = retries ? StreamDeadLetters.routeOf(message) : "";
+      packer.add(
+          new ReadEvents.Event(
+              message.bornTimeMs(), message.storeTimeMs(), message.systemFlag(), key, route, body));
+    }
+    return packer.pack();
+  }
+
+  private List<ReadEvents.Standing> taskProgress(ApplicationState application, long nowMs) {
+    List<ReadEvents.Standing> all = new ArrayList<>();
+    for (TaskName name : application.withAssignment(TaskAssignment::tasks)) {
+      TaskRow.Progress known =
+          application.task(name).orElseGet(() -> TaskRow.first(name, 0, nowMs)).progress();
+      if (name.isPartition()) {
+        all.add(
+            new ReadEvents.Standing(
+                name, new TaskRow.Progress(Map.of(), known.watermarks(), 0), 0));
+      } else {
+        all.add(
+            new ReadEvents.Standing(
+                name,
+                known,
+                dependencies
+                    .readContext()
+                    .log()
+                    .bounds(new QueueId(name.topic(), name.number()))
+                    .max()));
+      }
+    }
+    return all;
+  }
+}

@@ -1,0 +1,108 @@
+package io.escrowmq.broker.topics;
+
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.storage.TimeSource;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Throttles groups that have a limit on messages per second. A pull or pop is admitted while the
+ * group has quota left, regardless of how many messages it then finds; any excess delays the
+ * group's next requests. Thread-safe.
+ */
+public final class GroupRateLimiter {
+
+  /** The group attribute for the maximum number of messages per second, across all members. */
+  public static final String ATTRIBUTE = "consume.max.tps";
+
+  private static final long MAX_RATE = 1_000_000_000;
+  private static final double NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final TimeSource time;
+  private final Map<String, Bucket> buckets = new ConcurrentHashMap<>();
+
+  public GroupRateLimiter(TimeSource time) {
+    this.time = time;
+  }
+
+  /** Rejects a group whose rate limit is invalid. */
+  public static void check(GroupConfig group) {
+    String text = group.attributes().get(ATTRIBUTE);
+    if (text != null && limit(text) == 0) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "group " + group.name() + " cannot have " + ATTRIBUTE + "=" + text,
+          "Use an integer from 1 to " + MAX_RATE + ", or leave it out for no limit.");
+    }
+  }
+
+  /** Rejects a request temporarily if the group has exceeded its rate limit. */
+  public void admit(GroupConfig group) {
+    String text = group.attributes().get(ATTRIBUTE);
+    if (text == null) {
+      return;
+    }
+    long perSecond = Math.max(1, limit(text));
+    Bucket bucket = buckets.computeIfAbsent(group.name(), _ -> new Bucket(time.nanos()));
+    if (!bucket.hasTokens(perSecond, time.nanos())) {
+      throw new BrokerException(
+          ErrorCode.THROTTLED,
+          "group "
+              + group.name()
+              + " has reached its limit of "
+              + perSecond
+              + " messages per second",
+          "Retry shortly, or raise the group's attribute " + ATTRIBUTE + ".");
+    }
+  }
+
+  /** Applies the rate limit of the named group, if it has one. */
+  public void admit(String group, GroupTable groups) {
+    GroupConfig config = groups.stored(group);
+    if (config != null) {
+      admit(config);
+    }
+  }
+
+  public void recordConsumed(String group, int messages) {
+    Bucket bucket = buckets.get(group);
+    if (bucket != null) {
+      bucket.take(messages);
+    }
+  }
+
+  private static long limit(String text) {
+    try {
+      long limit = Long.parseLong(text.strip());
+      return limit >= 1 && limit <= MAX_RATE ? limit : 0;
+    } catch (NumberFormatException _) {
+      return 0;
+    }
+  }
+
+  /**
+   * A token bucket. The balance is negative after a request that found more messages than there
+   * were tokens.
+   */
+  private static final class Bucket {
+    private double tokens = 1;
+    private long filledNanos;
+
+    Bucket(long nowNanos) {
+      this.filledNanos = nowNanos;
+    }
+
+    synchronized boolean hasTokens(long perSecond, long nowNanos) {
+      tokens = Math.min((double) perSecond, tokens + (nowNanos - filledNanos) / NANOS * perSecond);
+      filledNanos = nowNanos;
+      return tokens >= 1;
+    }
+
+    synchronized void take(int messages) {
+      tokens -= messages;
+    }
+  }
+}

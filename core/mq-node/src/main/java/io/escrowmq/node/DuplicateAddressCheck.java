@@ -1,0 +1,57 @@
+package io.escrowmq.node;
+
+import io.escrowmq.spi.storage.ServerRegister;
+import io.escrowmq.spi.storage.ServerRegister.ServerState;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects another server that advertises the same address as this server; clients would then reach
+ * only one of the two. A killed server, such as this server's previous process, stays registered
+ * until its lease expires.
+ */
+record DuplicateAddressCheck(ServerRegister register, Duration lease) {
+
+  private static final Logger log = LoggerFactory.getLogger(DuplicateAddressCheck.class);
+  private static final int POLLS_PER_LEASE = 20;
+
+  /**
+   * Returns when no other server has the address. Throws if one is still registered after a full
+   * lease period.
+   */
+  void requireUnique(String server, String address) {
+    Optional<ServerState> other = other(server, address);
+    other.ifPresent(it ->
+        log.info(
+            "server {} has the address {} too: waiting {} s, in case it was killed",
+            it.name(),
+            address,
+            lease.toSeconds()));
+    for (int poll = 0; poll <= POLLS_PER_LEASE && other.isPresent(); poll++) {
+      LockSupport.parkNanos(this, lease.toNanos() / POLLS_PER_LEASE);
+      other = other(server, address);
+    }
+    if (other.isPresent()) {
+      throw new NodeStartException(
+          "Two servers have one address",
+          "escrowmq.advertised-address",
+          "server "
+              + server
+              + " and server "
+              + other.get().name()
+              + " both tell clients "
+              + address,
+          "Set it to each server's own host name or address.",
+          null);
+    }
+  }
+
+  private Optional<ServerState> other(String server, String address) {
+    return register.servers().stream()
+        .filter(state -> state.address().equals(address) && !state.name().equals(server))
+        .findFirst();
+  }
+}

@@ -1,0 +1,122 @@
+package io.escrowmq.node;
+
+import io.escrowmq.broker.settings.SecuritySettings;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.BrokerIdentity;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.ConsumeServices;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.GroupServices;
+import io.escrowmq.spi.protocol.OffsetServices;
+import io.escrowmq.spi.protocol.Operations;
+import io.escrowmq.spi.protocol.Routes.Route;
+import io.escrowmq.spi.protocol.SendServices;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.TopicServices;
+import io.escrowmq.spi.protocol.access.CheckedBroker;
+import io.escrowmq.spi.protocol.security.Authority;
+import io.escrowmq.spi.protocol.security.Caller;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The services behind a cluster's name server listener. Route lookups are answered; broker-specific
+ * requests are rejected with the addresses of the brokers.
+ */
+final class NameServerServices implements BrokerServices, TopicServices {
+
+  private final Supplier<BrokerIdentity> identity;
+  private final ClusterRoutes routes;
+  private final NameServerOnly nameServer;
+  private final Authority authority;
+
+  /** Creates the services. The users of the locally served brokers may also log in here. */
+  NameServerServices(
+      Supplier<BrokerIdentity> identity,
+      ClusterRoutes routes,
+      SecuritySettings security,
+      Supplier<List<Authority>> localAuthorities) {
+    this.identity = identity;
+    this.routes = routes;
+    this.nameServer = new NameServerOnly(routes::shards, routes::group);
+    this.authority = new ClusterAuthority(security, localAuthorities, nameServer);
+  }
+
+  @Override
+  public BrokerIdentity identity() {
+    return identity.get();
+  }
+
+  @Override
+  public boolean isNameServer() {
+    return true;
+  }
+
+  @Override
+  public TopicServices topics() {
+    return this;
+  }
+
+  @Override
+  public SendServices sending() {
+    return nameServer.sending();
+  }
+
+  @Override
+  public ConsumeServices consuming() {
+    return nameServer.refusing(ConsumeServices.class);
+  }
+
+  @Override
+  public GroupServices groups() {
+    return nameServer.groups();
+  }
+
+  @Override
+  public OffsetServices offsets() {
+    return nameServer.refusing(OffsetServices.class);
+  }
+
+  @Override
+  public Operations operations() {
+    return nameServer.operations();
+  }
+
+  @Override
+  public Authority authority() {
+    return authority;
+  }
+
+  @Override
+  public BrokerServices as(Caller caller) {
+    return CheckedBroker.of(this, caller);
+  }
+
+  @Override
+  public Optional<TopicConfig> route(String topic) {
+    return routes.of(topic).stream().findFirst().map(Route::topic);
+  }
+
+  @Override
+  public List<TopicConfig> list() {
+    return routes.topics();
+  }
+
+  @Override
+  public void createOrUpdate(TopicConfig topic) {
+    throw new BrokerException(
+        ErrorCode.ILLEGAL_OPERATION,
+        "topics are created on brokers, one by one: " + nameServer.brokerAddresses(),
+        "Send to the topic where auto-creation is on, or create it on each broker (mqadmin"
+            + " updateTopic -c does that).");
+  }
+
+  @Override
+  public void delete(String topic) {
+    throw new BrokerException(
+        ErrorCode.ILLEGAL_OPERATION,
+        "topics are deleted on brokers, one by one: " + nameServer.brokerAddresses(),
+        "Delete it on each broker (mqadmin deleteTopic -c does that).");
+  }
+}

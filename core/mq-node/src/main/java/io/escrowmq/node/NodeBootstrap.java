@@ -1,0 +1,348 @@
+package io.escrowmq.node;
+
+import io.escrowmq.broker.MessageBroker;
+import io.escrowmq.broker.StoredAddresses;
+import io.escrowmq.node.names.NamedBroker;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.DevicePlace;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.ProtocolContext;
+import io.escrowmq.spi.protocol.ProtocolProvider;
+import io.escrowmq.spi.protocol.ProtocolServer;
+import io.escrowmq.spi.protocol.ProtocolSettings;
+import io.escrowmq.spi.protocol.Routes;
+import io.escrowmq.spi.protocol.access.CheckedBroker;
+import io.escrowmq.spi.protocol.devices.DeviceCluster;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StorageProvider;
+import io.escrowmq.spi.storage.copy.CopyMark;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.ServiceConfigurationError;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts the components of a node from the inside out: engine, broker, protocols. On a failure,
+ * closes the components already started, so that a failed start leaves no port bound and no lock
+ * held.
+ */
+final class NodeBootstrap {
+
+  private static final Logger log = LoggerFactory.getLogger(NodeBootstrap.class);
+
+  private final NodeSettings settings;
+  private final NodeEnvironment nodeEnvironment;
+  private final StorageContext context;
+  private final Deque<AutoCloseable> started = new ArrayDeque<>();
+
+  private Function<MessageBroker, DevicePlace> devices =
+      messageBroker -> DevicePlace.alone(messageBroker.devices());
+
+  NodeBootstrap(NodeSettings settings, StorageContext context) {
+    this(settings, NodeEnvironment.of(context));
+  }
+
+  NodeBootstrap(NodeSettings settings, NodeEnvironment nodeEnvironment) {
+    this.settings = settings;
+    this.nodeEnvironment = nodeEnvironment;
+    this.context = nodeEnvironment.storage();
+  }
+
+  /** Configures the node as a shard. Only the first shard is the device broker. */
+  void configureAsShard(int number, DeviceCluster cluster) {
+    devices =
+        messageBroker ->
+            number == DeviceShard.NUMBER
+                ? new DevicePlace(Optional.of(messageBroker.devices()), Optional.of(cluster))
+                : DevicePlace.NOWHERE;
+  }
+
+  EscrowNode start(
+      Iterable<StorageProvider> engines, Iterable<? extends ProtocolProvider> protocols) {
+    StorageProvider engine = engine(settings.storageType(), engines);
+    return start(
+        () -> open(engine.id(), () -> engine.open(settings.storage(), context)),
+        protocols,
+        Optional.empty(),
+        () -> true);
+  }
+
+  /**
+   * Starts a node on the store that {@code opened} supplies. Without cluster routes, the node uses
+   * its own topics as routes. Requests are rejected while {@code mayServe} returns false.
+   */
+  EscrowNode start(
+      Supplier<Storage> opened,
+      Iterable<? extends ProtocolProvider> protocols,
+      Optional<Routes> routes,
+      BooleanSupplier mayServe) {
+    boolean complete = false;
+    try {
+      Storage storage = opened.get();
+      started.push(storage);
+      rejectUnfinishedCopy(storage);
+      MessageBroker messageBroker = startBroker(storage);
+      messageBroker.serveWhile(mayServe);
+      new NodeIntakes(settings, context.time()).open(messageBroker, storage);
+      List<RunningProtocol> running =
+          settings.moreBrokerNames().isEmpty()
+              ? startProtocols(
+                  protocols,
+                  ProtocolBackend.to(
+                          messageBroker, routes.orElseGet(() -> Routes.ofOne(messageBroker)))
+                      .at(devices.apply(messageBroker)))
+              : startNamed(protocols, messageBroker);
+      if (routes.isPresent()) {
+        StoredAddresses.write(storage, messageBroker.identity());
+      }
+      messageBroker.startIntakes();
+      complete = true;
+      return new EscrowNode(settings, context.time(), storage, messageBroker, running);
+    } catch (ServiceConfigurationError e) {
+      throw new NodeStartException(
+          "An engine or protocol on the class path is broken",
+          "META-INF/services",
+          String.valueOf(e.getMessage()),
+          "Remove its jar, or replace it by a complete one.",
+          e);
+    } finally {
+      if (!complete) {
+        closeStarted();
+      }
+    }
+  }
+
+  /** Starts every enabled protocol. If one fails, closes those already started. */
+  List<RunningProtocol> startProtocols(
+      Iterable<? extends ProtocolProvider> protocols, ProtocolBackend endpoint) {
+    List<RunningProtocol> running = new ArrayList<>();
+    boolean complete = false;
+    try {
+      for (ProtocolProvider provider : protocols) {
+        if (settings.enabled(provider.id())) {
+          startIfPossible(provider, endpoint).ifPresent(running::add);
+        }
+      }
+      complete = true;
+      return running;
+    } finally {
+      if (!complete) {
+        running.forEach(protocol -> protocol.server().close());
+      }
+    }
+  }
+
+  /** Returns empty if the protocol is optional and its port is in use. */
+  private Optional<RunningProtocol> startIfPossible(
+      ProtocolProvider provider, ProtocolBackend endpoint) {
+    String id = provider.id();
+    try {
+      return Optional.of(new RunningProtocol(id, provider, startProtocol(provider, id, endpoint)));
+    } catch (NodeStartException e) {
+      if (!(e.getCause() instanceof BrokerException cause)
+          || cause.code() != ErrorCode.ADDRESS_IN_USE
+          || !settings.isOptional(id)) {
+        throw e;
+      }
+      log.warn("serving without the protocol {}: {}. {}", id, cause.getMessage(), cause.remedy());
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Starts every protocol for the broker's own name and, for each additional name, the protocols
+   * that have options for that name.
+   */
+  private List<RunningProtocol> startNamed(
+      Iterable<? extends ProtocolProvider> protocols, MessageBroker messageBroker) {
+    List<String> names = new ArrayList<>(List.of(settings.broker().name()));
+    names.addAll(settings.moreBrokerNames());
+    List<NamedBroker> namedBrokers = NamedBroker.of(messageBroker, names);
+    Routes routes = NamedBroker.routes(messageBroker, namedBrokers);
+    List<RunningProtocol> running = new ArrayList<>();
+    boolean complete = false;
+    try {
+      // Start the broker's own name last: its routes list all names, so the others must be
+      // listening.
+      for (int index = names.size() - 1; index >= 0; index--) {
+        NamedBroker endpoint = namedBrokers.get(index);
+        boolean own = index == 0;
+        ProtocolBackend named = ProtocolBackend.to(messageBroker, endpoint, routes, own);
+        running.addAll(
+            0,
+            own
+                ? startProtocols(protocols, named.at(devices.apply(messageBroker)))
+                : startAt(endpoint, protocols, named));
+      }
+      complete = true;
+      return running;
+    } finally {
+      if (!complete) {
+        running.forEach(protocol -> protocol.server().close());
+      }
+    }
+  }
+
+  private List<RunningProtocol> startAt(
+      NamedBroker name, Iterable<? extends ProtocolProvider> protocols, ProtocolBackend endpoint) {
+    List<RunningProtocol> running = new ArrayList<>();
+    for (ProtocolProvider provider : protocols) {
+      String id = provider.id() + "@" + name.identity().name();
+      if (settings.protocols().containsKey(id)
+          && settings.enabled(provider.id())
+          && settings.enabled(id)) {
+        running.add(new RunningProtocol(id, provider, startProtocol(provider, id, endpoint)));
+      }
+    }
+    return running;
+  }
+
+  private void rejectUnfinishedCopy(Storage storage) {
+    Optional<String> unfinished = CopyMark.of(storage);
+    if (unfinished.isPresent()) {
+      throw new NodeStartException(
+          "The store is the target of a copy that did not finish",
+          settings.storageType() + " in " + settings.storage().directory(),
+          "it holds a part of " + unfinished.get(),
+          CopyMark.remedy(storage).orElse(StorageCopy.REMEDY),
+          null);
+    }
+  }
+
+  /** Opens a store, translating a failure into an exception with a remedy for the operator. */
+  <T> T open(String engine, Supplier<T> store) {
+    String where = engine + " in " + settings.storage().directory();
+    try {
+      T opened = store.get();
+      log.info("store open: {}", where);
+      return opened;
+    } catch (StorageException e) {
+      throw new NodeStartException("The store cannot be opened", where, text(e), e.remedy(), e);
+    } catch (IllegalArgumentException e) {
+      throw new NodeStartException(
+          "The store's settings are wrong",
+          where,
+          text(e),
+          "Correct the setting and start again.",
+          e);
+    }
+  }
+
+  static StorageProvider engine(String id, Iterable<StorageProvider> engines) {
+    List<String> available = new ArrayList<>();
+    for (StorageProvider engine : engines) {
+      if (engine.id().equals(id)) {
+        return engine;
+      }
+      available.add(engine.id());
+    }
+    String ids = available.stream().sorted().collect(Collectors.joining(", "));
+    throw new NodeStartException(
+        "The storage engine is unknown",
+        "storage type '" + id + "'",
+        "available engines: " + (ids.isEmpty() ? "none on the class path" : ids),
+        "Choose one of these, or add the engine's jar.",
+        null);
+  }
+
+  private MessageBroker startBroker(Storage storage) {
+    try {
+      MessageBroker messageBroker =
+          MessageBroker.start(
+              settings.broker(), storage, context.time(), nodeEnvironment.timers().get());
+      started.push(messageBroker);
+      return messageBroker;
+    } catch (StorageException e) {
+      throw new NodeStartException(
+          "The broker cannot read its state",
+          settings.storage().directory().toString(),
+          text(e),
+          e.remedy(),
+          e);
+    }
+  }
+
+  private ProtocolServer startProtocol(
+      ProtocolProvider provider, String id, ProtocolBackend endpoint) {
+    String address = settings.address(id);
+    String where = "protocol " + id + " on " + address;
+    if (!address.equals(settings.bindAddress())) {
+      log.warn(
+          "protocol {} listens on {} only, because its clients may connect without encryption",
+          id,
+          address);
+    }
+    try {
+      return provider.start(
+          new ProtocolSettings(address, settings.advertisedAddress(), settings.options(id)),
+          withPermissionChecks(provider, decorated(endpoint.contextFor(provider, context.time()))));
+    } catch (BrokerException e) {
+      String summary =
+          e.code() == ErrorCode.ADDRESS_IN_USE
+              ? "A port is taken"
+              : "The protocol " + provider.id() + " does not start";
+      throw new NodeStartException(summary, where, text(e), e.remedy(), e);
+    } catch (IllegalArgumentException e) {
+      throw new NodeStartException(
+          "The protocol's settings are wrong",
+          where,
+          text(e),
+          "Correct the setting and start again.",
+          e);
+    }
+  }
+
+  /** Applies the environment's decorator to the broker services. */
+  private ProtocolContext decorated(ProtocolContext endpoint) {
+    return new ProtocolContext(
+        nodeEnvironment.servicesDecorator().apply(endpoint.services()),
+        endpoint.routes(),
+        endpoint.time(),
+        endpoint.advertise(),
+        endpoint.devices());
+  }
+
+  /**
+   * Adds permission checks. A protocol that does not identify its callers must check permissions
+   * itself.
+   */
+  private static ProtocolContext withPermissionChecks(
+      ProtocolProvider provider, ProtocolContext endpoint) {
+    if (!endpoint.services().authority().enforced()) {
+      return endpoint;
+    }
+    if (!provider.namesCallers()) {
+      log.warn(
+          "protocol {} does not identify its callers, so the protocol alone is responsible"
+              + " for checking their permissions",
+          provider.id());
+      return endpoint;
+    }
+    return CheckedBroker.context(endpoint);
+  }
+
+  private void closeStarted() {
+    while (!started.isEmpty()) {
+      try {
+        started.pop().close();
+      } catch (Exception e) {
+        log.warn("could not close a component after a failed start: {}", e.toString());
+      }
+    }
+  }
+
+  private static String text(Exception e) {
+    return Objects.requireNonNullElse(e.getMessage(), e.toString());
+  }
+}

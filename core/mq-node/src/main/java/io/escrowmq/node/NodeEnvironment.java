@@ -1,0 +1,31 @@
+package io.escrowmq.node;
+
+import io.escrowmq.broker.runtime.DelayScheduler;
+import io.escrowmq.broker.runtime.ThreadScheduler;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.storage.StorageContext;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * The environment of a node, which tests can replace.
+ *
+ * @param storage the clock and the disk, also used by the broker and the protocols
+ * @param timers creates the broker's scheduler, which must use the same clock
+ * @param servicesDecorator wraps the broker services that protocols receive
+ */
+public record NodeEnvironment(
+    StorageContext storage,
+    Supplier<DelayScheduler> timers,
+    UnaryOperator<BrokerServices> servicesDecorator) {
+
+  /** Returns the environment with the system clock and the real disk. */
+  public static NodeEnvironment ofMachine() {
+    return of(StorageContext.system());
+  }
+
+  /** Returns an environment with another disk, or with another clock that does not jump. */
+  public static NodeEnvironment of(StorageContext storage) {
+    return new NodeEnvironment(storage, ThreadScheduler::new, broker -> broker);
+  }
+}

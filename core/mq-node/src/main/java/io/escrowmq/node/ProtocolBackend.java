@@ -1,0 +1,70 @@
+package io.escrowmq.node;
+
+import io.escrowmq.broker.MessageBroker;
+import io.escrowmq.node.names.NamedBroker;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.DevicePlace;
+import io.escrowmq.spi.protocol.ProtocolContext;
+import io.escrowmq.spi.protocol.ProtocolProvider;
+import io.escrowmq.spi.protocol.Routes;
+import io.escrowmq.spi.storage.TimeSource;
+import java.net.InetSocketAddress;
+
+/** The services behind a protocol's listeners: a broker, one name of a broker, or a name server. */
+record ProtocolBackend(
+    BrokerServices services, Routes routes, AddressListener addressListener, DevicePlace devices) {
+
+  ProtocolBackend(BrokerServices services, Routes routes, AddressListener addressListener) {
+    this(services, routes, addressListener, DevicePlace.NOWHERE);
+  }
+
+  /** Returns a copy with access to the device broker. */
+  ProtocolBackend at(DevicePlace place) {
+    return new ProtocolBackend(services, routes, addressListener, place);
+  }
+
+  /** Receives the address at which a protocol's clients reach the broker. */
+  @FunctionalInterface
+  interface AddressListener {
+    void onBound(ProtocolProvider protocol, InetSocketAddress address);
+  }
+
+  /** Returns the backend for a broker under its own name. */
+  static ProtocolBackend to(MessageBroker messageBroker, Routes routes) {
+    return new ProtocolBackend(
+        messageBroker,
+        routes,
+        (protocol, address) -> {
+          messageBroker.advertise(protocol.id(), address);
+          if (protocol.namesBrokersByAddress()) {
+            messageBroker.advertise(address);
+          }
+        });
+  }
+
+  /**
+   * Returns the backend for one of a broker's names. {@code own} is true for the broker's own name.
+   */
+  static ProtocolBackend to(
+      MessageBroker messageBroker, NamedBroker name, Routes routes, boolean own) {
+    ProtocolBackend whole = to(messageBroker, routes);
+    return new ProtocolBackend(
+        name,
+        routes,
+        (protocol, address) -> {
+          name.advertise(protocol.id(), address);
+          if (protocol.namesBrokersByAddress()) {
+            name.advertise(address);
+          }
+          if (own) {
+            whole.addressListener().onBound(protocol, address);
+          }
+        });
+  }
+
+  /** Returns the context for one protocol. */
+  ProtocolContext contextFor(ProtocolProvider protocol, TimeSource time) {
+    return new ProtocolContext(
+        services, routes, time, address -> addressListener.onBound(protocol, address), devices);
+  }
+}

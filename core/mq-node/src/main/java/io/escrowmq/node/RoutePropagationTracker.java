@@ -1,0 +1,55 @@
+package io.escrowmq.node;
+
+import io.escrowmq.spi.storage.ShardLeases.ShardState;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Tracks whether clients have learned the shards' current addresses. Clients refresh routes
+ * periodically and use the old addresses until then, so a producer would find no broker if all
+ * shards moved within one refresh interval. Not thread-safe.
+ */
+final class RoutePropagationTracker {
+
+  /** Official clients refresh their routes every 30 s. */
+  static final Duration CLIENT_ROUTE_REFRESH = Duration.ofSeconds(35);
+
+  private final TimeSource time;
+  private final Duration minAge;
+  private final Map<Integer, ShardAddress> addresses = new HashMap<>();
+
+  private record ShardAddress(String address, long sinceNanos) {}
+
+  RoutePropagationTracker(TimeSource time, Duration minAge) {
+    this.time = time;
+    this.minAge = minAge;
+  }
+
+  /** Records the current addresses of the shards. Called in each round. */
+  void update(List<ShardState> shards) {
+    long now = time.nanos();
+    for (ShardState shard : shards) {
+      String address = shard.current() ? shard.address() : "";
+      addresses.compute(
+          shard.shard(),
+          (_, before) ->
+              before != null && before.address().equals(address)
+                  ? before
+                  : new ShardAddress(address, now));
+    }
+  }
+
+  /** Whether clients know the addresses of all other shards, so that this shard may move. */
+  boolean areKnownWithout(int shard) {
+    long now = time.nanos();
+    return addresses.entrySet().stream()
+        .filter(shardAddress -> shardAddress.getKey() != shard)
+        .map(Map.Entry::getValue)
+        .allMatch(shardAddress ->
+            !shardAddress.address().isEmpty()
+                && now - shardAddress.sinceNanos() >= minAge.toNanos());
+  }
+}

@@ -1,0 +1,482 @@
+package io.escrowmq.node;
+
+import io.escrowmq.spi.storage.ServerRegister.ServerState;
+import io.escrowmq.spi.storage.ShardLeases.ShardLease;
+import io.escrowmq.spi.storage.ShardLeases.ShardState;
+import io.escrowmq.spi.storage.SharedStore;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Manages this server's share of the shards. One thread renews the leases several times per lease
+ * period, acquires free shards, hands shards to less loaded servers, and abandons lost shards.
+ * Nodes are opened and closed on separate threads, so that a slow node does not delay a lease
+ * renewal.
+ */
+final class ShardLeaseManager {
+
+  private static final Logger log = LoggerFactory.getLogger(ShardLeaseManager.class);
+  private static final int ROUNDS_PER_LEASE = 6;
+  private static final int MAX_DOUBLINGS = 6;
+
+  /**
+   * If the store places the shards, no other server may be able to serve the shard, so retry soon.
+   */
+  private static final int MAX_DOUBLINGS_IF_PLACED = 1;
+
+  /**
+   * The time within which the node of a lost shard releases its ports, unless a component hangs.
+   */
+  private static final Duration PREVIOUS_NODE_TIMEOUT = Duration.ofSeconds(3);
+
+  /**
+   * A server stops serving when this fraction of the lease has elapsed since the last successful
+   * renewal request.
+   */
+  private static final double TRUSTED_LEASE_FRACTION = 0.8;
+
+  private final ClusterSettings settings;
+  private final SharedStore store;
+  private final TimeSource time;
+  private final ShardOpener opener;
+  private final ShardPlacement placement;
+
+  /**
+   * By shard number. A lost shard stays until its node has stopped or the shard is acquired again.
+   */
+  private final Map<Integer, OwnedShard> owned = new ConcurrentSkipListMap<>();
+
+  private final Map<Integer, Failure> failures = new ConcurrentHashMap<>();
+  private final Semaphore wakeUp = new Semaphore(0);
+  private final CountDownLatch ended = new CountDownLatch(1);
+  private volatile ClusterView view = new ClusterView(List.of(), List.of(), "not asked yet");
+  private volatile ServerState self;
+  private volatile Phase phase = Phase.KEEPING;
+
+  ShardLeaseManager(
+      ClusterSettings settings, SharedStore store, TimeSource time, ShardOpener opener) {
+    this(settings, store, time, opener, RoutePropagationTracker.CLIENT_ROUTE_REFRESH);
+  }
+
+  /** Creates a manager for clients whose routes may be up to the given age. */
+  ShardLeaseManager(
+      ClusterSettings settings,
+      SharedStore store,
+      TimeSource time,
+      ShardOpener opener,
+      Duration clientRouteRefresh) {
+    this.settings = settings;
+    this.placement =
+        new ShardPlacement(
+            store,
+            settings.serverName(),
+            new RoutePropagationTracker(time, clientRouteRefresh),
+            ROUNDS_PER_LEASE);
+    this.store = store;
+    this.time = time;
+    this.opener = opener;
+    this.self = new ServerState(settings.serverName(), "", "", true);
+    store.onChange(wakeUp::release);
+  }
+
+  /** A failure to open a shard, and the time until which the shard is left to other servers. */
+  private record Failure(RuntimeException reason, int times, long untilNanos) {}
+
+  private enum Phase {
+    KEEPING,
+    /** Leases are still renewed, but no shard is acquired. */
+    STOPPING,
+    OVER
+  }
+
+  @FunctionalInterface
+  interface ShardOpener {
+    EscrowNode open(OwnedShard shard);
+  }
+
+  /**
+   * The last known state of the cluster. {@code trouble} is the reason why the state could not be
+   * refreshed, or empty.
+   */
+  record ClusterView(List<ShardState> shards, List<ServerState> servers, String trouble) {}
+
+  ClusterView view() {
+    return view;
+  }
+
+  Collection<OwnedShard> owned() {
+    return owned.values().stream().filter(shard -> !shard.isLost()).toList();
+  }
+
+  @Nullable OwnedShard owned(int shard) {
+    OwnedShard known = owned.get(shard);
+    return known == null || known.isLost() ? null : known;
+  }
+
+  /** Returns the failure of a shard that could not be opened here, or null. */
+  @Nullable RuntimeException openFailure() {
+    return failures.values().stream().findFirst().map(Failure::reason).orElse(null);
+  }
+
+  /**
+   * Runs the first round and waits until the acquired shards are open, then starts the background
+   * thread.
+   */
+  void start(String address) {
+    self = new ServerState(settings.serverName(), address, "", true);
+    List<Thread> opening = runRound();
+    opening.forEach(ShardLeaseManager::join);
+    runRound();
+    Thread.ofPlatform().daemon().name("shard-keeper").start(this::runLoop);
+  }
+
+  /** Announces the address of this server's admin API to the other servers. */
+  void announceAdminAddress(String http) {
+    self = new ServerState(self.name(), self.address(), http, true);
+    wakeUp.release();
+  }
+
+  /** See {@link EscrowCluster#drain}. */
+  void drain(boolean wanted) {
+    placement.drain(wanted);
+    wakeUp.release();
+  }
+
+  boolean isDrained() {
+    return placement.isDrained();
+  }
+
+  /** Closes every node and releases every shard. */
+  void stop(Duration grace) {
+    phase = Phase.STOPPING;
+    List<Thread> closing = new ArrayList<>();
+    owned
+        .values()
+        .forEach(
+            shard -> closing.add(shard.isLost() ? abandon(shard) : closeAndRelease(shard, "stop")));
+    closing.forEach(thread -> join(thread, grace.plus(ShutdownDeadline.SLACK.multipliedBy(2))));
+    phase = Phase.OVER;
+    wakeUp.release();
+    try {
+      boolean _ = ended.await(settings.lease().toMillis(), TimeUnit.MILLISECONDS);
+      store.register().leave(settings.serverName());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (StorageException e) {
+      log.info(
+          "could not deregister; the other servers will notice when the lease expires: {}",
+          e.getMessage());
+    }
+  }
+
+  private void runLoop() {
+    long pauseMs = Math.max(100, settings.lease().toMillis() / ROUNDS_PER_LEASE);
+    try {
+      while (phase != Phase.OVER) {
+        boolean _ = wakeUp.tryAcquire(pauseMs, TimeUnit.MILLISECONDS);
+        wakeUp.drainPermits();
+        runRoundSafely();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      ended.countDown();
+    }
+  }
+
+  private void runRoundSafely() {
+    try {
+      List<Thread> _ = runRound();
+    } catch (StorageException e) {
+      if (view.trouble().isEmpty()) {
+        log.warn("the shared store does not answer, leases cannot be extended: {}", e.getMessage());
+      }
+      view = new ClusterView(view.shards(), view.servers(), String.valueOf(e.getMessage()));
+    } catch (RuntimeException e) {
+      log.error("a round of shard lease management failed", e);
+    }
+  }
+
+  /**
+   * Renews the leases, refreshes the cluster view and rebalances. Returns the threads that are
+   * opening newly acquired shards.
+   */
+  private List<Thread> runRound() {
+    long requestedNanos = time.nanos();
+    boolean failing =
+        failures.values().stream().anyMatch(failure -> failure.untilNanos() - requestedNanos > 0);
+    store
+        .register()
+        .announce(
+            new ServerState(self.name(), self.address(), self.http(), !failing && !isDrained()),
+            settings.lease());
+    owned().forEach(shard -> renewLease(shard, requestedNanos));
+    ClusterView now = new ClusterView(store.leases().shards(), store.register().servers(), "");
+    if (!view.trouble().isEmpty() && !view.shards().isEmpty()) {
+      log.info("the shared store answers again");
+    }
+    view = now;
+    placement.update(now.shards());
+    releaseLeftOvers(now);
+    return phase == Phase.KEEPING ? balance(now, requestedNanos) : List.of();
+  }
+
+  private void releaseLeftOvers(ClusterView now) {
+    for (ShardState shard : now.shards()) {
+      boolean mine = shard.server().equals(settings.serverName());
+      if (mine && owned(shard.shard()) == null) {
+        // Left over from a failed open while the store was unavailable.
+        store.leases().release(new ShardLease(shard.shard(), shard.server(), shard.epoch()));
+      }
+    }
+  }
+
+  private void renewLease(OwnedShard shard, long askedNanos) {
+    if (store.leases().renew(shard.lease(), shard.address(), settings.lease())) {
+      shard.extendUntil(askedNanos + trustedNanos());
+    } else {
+      log.warn(
+          "shard {} is not this server's any more{}; its node here closes",
+          shard.shard(),
+          store.placesShards() ? "" : ": this one was silent for too long");
+      handleLostLease(shard);
+    }
+  }
+
+  /**
+   * The shard may already belong to another server, or to this server in a new epoch. The store
+   * fences the old node, so there is no need to wait for its shutdown.
+   */
+  private void handleLostLease(OwnedShard shard) {
+    shard.markLost();
+    boolean _ = shard.beginClosing();
+    Thread _ = abandon(shard);
+  }
+
+  private Thread abandon(OwnedShard lost) {
+    return startThread(
+        lost,
+        "end",
+        () -> {
+          EscrowNode node = lost.node();
+          if (node != null) {
+            node.abandon();
+            owned.remove(lost.shard(), lost);
+          } // otherwise the node is starting, and the opening thread will close it
+        });
+  }
+
+  private long trustedNanos() {
+    return (long) (settings.lease().toNanos() * TRUSTED_LEASE_FRACTION);
+  }
+
+  private List<Thread> balance(ClusterView now, long askedNanos) {
+    Map<String, Integer> load = new TreeMap<>();
+    now.servers().stream()
+        .filter(ServerState::takesShards)
+        .forEach(server -> load.put(server.name(), 0));
+    load.put(settings.serverName(), 0);
+    List<Integer> free = new ArrayList<>();
+    for (ShardState shard : now.shards()) {
+      if (shard.current() && !shard.server().isEmpty()) {
+        load.computeIfPresent(shard.server(), (_, shards) -> shards + 1);
+      } else {
+        free.add(shard.shard());
+      }
+    }
+    List<Thread> opening = acquireFree(free, load, askedNanos);
+    if (free.isEmpty() && (isDrained() || store.placesShards())) {
+      handOverOne(now);
+    } else if (free.isEmpty()) {
+      shedOneIfOverloaded(load);
+    }
+    return opening;
+  }
+
+  private void handOverOne(ClusterView now) {
+    owned().stream()
+        .filter(shard -> !shard.closing() && placement.shouldHandOver(shard.shard(), now.servers()))
+        .findFirst()
+        .ifPresent(shard -> {
+          Thread _ =
+              closeAndRelease(
+                  shard, isDrained() ? "this server is drained" : "it belongs on another one");
+        });
+  }
+
+  private List<Thread> acquireFree(List<Integer> free, Map<String, Integer> load, long askedNanos) {
+    int minLoad =
+        load.entrySet().stream()
+            .filter(other -> !other.getKey().equals(settings.serverName()))
+            .mapToInt(Map.Entry::getValue)
+            .min()
+            .orElse(Integer.MAX_VALUE);
+    int mine = load.getOrDefault(settings.serverName(), 0);
+    List<Thread> opening = new ArrayList<>();
+    for (int shard : free) {
+      boolean forOthers = placement.shouldLeaveToOthers(shard, mine > minLoad);
+      Failure failure = failures.get(shard);
+      boolean notYet = failure != null && failure.untilNanos() - askedNanos > 0;
+      if (notYet || owned(shard) != null || forOthers) {
+        continue;
+      }
+      var lease = store.leases().acquire(shard, settings.serverName(), settings.lease());
+      if (lease.isPresent()) {
+        mine++;
+        opening.add(open(new OwnedShard(lease.get(), askedNanos + trustedNanos())));
+      }
+    }
+    return opening;
+  }
+
+  /** The most loaded server releases a shard if another server has at least two fewer. */
+  private void shedOneIfOverloaded(Map<String, Integer> load) {
+    int mine = load.getOrDefault(settings.serverName(), 0);
+    int minLoad = load.values().stream().mapToInt(Integer::intValue).min().orElse(0);
+    boolean fullest =
+        load.entrySet().stream()
+            .filter(other -> other.getValue() >= mine)
+            .findFirst()
+            .map(first -> first.getKey().equals(settings.serverName()) && first.getValue() == mine)
+            .orElse(false);
+    boolean settled = owned().stream().noneMatch(shard -> shard.address().isEmpty());
+    if (mine - minLoad >= 2 && fullest && settled) {
+      owned().stream()
+          .reduce((a, b) -> b)
+          .ifPresent(last -> {
+            Thread _ = closeAndRelease(last, "another server has fewer");
+          });
+    }
+  }
+
+  private Thread open(OwnedShard shard) {
+    OwnedShard before = owned.put(shard.shard(), shard);
+    log.info("shard {} is ours, lease {}", shard.shard(), shard.lease().epoch());
+    return startThread(
+        shard,
+        "open",
+        () -> {
+          if (before != null && !before.awaitListenersClosed(PREVIOUS_NODE_TIMEOUT)) {
+            log.warn(
+                "the previous node of shard {} hangs and may keep its port: clients may"
+                    + " have to look up another port",
+                shard.shard());
+          }
+          try {
+            EscrowNode node = opener.open(shard);
+            shard.setNode(node);
+            failures.remove(shard.shard());
+            if (shard.isLost()) {
+              node.abandon();
+            } else if (shard.closing()) {
+              node.close(); // released in the meantime
+            }
+          } catch (RuntimeException e) {
+            handleOpenFailure(shard, e);
+          } finally {
+            shard.endOpening();
+            if (shard.isLost()) {
+              owned.remove(shard.shard(), shard);
+            }
+          }
+          wakeUp.release();
+        });
+  }
+
+  private void handleOpenFailure(OwnedShard shard, RuntimeException reason) {
+    if (isFenced(reason) || isLost(shard)) {
+      log.info("shard {} was lost while it was being opened: {}", shard.shard(), reason.toString());
+    } else {
+      failures.compute(shard.shard(), (_, before) -> failed(reason, before));
+      log.error("shard {} cannot be served here: {}", shard.shard(), reason.toString());
+    }
+    owned.remove(shard.shard(), shard);
+    release(shard);
+  }
+
+  private static boolean isFenced(Throwable reason) {
+    @Nullable Throwable cause = reason;
+    while (cause != null && !(cause instanceof StorageException.Fenced)) {
+      cause = cause.getCause();
+    }
+    return cause != null;
+  }
+
+  /**
+   * A lost lease is not an open failure, so this server may acquire the shard again immediately.
+   */
+  private boolean isLost(OwnedShard shard) {
+    try {
+      return shard.isLost() || !store.leases().renew(shard.lease(), "", settings.lease());
+    } catch (StorageException e) {
+      return false;
+    }
+  }
+
+  /** Each failure doubles the time for which the shard is left to other servers. */
+  private Failure failed(RuntimeException reason, @Nullable Failure before) {
+    int maxDoublings = store.placesShards() ? MAX_DOUBLINGS_IF_PLACED : MAX_DOUBLINGS;
+    int times = before == null ? 0 : Math.min(before.times() + 1, maxDoublings);
+    return new Failure(reason, times, time.nanos() + (settings.lease().toNanos() << times));
+  }
+
+  private Thread closeAndRelease(OwnedShard shard, String why) {
+    log.info("giving shard {} back: {}", shard.shard(), why);
+    boolean first = shard.beginClosing();
+    return startThread(
+        shard,
+        "close",
+        () -> {
+          EscrowNode node = shard.node();
+          if (node != null) {
+            node.close();
+          }
+          if (first) {
+            owned.remove(shard.shard(), shard);
+            release(shard);
+            wakeUp.release();
+          }
+        });
+  }
+
+  private static Thread startThread(OwnedShard shard, String action, Runnable task) {
+    return Thread.ofPlatform().daemon().name("shard-" + shard.shard() + "-" + action).start(task);
+  }
+
+  private void release(OwnedShard shard) {
+    try {
+      store.leases().release(shard.lease());
+    } catch (StorageException e) {
+      log.info(
+          "could not release shard {}; it becomes free when its lease expires: {}",
+          shard.shard(),
+          e.getMessage());
+    }
+  }
+
+  private static void join(Thread thread) {
+    join(thread, Duration.ofMinutes(10));
+  }
+
+  private static void join(Thread thread, Duration timeout) {
+    try {
+      boolean _ = thread.join(timeout);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package io.escrowmq.node;
+
+import io.escrowmq.spi.storage.StorageException;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Aggregates the statistics of several shards into those of their server. A shard's counts are kept
+ * after the shard moves away, because a decreasing counter would look like a reset and the other
+ * shards' counts would then look like new events. Thread-safe.
+ */
+public final class ShardStatsAggregator<S> {
+
+  private static final Logger log = LoggerFactory.getLogger(ShardStatsAggregator.class);
+
+  private static final String COUNTER = "-total";
+
+  /** The engine counters whose names lack the counter suffix. */
+  private static final Set<String> COUNTERS = Set.of("storage-syncs", "storage-batches");
+
+  /**
+   * Gauges that mostly count the same things on every shard. A sum would count them several times.
+   */
+  private static final Set<String> SHARED =
+      Set.of(
+          "broker-topics",
+          "broker-consumer-groups",
+          "broker-clients",
+          "broker-consumers",
+          "broker-producers",
+          "broker-shared-client-ids",
+          "storage-disk-used-percent",
+          "storage-groups-written");
+
+  /** Not summed, because the shards' files are on one disk. */
+  private static final String FREE = "storage-free-bytes";
+
+  private final Function<S, Map<String, Long>> figures;
+  private final Function<S, Map<String, Long>> lastFigures;
+  private final Map<String, Long> departedTotals = new HashMap<>();
+  private final List<TrackedShard<S>> tracked = new ArrayList<>();
+
+  /**
+   * Creates an aggregator from the statistics of a served shard and the statistics that remain
+   * available after the shard has moved away.
+   */
+  ShardStatsAggregator(
+      Function<S, Map<String, Long>> figures, Function<S, Map<String, Long>> lastFigures) {
+    this.figures = figures;
+    this.lastFigures = lastFigures;
+  }
+
+  /** Creates an aggregator for the nodes of a server. */
+  public static ShardStatsAggregator<EscrowNode> ofNodes() {
+    return new ShardStatsAggregator<>(EscrowNode::statistics, EscrowNode::lastStatistics);
+  }
+
+  /** A weak reference to a shard, with the shard's counters at the last call. */
+  private record TrackedShard<S>(WeakReference<S> shard, Map<String, Long> counted) {}
+
+  /**
+   * Returns the statistics of the served shards plus the counts of the shards that have moved away.
+   */
+  synchronized SortedMap<String, Long> of(Collection<S> serving) {
+    retireAllExcept(serving);
+    SortedMap<String, Long> all = new TreeMap<>(departedTotals);
+    for (S shard : serving) {
+      Map<String, Long> now = currentStatistics(shard);
+      Map<String, Long> counted = counted(shard);
+      now.forEach((name, value) -> {
+        if (isCounter(name)) {
+          counted.put(name, value);
+        }
+        all.merge(name, value, (one, other) -> combine(name, one, other));
+      });
+    }
+    return all;
+  }
+
+  private Map<String, Long> currentStatistics(S shard) {
+    try {
+      return figures.apply(shard);
+    } catch (StorageException e) {
+      log.debug("a shard's store provides no statistics; reporting the other shards", e);
+      return lastFigures.apply(shard);
+    }
+  }
+
+  private Map<String, Long> counted(S shard) {
+    for (TrackedShard<S> before : tracked) {
+      if (shard.equals(before.shard().get())) {
+        return before.counted();
+      }
+    }
+    TrackedShard<S> first = new TrackedShard<>(new WeakReference<>(shard), new HashMap<>());
+    tracked.add(first);
+    return first.counted();
+  }
+
+  private void retireAllExcept(Collection<S> serving) {
+    for (Iterator<TrackedShard<S>> each = tracked.iterator(); each.hasNext(); ) {
+      TrackedShard<S> before = each.next();
+      S shard = before.shard().get();
+      if (serving.stream().noneMatch(it -> it.equals(shard))) {
+        each.remove();
+        add(before.counted(), shard);
+      }
+    }
+  }
+
+  private void add(Map<String, Long> counted, @Nullable S shard) {
+    if (shard != null) {
+      lastFigures
+          .apply(shard)
+          .forEach((name, value) -> {
+            if (isCounter(name)) {
+              counted.merge(name, value, Math::max);
+            }
+          });
+    }
+    counted.forEach((name, value) -> departedTotals.merge(name, value, Long::sum));
+  }
+
+  private static boolean isCounter(String name) {
+    return name.endsWith(COUNTER)
+        || name.contains("-bucket-")
+        || name.endsWith("s-sum")
+        || COUNTERS.contains(name);
+  }
+
+  /**
+   * Combines two values: the maximum for ages and shared gauges, the minimum for free space, and
+   * the sum otherwise.
+   */
+  private static long combine(String name, long one, long other) {
+    if (name.equals(FREE)) {
+      return Math.min(one, other);
+    }
+    return SHARED.contains(name) || name.contains("-oldest-") ? Math.max(one, other) : one + other;
+  }
+}

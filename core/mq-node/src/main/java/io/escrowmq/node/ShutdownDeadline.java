@@ -1,0 +1,41 @@
+package io.escrowmq.node;
+
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/** The deadline of a graceful shutdown. */
+final class ShutdownDeadline {
+
+  /** Extra time for a step to notice that the deadline has passed. */
+  static final Duration SLACK = Duration.ofSeconds(2);
+
+  private final TimeSource time;
+  private final long endNanos;
+
+  ShutdownDeadline(TimeSource time, Duration grace) {
+    this.time = time;
+    this.endNanos = time.nanos() + grace.toNanos();
+  }
+
+  /** Returns whether the latch opened in time. An interrupt ends the wait and stays set. */
+  static boolean await(CountDownLatch latch, Duration timeout) {
+    try {
+      return latch.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /** Returns the remaining time, at least zero. */
+  Duration remaining() {
+    return Duration.ofNanos(Math.max(0, endNanos - time.nanos()));
+  }
+
+  /** Returns how long to wait for a step that was given the remaining time. */
+  Duration stepTimeout() {
+    return remaining().plus(SLACK);
+  }
+}

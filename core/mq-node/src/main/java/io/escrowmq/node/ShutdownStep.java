@@ -1,0 +1,63 @@
+package io.escrowmq.node;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One step of a shutdown. The step runs on its own thread, so that the caller can continue after a
+ * timeout and a hung step does not block the following steps.
+ */
+final class ShutdownStep {
+
+  private static final Logger log = LoggerFactory.getLogger(ShutdownStep.class);
+
+  /** Enough stack frames to show where a thread is blocked. */
+  private static final int SHOWN_FRAMES = 6;
+
+  private final String name;
+  private final Thread thread;
+
+  private ShutdownStep(String name, Runnable action) {
+    this.name = name;
+    this.thread =
+        Thread.ofPlatform()
+            .daemon()
+            .name("close-" + name.replace(' ', '-'))
+            .start(() -> {
+              try {
+                action.run();
+              } catch (RuntimeException e) {
+                log.error("shutdown step failed: {}", name, e);
+              }
+            });
+  }
+
+  static ShutdownStep start(String name, Runnable action) {
+    return new ShutdownStep(name, action);
+  }
+
+  /** Waits for the step. On a timeout, logs the step's stack trace and returns false. */
+  boolean await(Duration timeout) {
+    try {
+      if (thread.join(timeout)) {
+        return true;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+    log.warn(
+        "{} has not ended within {} ms; continuing without it. It is blocked in {}",
+        name,
+        timeout.toMillis(),
+        Arrays.stream(thread.getStackTrace())
+            .filter(frame -> !"java.base".equals(frame.getModuleName()))
+            .limit(SHOWN_FRAMES)
+            .map(StackTraceElement::toString)
+            .collect(Collectors.joining(" < ")));
+    return false;
+  }
+}

@@ -1,0 +1,127 @@
+package io.escrowmq.node.backup;
+
+import io.escrowmq.node.backup.BackupState.Phase;
+import io.escrowmq.spi.storage.StorageContext;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs one backup on its own thread. Thread-safe. */
+final class BackupJob {
+
+  private static final Logger log = LoggerFactory.getLogger(BackupJob.class);
+  private static final long NANOS_PER_MS = 1_000_000;
+
+  private final StoreBackup backup;
+  private final Path folder;
+  private final StorageContext context;
+  private final Thread thread;
+  private volatile BackupState state;
+  private volatile boolean stopping;
+
+  /** Creates a job without starting it. The folder must not exist. */
+  BackupJob(StoreBackup.Source source, Path folder, StorageContext context, boolean verify) {
+    this.backup = new StoreBackup(source, folder, context, this::progress);
+    this.folder = folder;
+    this.context = context;
+    this.state = state(Phase.RUNNING, BackupStep.SNAPSHOT, 0, 0);
+    this.thread = Thread.ofPlatform().daemon().name("backup").unstarted(() -> run(verify));
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  BackupState state() {
+    return state;
+  }
+
+  boolean isRunning() {
+    return state.phase() == Phase.RUNNING;
+  }
+
+  /**
+   * Cancels the backup at the next opportunity; returns false on a timeout. The thread is not
+   * interrupted, because that would close the files that it is reading, which belong to the store.
+   */
+  boolean stop(Duration timeout) {
+    stopping = true;
+    try {
+      return thread.join(timeout);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private void run(boolean verify) {
+    long start = context.time().nanos();
+    log.info("backup {} begun", folder);
+    try {
+      BackupManifest made = backup.run(verify);
+      state =
+          new BackupState(
+              state.id(),
+              folder,
+              Phase.FINISHED,
+              state.step(),
+              made.bytes(),
+              made.bytes(),
+              Optional.of(made.takenAt()),
+              made.bytes(),
+              new BackupFolder(folder, made).shards(),
+              Optional.empty());
+      long ms = (context.time().nanos() - start) / NANOS_PER_MS;
+      log.info("backup {} finished: {} bytes in {} ms", folder, made.bytes(), ms);
+    } catch (BackupException e) {
+      log.warn("no backup {}: {}. {}", folder, e.getMessage(), e.remedy());
+      fail(e);
+    } catch (RuntimeException | Error e) { // top of a thread
+      log.error("no backup {}", folder, e);
+      fail(BackupException.of(folder, new IllegalStateException(e)));
+    }
+  }
+
+  private void fail(BackupException e) {
+    BackupState was = state;
+    state =
+        new BackupState(
+            was.id(),
+            folder,
+            Phase.FAILED,
+            was.step(),
+            was.done(),
+            was.total(),
+            Optional.empty(),
+            0,
+            List.of(),
+            Optional.of(e));
+  }
+
+  private void progress(BackupStep step, long done, long total) {
+    if (stopping) {
+      throw new BackupException(
+          BackupException.Reason.STOPPED,
+          "the server was stopped",
+          "Start it and make another backup.");
+    }
+    state = state(Phase.RUNNING, step, done, total);
+  }
+
+  private BackupState state(Phase phase, BackupStep step, long done, long total) {
+    return new BackupState(
+        String.valueOf(folder.getFileName()),
+        folder,
+        phase,
+        step,
+        done,
+        Math.max(total, 0),
+        Optional.empty(),
+        0,
+        List.of(),
+        Optional.empty());
+  }
+}

@@ -1,0 +1,116 @@
+package io.escrowmq.node.names;
+
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.QueueId;
+import java.net.InetSocketAddress;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Maps the broker's queues to the queues of one name. A name has every {@code count}-th queue of a
+ * topic, starting at {@code index} and renumbered from 0, so existing queues keep their numbers
+ * when a topic grows. Messages carry the name's address as their store host, so that clients send
+ * them back there.
+ */
+record QueueNumberMapping(int index, int count, Supplier<InetSocketAddress> address) {
+
+  /**
+   * The base for numbering another name's queue when a message of that queue has to be shown. No
+   * topic has this many queues.
+   */
+  static final int FOREIGN_QUEUE_BASE = 1 << 24;
+
+  /** Returns the broker's number for a queue of this name. */
+  int toInternal(int external) {
+    return external >= FOREIGN_QUEUE_BASE
+        ? external - FOREIGN_QUEUE_BASE
+        : external * count + index;
+  }
+
+  QueueId toInternal(QueueId external) {
+    return new QueueId(external.topic(), toInternal(external.queue()));
+  }
+
+  /** Returns this name's number for a queue of the broker. */
+  int toExternal(int internal) {
+    return internal % count == index ? internal / count : FOREIGN_QUEUE_BASE + internal;
+  }
+
+  QueueId toExternal(QueueId internal) {
+    return new QueueId(internal.topic(), toExternal(internal.queue()));
+  }
+
+  boolean has(QueueId internal) {
+    return internal.queue() % count == index;
+  }
+
+  /** Returns how many of a topic's queues belong to this name. */
+  int of(int queues) {
+    return (queues - index + count - 1) / count;
+  }
+
+  /** Returns a topic as seen under this name, possibly with no queues. */
+  TopicConfig toExternal(TopicConfig topic) {
+    return withQueues(topic, of(topic.readQueues()), of(topic.writeQueues()));
+  }
+
+  static TopicConfig withQueues(TopicConfig topic, int readQueues, int writeQueues) {
+    return new TopicConfig(
+        topic.name(),
+        readQueues,
+        writeQueues,
+        topic.permission(),
+        topic.systemFlag(),
+        topic.ordered(),
+        topic.attributes());
+  }
+
+  /**
+   * Returns the total number of queues that gives this name the requested number. Keeps the current
+   * total if it already does.
+   */
+  int total(int wantedHere, int now) {
+    return of(now) == wantedHere ? now : wantedHere * count;
+  }
+
+  Message toExternal(Message message) {
+    return message.withPlace(toExternal(message.queue()), address.get());
+  }
+
+  List<Message> toExternal(List<Message> messages) {
+    return messages.stream().map(this::toExternal).toList();
+  }
+
+  List<QueueId> toInternal(Collection<QueueId> external) {
+    return external.stream().map(this::toInternal).toList();
+  }
+
+  Set<QueueId> toExternal(Set<QueueId> internal) {
+    return internal.stream().filter(this::has).map(this::toExternal).collect(Collectors.toSet());
+  }
+
+  /** Returns the entries for this name's queues, with translated queue numbers. */
+  <T> Map<QueueId, T> toExternal(Map<QueueId, T> internal) {
+    Map<QueueId, T> mine = new LinkedHashMap<>();
+    internal.forEach((queue, value) -> {
+      if (has(queue)) {
+        mine.put(toExternal(queue), value);
+      }
+    });
+    return mine;
+  }
+
+  /** Translates each inner map to this name's queues. */
+  <T> Map<String, Map<QueueId, T>> toExternalByName(Map<String, Map<QueueId, T>> internal) {
+    Map<String, Map<QueueId, T>> mine = new TreeMap<>();
+    internal.forEach((name, table) -> mine.put(name, toExternal(table)));
+    return mine;
+  }
+}

@@ -1,0 +1,329 @@
+package io.escrowmq.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ShardLeases.ShardState;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.testkit.ForwardingStorage;
+import io.escrowmq.spi.storage.testkit.ManualTimeSource;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How servers divide shards, without a network and without a database. */
+final class ShardLeaseManagerTest {
+
+  private static final int SHARDS = 4;
+  private static final Duration LEASE = Duration.ofSeconds(1);
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  @TempDir private Path directory;
+
+  /** Leases run out when a test says so, and not because the machine stood still. */
+  private final ManualTimeSource time = new ManualTimeSource();
+
+  private MemorySharedStore store;
+  private final List<ShardLeaseManager> keepers = new ArrayList<>();
+
+  @BeforeEach
+  void prepare() {
+    store = new MemorySharedStore(directory, SHARDS, time);
+  }
+
+  @AfterEach
+  void stop() {
+    store.away(false);
+    keepers.forEach(keeper -> keeper.stop(Duration.ofSeconds(1)));
+  }
+
+  @Test
+  void oneServerTakesEverythingAtOnce() {
+    ShardLeaseManager only = start("a");
+    assertThat(shares()).containsExactly(Map.entry("a", SHARDS));
+    assertThat(only.view().shards()).allMatch(shard -> !shard.address().isEmpty());
+  }
+
+  @Test
+  void serversThatComeGetTheirShareAndNobodyHasAShardTwice() {
+    start("a");
+    start("b");
+    awaitShares(Map.of("a", 2, "b", 2));
+    start("c");
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .untilAsserted(() -> {
+          assertThat(shares()).hasSize(3);
+          assertThat(shares().values()).allMatch(share -> share >= 1 && share <= 2);
+          assertThat(keepers.stream().mapToInt(keeper -> keeper.owned().size()).sum())
+              .isEqualTo(SHARDS);
+        });
+  }
+
+  @Test
+  void aServerThatStopsGivesItsShardsBackAtOnce() {
+    start("a");
+    ShardLeaseManager leaving = start("b");
+    awaitShares(Map.of("a", 2, "b", 2));
+    keepers.remove(leaving);
+    leaving.stop(Duration.ofSeconds(1));
+    awaitShares(Map.of("a", SHARDS));
+    assertThat(store.servers()).extracting("name").containsExactly("a");
+  }
+
+  /** No other server could: it would be left to nobody for a lease's time. */
+  @Test
+  void whatAStoreOffersIsTakenAtOnceAndKeptAlsoByTheFullest() {
+    store.place("a");
+    start("b");
+    ShardLeaseManager a = start("a");
+    assertThat(shares()).containsExactly(Map.entry("a", SHARDS));
+
+    long before = store.announcements();
+    Awaitility.await().atMost(PATIENCE).until(() -> store.announcements() > before + 20);
+    assertThat(a.owned()).hasSize(SHARDS);
+  }
+
+  @Test
+  void aDrainedServerGivesItsShardsAwayAndHasThemAgainAfterwards() {
+    ShardLeaseManager a = start("a");
+    start("b");
+    awaitShares(Map.of("a", 2, "b", 2));
+    a.drain(true);
+    awaitShares(Map.of("b", SHARDS));
+    long before = store.announcements();
+    Awaitility.await().atMost(PATIENCE).until(() -> store.announcements() > before + 20);
+    assertThat(shares()).containsExactly(Map.entry("b", SHARDS));
+
+    a.drain(false);
+    awaitShares(Map.of("a", 2, "b", 2));
+  }
+
+  @Test
+  void aDrainedServerServesWhatNobodyElseCan() {
+    start("a").drain(true);
+    long before = store.announcements();
+    Awaitility.await().atMost(PATIENCE).until(() -> store.announcements() > before + 20);
+    assertThat(shares()).containsExactly(Map.entry("a", SHARDS));
+  }
+
+  @Test
+  void whatAStoreWantsElsewhereIsGivenBackInGoodOrder() {
+    store.place("a");
+    ShardLeaseManager a = start("a");
+    start("b");
+    EscrowNode node = a.owned(0).node();
+    store.want("b");
+    awaitShares(Map.of("b", SHARDS));
+    assertThat(a.owned()).isEmpty();
+    assertThat(node.health().reason()).contains("shutting down");
+  }
+
+  @Test
+  void aLostShardIsNotServedAnyMore() {
+    ShardLeaseManager a = start("a");
+    OwnedShard shard = a.owned(0);
+    EscrowNode node = shard.node();
+    assertThat(SampleSend.send(node.messageBroker())).succeedsWithin(PATIENCE);
+
+    // Its owner may renew the lease in between.
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .until(() -> {
+          store.expire(0);
+          return store.acquire(0, "thief", Duration.ofMinutes(5)).isPresent();
+        });
+
+    Awaitility.await().atMost(PATIENCE).until(() -> a.owned(0) == null);
+    assertThat(node.health().canSend()).isFalse();
+  }
+
+  /** What the broker before waits for may never come. */
+  @Test
+  void aShardThatComesBackIsServedWhileItsFormerBrokerHangs() {
+    List<HangingStorage> opened = new CopyOnWriteArrayList<>();
+    ShardLeaseManager a =
+        keeper(
+            "a",
+            shard ->
+                open(
+                    shard,
+                    storage -> {
+                      HangingStorage hanging = new HangingStorage(storage);
+                      if (shard.shard() == 0) {
+                        opened.add(hanging);
+                      }
+                      return hanging;
+                    }));
+    a.start("a:9876");
+    EscrowNode former = a.owned(0).node();
+    assertThat(SampleSend.send(former.messageBroker())).succeedsWithin(PATIENCE);
+    opened.getFirst().hang();
+    QueueId queue = new QueueId(SampleSend.TOPIC, 0);
+    Thread _ =
+        Thread.ofVirtual()
+            .start(() -> former.messageBroker().offsets().commit("consumers", queue, 1));
+    Awaitility.await().atMost(PATIENCE).until(() -> opened.getFirst().waiting() > 0);
+
+    store.lose(0);
+
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(20))
+        .until(
+            () -> a.owned(0) != null && a.owned(0).node() != null && a.owned(0).node() != former);
+    assertThat(opened.getFirst().isClosed()).as("the former broker has ended").isFalse();
+    assertThat(SampleSend.send(a.owned(0).node().messageBroker())).succeedsWithin(PATIENCE);
+    assertThat(SampleSend.send(former.messageBroker())).failsWithin(PATIENCE);
+  }
+
+  @Test
+  void aServerThatHearsNothingStopsServingByItsOwnClockAndGoesOnLater() {
+    ShardLeaseManager a = start("a");
+    EscrowNode node = a.owned(0).node();
+    store.away(true);
+    time.advance(LEASE);
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .untilAsserted(() ->
+            assertThatThrownBy(
+                    () -> SampleSend.send(node.messageBroker()).get(30, TimeUnit.SECONDS))
+                .isInstanceOf(ExecutionException.class)
+                .cause()
+                .isInstanceOfSatisfying(
+                    BrokerException.class,
+                    e -> {
+                      assertThat(e.code()).isEqualTo(ErrorCode.NOT_SERVING);
+                      assertThat(e.getMessage()).contains("lease");
+                    }));
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .untilAsserted(() -> assertThat(a.view().trouble()).contains("the store is away"));
+
+    store.away(false);
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .ignoreExceptions()
+        .until(() -> SampleSend.send(node.messageBroker()).get(30, TimeUnit.SECONDS) != null);
+  }
+
+  @Test
+  void aShardThatCannotBeOpenedHereIsLeftToOthersAndTriedAgain() {
+    AtomicInteger attempts = new AtomicInteger();
+    ShardLeaseManager broken =
+        keeper(
+            "broken",
+            shard -> {
+              attempts.incrementAndGet();
+              throw new NodeStartException("No", "here", "it is broken", "Repair it.", null);
+            });
+    broken.start("broken:1");
+    assertThat(broken.openFailure()).hasMessageContaining("it is broken");
+    assertThat(attempts).hasValue(SHARDS);
+    time.advance(LEASE);
+    Awaitility.await().atMost(PATIENCE).until(() -> attempts.get() == 2 * SHARDS);
+
+    start("sound");
+    awaitShares(Map.of("sound", SHARDS));
+    assertThat(attempts).as("the next attempt is later").hasValue(2 * SHARDS);
+  }
+
+  private ShardLeaseManager start(String name) {
+    ShardLeaseManager keeper = keeper(name, this::open);
+    keeper.start(name + ":9876");
+    return keeper;
+  }
+
+  private ShardLeaseManager keeper(String name, ShardLeaseManager.ShardOpener opener) {
+    ClusterSettings settings =
+        new ClusterSettings(
+            SHARDS, name, LEASE, (_, _) -> NodeSettings.defaults(directory), Map.of());
+    ShardLeaseManager keeper = new ShardLeaseManager(settings, store, time, opener, Duration.ZERO);
+    keepers.add(keeper);
+    return keeper;
+  }
+
+  private EscrowNode open(OwnedShard shard) {
+    return open(shard, UnaryOperator.identity());
+  }
+
+  private EscrowNode open(OwnedShard shard, UnaryOperator<Storage> wrapper) {
+    return new NodeBootstrap(NodeSettings.defaults(directory), StorageContext.system())
+        .start(
+            () -> wrapper.apply(store.open(shard.lease())),
+            List.of(),
+            Optional.empty(),
+            () -> shard.isLeaseValid(time.nanos()));
+  }
+
+  private void awaitShares(Map<String, Integer> wanted) {
+    Awaitility.await().atMost(PATIENCE).until(() -> shares().equals(wanted));
+  }
+
+  /** Served shards by server. */
+  private Map<String, Integer> shares() {
+    return store.shards().stream()
+        .filter(ShardState::isServed)
+        .collect(Collectors.toMap(ShardState::server, _ -> 1, Integer::sum));
+  }
+
+  /** Does not answer writes from some moment on. */
+  private static final class HangingStorage extends ForwardingStorage {
+
+    private final AtomicInteger waiting = new AtomicInteger();
+    private volatile boolean hangs;
+    private volatile boolean closed;
+
+    HangingStorage(Storage storage) {
+      super(storage);
+    }
+
+    void hang() {
+      hangs = true;
+    }
+
+    int waiting() {
+      return waiting.get();
+    }
+
+    boolean isClosed() {
+      return closed;
+    }
+
+    @Override
+    public CompletionStage<WriteReceipt> write(WriteBatch batch) {
+      if (!hangs) {
+        return super.write(batch);
+      }
+      waiting.incrementAndGet();
+      return new CompletableFuture<>();
+    }
+
+    @Override
+    public void close() {
+      closed = true;
+      super.close();
+    }
+  }
+}

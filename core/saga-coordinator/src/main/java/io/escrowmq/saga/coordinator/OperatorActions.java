@@ -1,0 +1,194 @@
+package io.escrowmq.saga.coordinator;
+
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.protocol.sagas.SagaDetails;
+import io.escrowmq.spi.protocol.sagas.SagaWish;
+import io.escrowmq.spi.protocol.sagas.StepState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Applies an operator's action to a saga.
+ *
+ * @param confirmationWindow how long a proposal waits for a second operator; empty if one operator
+ *     is enough
+ */
+public record OperatorActions(
+    SagaStateMachine stateMachine, Optional<Duration> confirmationWindow) {
+  private static final int MAX_ANSWER_LENGTH = 8_192;
+
+  /**
+   * The result of an action.
+   *
+   * @param effects empty if the action was rejected, in which case the saga is unchanged
+   */
+  public record ActionResult(
+      SagaDesk.Verdict verdict, Optional<SagaStateMachine.Effects> effects) {}
+
+  /** Applies, proposes or rejects an action that has passed {@link #validated}. */
+  public ActionResult execute(SagaWish action, String operator, String reason) {
+    Optional<SagaDesk.Verdict.Refused> refusal =
+        refusal(action).or(() -> fourEyesRejection(action, operator));
+    if (refusal.isPresent()) {
+      return new ActionResult(refusal.get(), Optional.empty());
+    }
+    String by = "%s by %s: %s".formatted(describe(action), operator, reason);
+    if (action.kind().decides() && confirmationWindow.isPresent() && proposal().isEmpty()) {
+      SagaDetails.Proposal proposal =
+          new SagaDetails.Proposal(
+              action,
+              operator,
+              reason,
+              stateMachine.nowMs,
+              stateMachine.nowMs + confirmationWindow.get().toMillis());
+      stateMachine.sagaInstance.proposal = proposal;
+      stateMachine.note(SagaDetails.Event.PROPOSED, action.step(), by);
+      return new ActionResult(
+          new SagaDesk.Verdict.Proposed(proposal), Optional.of(stateMachine.finish()));
+    }
+    stateMachine.note(SagaDetails.Event.BY_HAND, action.step(), by);
+    apply(action, reason);
+    SagaStateMachine.Effects effects = stateMachine.finish();
+    return new ActionResult(
+        new SagaDesk.Verdict.Applied(stateMachine.sagaInstance.status()), Optional.of(effects));
+  }
+
+  /**
+   * Validates an action, and returns the normalized form that is compared and stored.
+   *
+   * @throws IllegalArgumentException if the action is invalid
+   */
+  public static SagaWish validated(SagaWish action) {
+    if (action.kind().answers() == action.step().isEmpty()) {
+      throw new IllegalArgumentException("an answer by hand names its step, and nothing else does");
+    }
+    boolean done = action.kind() == SagaWish.Kind.DONE;
+    if (done == action.answer().isEmpty() || action.answer().length() > MAX_ANSWER_LENGTH) {
+      throw new IllegalArgumentException(
+          "'done' needs an answer of up to "
+              + MAX_ANSWER_LENGTH
+              + " characters of JSON, which may be null; no other action has one");
+    }
+    return done
+        ? new SagaWish(action.kind(), action.step(), EventReader.manualReply(action.answer()))
+        : action;
+  }
+
+  /** Returns the pending proposal if it still applies to the saga. */
+  private Optional<SagaDetails.Proposal> proposal() {
+    return stateMachine
+        .sagaInstance
+        .proposalAt(stateMachine.nowMs)
+        .filter(it -> refusal(it.wish()).isEmpty());
+  }
+
+  private Optional<SagaDesk.Verdict.Refused> refusal(SagaWish action) {
+    if (!stateMachine.sagaInstance.isOpen()) {
+      return refused("the saga has ended", "An end is never reversed.");
+    }
+    return switch (action.kind()) {
+      case RETRY -> Optional.empty();
+      case WITHDRAW ->
+          stateMachine.sagaInstance.proposalAt(stateMachine.nowMs).isPresent()
+              ? Optional.empty()
+              : refused("nothing is proposed about the saga", "Check the saga's state again.");
+      case TURN_BACK ->
+          stateMachine.sagaInstance.pendingSteps().getFirst().hasTimeLimit()
+              ? Optional.empty()
+              : refused(
+                  "the saga is already turning back, waits for the final reply of its"
+                      + " pivot, or can no longer turn back",
+                  "Retry the saga, or answer for its step manually.");
+      case DONE, REFUSED, UNDONE, CONFIRMED ->
+          step(action).isPresent()
+              ? Optional.empty()
+              : refused(
+                  "the saga does not wait for that answer; its steps: " + states(),
+                  "'done' fits a step that is doing or settling, 'refused' one that is settling, 'undone' one that is undoing, 'confirmed' one that is confirming.");
+    };
+  }
+
+  private String states() {
+    return stateMachine.sagaInstance.steps.stream()
+        .map(it -> it.name() + " " + it.state.name().toLowerCase(Locale.ROOT))
+        .collect(Collectors.joining(", "));
+  }
+
+  private Optional<StepProgress> step(SagaWish action) {
+    return stateMachine.sagaInstance.steps.stream()
+        .filter(stepProgress -> stepProgress.name().equals(action.step()))
+        .filter(stepProgress ->
+            switch (action.kind()) {
+              case DONE -> stepProgress.isUndecided();
+              case REFUSED -> stepProgress.state == StepState.SETTLING;
+              case UNDONE -> stepProgress.state == StepState.UNDOING;
+              default -> stepProgress.state == StepState.CONFIRMING;
+            })
+        .findFirst();
+  }
+
+  /** Returns the rejection that the four-eyes rule requires, if any. */
+  private Optional<SagaDesk.Verdict.Refused> fourEyesRejection(SagaWish action, String operator) {
+    SagaDetails.Proposal first = proposal().orElse(null);
+    if (first == null || confirmationWindow.isEmpty() || !action.kind().decides()) {
+      return Optional.empty();
+    }
+    if (!first.wish().equals(action)) {
+      return refused(
+          first.operator()
+              + " proposed something else: "
+              + (describe(first.wish()) + " " + first.wish().answer()).strip(),
+          "Request exactly the same action, or withdraw that proposal first.");
+    }
+    return first.operator().equals(operator)
+        ? refused(
+            operator + " proposed this already; a second operator must confirm it",
+            "Another operator must request the same action before "
+                + Instant.ofEpochMilli(first.untilMs())
+                + ".")
+        : Optional.empty();
+  }
+
+  private void apply(SagaWish action, String reason) {
+    if (action.kind() != SagaWish.Kind.RETRY) {
+      stateMachine.sagaInstance.proposal = null;
+    }
+    switch (action.kind()) {
+      case WITHDRAW -> {}
+      case RETRY -> stateMachine.sagaInstance.pendingSteps().forEach(this::retry);
+      case TURN_BACK ->
+          stateMachine.giveUp(
+              stateMachine.sagaInstance.pendingSteps().getFirst(),
+              "turned back by an operator: " + reason);
+      case DONE -> stateMachine.done(markManual(action), action.answer());
+      case REFUSED ->
+          stateMachine.refused(markManual(action), "refused by an operator: " + reason, false);
+      case UNDONE, CONFIRMED -> stateMachine.closed(markManual(action));
+    }
+  }
+
+  private StepProgress markManual(SagaWish action) {
+    StepProgress stepProgress = step(action).orElseThrow();
+    stepProgress.marks.add(StepProgress.Mark.BY_HAND);
+    return stepProgress;
+  }
+
+  private void retry(StepProgress stepProgress) {
+    if (stepProgress.marks.remove(StepProgress.Mark.PARKED)) {
+      stepProgress.sinceMs = stateMachine.nowMs;
+    }
+    stateMachine.send(stepProgress);
+  }
+
+  private static String describe(SagaWish action) {
+    return (action.step() + " " + action.kind().name().toLowerCase(Locale.ROOT).replace('_', ' '))
+        .strip();
+  }
+
+  private static Optional<SagaDesk.Verdict.Refused> refused(String reason, String remedy) {
+    return Optional.of(new SagaDesk.Verdict.Refused(reason, remedy));
+  }
+}

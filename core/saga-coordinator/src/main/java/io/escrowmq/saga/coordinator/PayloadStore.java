@@ -1,0 +1,37 @@
+package io.escrowmq.saga.coordinator;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Provides the stored inputs, commands and replies, as JSON. They are kept apart from the saga
+ * because they may be large, and few transitions need them.
+ */
+@FunctionalInterface
+public interface PayloadStore {
+  /** Returns the payload with one of the keys below. */
+  Optional<String> find(String key);
+
+  static String input(String sagaId) {
+    return sagaId + "/input";
+  }
+
+  static String command(String sagaId, int step) {
+    return sagaId + "/" + step + "/command";
+  }
+
+  static String answer(String sagaId, int step) {
+    return sagaId + "/" + step + "/answer";
+  }
+
+  /** Returns all keys that a saga may have. */
+  static List<String> keysOf(SagaInstance sagaInstance) {
+    List<String> keys = new ArrayList<>(List.of(input(sagaInstance.id())));
+    for (int step = 0; step < sagaInstance.stepCount(); step++) {
+      keys.add(command(sagaInstance.id(), step));
+      keys.add(answer(sagaInstance.id(), step));
+    }
+    return keys;
+  }
+}

@@ -1,0 +1,42 @@
+package io.escrowmq.saga.coordinator;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/** Derives ids from strings. Stateless. */
+public final class SagaDigests {
+  private static final int BYTES = 16;
+
+  private SagaDigests() {}
+
+  /**
+   * Returns the id of the saga with this name and key, of which a store has one at a time. The id
+   * differs between stores.
+   */
+  public static String sagaId(String storeSecret, String saga, String key) {
+    return of(storeSecret, "saga", saga, key);
+  }
+
+  /**
+   * Returns half of a SHA-256 digest in hexadecimal. If one of the strings is secret, the result
+   * cannot be computed without it.
+   */
+  public static String of(String... texts) {
+    MessageDigest digest;
+    try {
+      digest = MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("the Java runtime lacks SHA-256", e);
+    }
+    for (String text : texts) {
+      byte[] bytes = text.getBytes(UTF_8);
+      digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(bytes.length).array());
+      digest.update(bytes);
+    }
+    return HexFormat.of().formatHex(digest.digest(), 0, BYTES);
+  }
+}

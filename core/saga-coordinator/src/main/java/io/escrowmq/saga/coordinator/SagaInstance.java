@@ -1,0 +1,169 @@
+package io.escrowmq.saga.coordinator;
+
+import io.escrowmq.spi.protocol.sagas.SagaDetails;
+import io.escrowmq.spi.protocol.sagas.SagaEntry;
+import io.escrowmq.spi.protocol.sagas.SagaStatus;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a saga as stored in its row, without its commands and replies. Only a {@link
+ * SagaStateMachine} changes it. Not thread-safe.
+ */
+public final class SagaInstance {
+  /** A time that is never reached. */
+  public static final long NEVER = Long.MAX_VALUE;
+
+  private static final int FAILING_THRESHOLD = 10;
+  private static final int MAX_NOTES = 50;
+  private static final int MAX_TEXT_LENGTH = 700;
+
+  final Origin origin;
+  final List<StepProgress> steps;
+  final Deque<SagaDetails.Note> notes = new ArrayDeque<>();
+  Phase phase = Phase.DOING;
+  long endedAtMs;
+
+  /** The earliest time for which a timer is set. */
+  long wakeAtMs = NEVER;
+
+  /**
+   * The step at which the saga turned back, and the reason; both are empty if it did not turn back.
+   */
+  String causeStep = "";
+
+  String cause = "";
+  SagaDetails.@Nullable Proposal proposal;
+
+  /** Whether a conflicting start with the same key has been recorded. */
+  boolean contradicted;
+
+  /**
+   * The immutable part of a saga.
+   *
+   * @param secret the secret from which tokens and step ids are derived
+   * @param digest the digest of the start message
+   */
+  record Origin(
+      String id, String name, String key, String secret, String digest, long startedAtMs) {}
+
+  /** The names are stored, and must not change. */
+  enum Phase {
+    DOING,
+    CONFIRMING,
+    UNDOING,
+    COMPLETE,
+    UNDONE
+  }
+
+  SagaInstance(Origin origin, List<StepProgress> steps) {
+    this.origin = origin;
+    this.steps = List.copyOf(steps);
+  }
+
+  public String id() {
+    return origin.id();
+  }
+
+  public int stepCount() {
+    return steps.size();
+  }
+
+  /** Returns an upper bound of the size of the saga's row. */
+  public int maxRowBytes() {
+    int characters = 500 + 200 * steps.size() + cause.length();
+    for (SagaDetails.Note note : notes) {
+      characters += 10 + note.step().length() + note.text().length();
+    }
+    return 3
+        * (characters
+            + (proposal == null ? 0 : proposal.wish().answer().length() + MAX_TEXT_LENGTH));
+  }
+
+  public SagaStatus status() {
+    boolean failing = false;
+    for (StepProgress stepProgress : steps) {
+      if (stepProgress.has(StepProgress.Mark.PARKED)) {
+        return SagaStatus.PARKED;
+      }
+      failing |= stepProgress.failures >= FAILING_THRESHOLD;
+    }
+    return switch (phase) {
+      case DOING, CONFIRMING -> failing ? SagaStatus.FAILING : SagaStatus.RUNNING;
+      case UNDOING -> failing ? SagaStatus.FAILING : SagaStatus.TURNING_BACK;
+      case COMPLETE -> SagaStatus.COMPLETE;
+      case UNDONE -> SagaStatus.UNDONE;
+    };
+  }
+
+  /** Returns the start time of an open saga, or the end time of an ended one. */
+  public long listedAtMs() {
+    return isOpen() ? origin.startedAtMs() : endedAtMs;
+  }
+
+  boolean isOpen() {
+    return phase != Phase.COMPLETE && phase != Phase.UNDONE;
+  }
+
+  /** Returns the steps that wait for a reply. They all belong to one stage. */
+  List<StepProgress> pendingSteps() {
+    return steps.stream().filter(StepProgress::isPending).toList();
+  }
+
+  void note(long nowMs, SagaDetails.Event event, String step, String text) {
+    if (notes.size() == MAX_NOTES) {
+      notes.removeFirst();
+    }
+    notes.add(new SagaDetails.Note(nowMs, event, step, truncate(text)));
+  }
+
+  static String truncate(String text) {
+    return text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "...";
+  }
+
+  /**
+   * Returns the proposal that is valid at the given time. A proposal that was made before the clock
+   * was set back is no longer valid.
+   */
+  Optional<SagaDetails.Proposal> proposalAt(long nowMs) {
+    return Optional.ofNullable(proposal)
+        .filter(it -> isOpen() && nowMs >= it.atMs() && nowMs < it.untilMs());
+  }
+
+  public SagaEntry entry() {
+    List<SagaEntry.Step> views =
+        steps.stream()
+            .map(it ->
+                new SagaEntry.Step(
+                    it.name(),
+                    it.plan.stage(),
+                    it.plan.place() == StepPlan.Place.PIVOT,
+                    it.state,
+                    it.failures))
+            .toList();
+    String why = causeStep.isEmpty() ? cause : causeStep + ": " + cause;
+    return new SagaEntry(
+        id(), origin.name(), origin.key(), status(), origin.startedAtMs(), endedAtMs, why, views);
+  }
+
+  public SagaDetails details(PayloadStore payloadStore, long nowMs) {
+    List<SagaDetails.Payloads> views =
+        steps.stream()
+            .map(it ->
+                new SagaDetails.Payloads(
+                    beginning(payloadStore.find(PayloadStore.command(id(), it.number))),
+                    beginning(payloadStore.find(PayloadStore.answer(id(), it.number))),
+                    false))
+            .toList();
+    return new SagaDetails(entry(), views, List.copyOf(notes), proposalAt(nowMs));
+  }
+
+  private static String beginning(Optional<String> json) {
+    return json.map(
+            it -> it.substring(0, Math.min(it.length(), SagaDetails.MAX_PAYLOAD_CHARACTERS)))
+        .orElse("");
+  }
+}

@@ -1,0 +1,170 @@
+package io.escrowmq.server.settings;
+
+import io.escrowmq.node.NodeStartException;
+import io.escrowmq.spi.protocol.AdvertisedAddress;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resolves the host names in a server's settings and reports those that would keep other machines
+ * from reaching the server. The server starts regardless, because only the operator knows which
+ * machines must reach it. Blocks on name resolution.
+ *
+ * @param names resolves a name to its addresses
+ * @param own the addresses at which other machines may reach this machine
+ */
+public record HostNameDiagnostics(NameResolver names, List<InetAddress> own) {
+
+  private static final String BIND = EscrowSettings.PREFIX + ".bind-address";
+  private static final String ADVERTISED = EscrowSettings.PREFIX + ".advertised-address";
+  private static final String MEMBERS = "members";
+
+  /** Resolves a name to its addresses. */
+  @FunctionalInterface
+  public interface NameResolver {
+    InetAddress[] of(String host) throws UnknownHostException;
+  }
+
+  /** Returns the diagnostics for this machine. */
+  public static HostNameDiagnostics ofThisMachine() {
+    return new HostNameDiagnostics(InetAddress::getAllByName, AdvertisedAddress.ofThisMachine());
+  }
+
+  /** Returns all problems found; empty for a server that is meant only for its own machine. */
+  public List<NodeStartException> findProblems(EscrowSettings settings) {
+    List<NodeStartException> found = new ArrayList<>();
+    String bind = settings.bindAddress();
+    String advertised = settings.effectiveAdvertisedAddress();
+    List<String> members = members(settings);
+    boolean membersElsewhere =
+        members.stream()
+            .map(HostNameDiagnostics::host)
+            .anyMatch(it -> !AdvertisedAddress.isWrittenAsLocal(it));
+    boolean open = !AdvertisedAddress.isWrittenAsLocal(bind);
+    if (open && isName(bind) && isLoopback(bind)) {
+      found.add(loopback(BIND, bind, "nobody on another machine can connect"));
+    }
+    if (open || membersElsewhere) {
+      advertised(settings, advertised, membersElsewhere).ifPresent(found::add);
+    }
+    found.addAll(ofMembers(members));
+    return List.copyOf(found);
+  }
+
+  private Optional<NodeStartException> advertised(
+      EscrowSettings settings, String host, boolean membersElsewhere) {
+    if (AdvertisedAddress.isWrittenAsLocal(host)) {
+      return settings.cluster().shards() > 0 && membersElsewhere
+          ? Optional.of(
+              problem(
+                  ADVERTISED + "=" + host,
+                  "clients on other machines would look for this server on their own",
+                  "Set it to this server's host name, as in storage.raft.members."))
+          : Optional.empty();
+    }
+    List<InetAddress> addresses = resolve(host);
+    if (addresses.isEmpty()) {
+      return Optional.of(unknown(ADVERTISED, host));
+    }
+    if (addresses.stream().allMatch(InetAddress::isLoopbackAddress)) {
+      return Optional.of(
+          loopback(ADVERTISED, host, "programs here and elsewhere mean different machines by it"));
+    }
+    boolean another = addresses.stream().noneMatch(own::contains);
+    return membersElsewhere && another
+        ? Optional.of(
+            problem(
+                ADVERTISED + "=" + host,
+                "the name means %s, which is no address of this machine %s"
+                    .formatted(text(addresses), text(own)),
+                "Correct the name service or /etc/hosts. Nothing is to do if what has that address"
+                    + " passes connections on to this machine."))
+        : Optional.empty();
+  }
+
+  /** Finds members that cannot be resolved or that resolve to the same address. */
+  private List<NodeStartException> ofMembers(List<String> members) {
+    String setting = EscrowSettings.PREFIX + ".storage.raft." + MEMBERS;
+    List<NodeStartException> found = new ArrayList<>();
+    Map<String, String> places = new HashMap<>();
+    for (String member : members) {
+      List<InetAddress> addresses = resolve(host(member));
+      if (addresses.isEmpty()) {
+        found.add(unknown(setting, host(member)));
+        continue;
+      }
+      String place =
+          addresses.getFirst().getHostAddress() + member.substring(host(member).length());
+      @Nullable String duplicate = places.putIfAbsent(place, member);
+      if (duplicate != null) {
+        found.add(
+            problem(
+                setting,
+                duplicate + " and " + member + " are both " + place,
+                "Give each server an address of its own, in the name service or in /etc/hosts."));
+      }
+    }
+    return found;
+  }
+
+  private static List<String> members(EscrowSettings settings) {
+    String members = settings.storage().options().getOrDefault(MEMBERS, "");
+    return settings.cluster().shards() == 0
+        ? List.of()
+        : Stream.of(members.split(",", -1)).map(String::strip).filter(it -> !it.isEmpty()).toList();
+  }
+
+  private static String host(String member) {
+    int colon = member.lastIndexOf(':');
+    return colon < 0 ? member : member.substring(0, colon);
+  }
+
+  private static boolean isName(String host) {
+    return AdvertisedAddress.literal(host).isEmpty();
+  }
+
+  private boolean isLoopback(String host) {
+    List<InetAddress> addresses = resolve(host);
+    return !addresses.isEmpty() && addresses.stream().allMatch(InetAddress::isLoopbackAddress);
+  }
+
+  private List<InetAddress> resolve(String host) {
+    try {
+      return List.of(names.of(host));
+    } catch (UnknownHostException e) {
+      return List.of();
+    }
+  }
+
+  private NodeStartException loopback(String setting, String host, String effect) {
+    String real = own.isEmpty() ? "the machine's own address" : own.getFirst().getHostAddress();
+    return problem(
+        setting + "=" + host,
+        host + " is " + text(resolve(host)) + " on this machine: " + effect,
+        "In /etc/hosts, put %s in place of that address before %s%s"
+            .formatted(real, host, setting.equals(BIND) ? ", or set " + BIND + "=0.0.0.0." : "."));
+  }
+
+  private static NodeStartException unknown(String setting, String host) {
+    return problem(
+        setting,
+        "the name " + host + " has no address here",
+        "Add it to the name service or to /etc/hosts, or correct the setting.");
+  }
+
+  private static NodeStartException problem(String where, String why, String remedy) {
+    return new NodeStartException(
+        "Other machines cannot reach this server as they should", where, why, remedy, null);
+  }
+
+  private static String text(List<InetAddress> addresses) {
+    return String.join(", ", addresses.stream().map(InetAddress::getHostAddress).toList());
+  }
+}

@@ -1,0 +1,55 @@
+package io.escrowmq.server.settings;
+
+import io.escrowmq.node.NodeStartException;
+import io.escrowmq.server.files.PlainText;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/**
+ * Prevents creating an empty store next to existing data whose directory name is a misreading of
+ * the setting: a name that includes the setting's surrounding whitespace, or its UTF-8 characters
+ * decoded as ISO 8859-1.
+ */
+final class MisreadDirectoryCheck {
+
+  private MisreadDirectoryCheck() {}
+
+  /**
+   * Looks for such a directory if the intended directory does not exist.
+   *
+   * @param written the setting as it was typed
+   * @throws NodeStartException if there is such a directory
+   */
+  static void check(String written, Path intended) {
+    if (Files.exists(intended) || written.contains("${")) {
+      return;
+    }
+    Stream.of(written, latin1(written), latin1(PlainText.strip(written)))
+        .filter(name -> !name.equals(PlainText.strip(written)) && isDirectory(name))
+        .findFirst()
+        .ifPresent(name -> {
+          throw new NodeStartException(
+              "The data directory has another name",
+              "escrowmq.data-dir=" + intended,
+              "there is none, but there is '" + name + "', a misreading of the same setting",
+              "If it holds your messages, rename it: mv '%s' '%s'. Else remove it."
+                  .formatted(name, intended),
+              null);
+        });
+  }
+
+  private static String latin1(String text) {
+    return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+  }
+
+  private static boolean isDirectory(String name) {
+    try {
+      return Files.isDirectory(Path.of(name));
+    } catch (InvalidPathException e) {
+      return false; // the name is not a valid path on this system
+    }
+  }
+}

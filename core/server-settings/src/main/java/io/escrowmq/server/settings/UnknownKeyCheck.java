@@ -1,0 +1,130 @@
+package io.escrowmq.server.settings;
+
+import io.escrowmq.node.NodeStartException;
+import io.escrowmq.server.files.SettingsProblems;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.origin.Origin;
+import org.springframework.boot.origin.OriginLookup;
+import org.springframework.core.env.CommandLinePropertySource;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.StandardEnvironment;
+
+/**
+ * Finds unknown keys under the server's prefix and unused process arguments, so that a typo does
+ * not silently select a default. Client keys are ignored, because a server and an application can
+ * share an environment.
+ */
+record UnknownKeyCheck(SettingsCatalog catalog) {
+
+  private static final String KEY_PREFIX = EscrowSettings.PREFIX + ".";
+  private static final String VARIABLE_PREFIX =
+      EscrowSettings.PREFIX.toUpperCase(Locale.ROOT) + "_";
+
+  /** The prefixes of valid arguments. */
+  private static final List<String> KNOWN_ARGUMENT_PREFIXES =
+      List.of(KEY_PREFIX, "server.", "spring.", "logging.", "management.", "debug", "trace");
+
+  private static final Pattern CLIENT_KEYS =
+      Pattern.compile("escrowmq[._]client[._].*", Pattern.CASE_INSENSITIVE);
+
+  /** Checks the arguments, system properties, environment and files. */
+  void check(ConfigurableEnvironment environment, SettingsProblems settingsProblems) {
+    for (PropertySource<?> source : environment.getPropertySources()) {
+      if (source instanceof CommandLinePropertySource<?> arguments) {
+        checkArguments(arguments, settingsProblems);
+      }
+      if (source instanceof EnumerablePropertySource<?> enumerable) {
+        for (String name : enumerable.getPropertyNames()) {
+          if (!CLIENT_KEYS.matcher(name).matches()) {
+            check(source, name, settingsProblems);
+          }
+        }
+      }
+    }
+  }
+
+  private void checkArguments(
+      CommandLinePropertySource<?> arguments, SettingsProblems settingsProblems) {
+    @Nullable Object others =
+        arguments.getProperty(CommandLinePropertySource.DEFAULT_NON_OPTION_ARGS_PROPERTY_NAME);
+    if (others != null) {
+      settingsProblems.add(
+          "",
+          new NodeStartException(
+              "Unknown argument '" + others + "'",
+              "command line",
+              "settings are given as --key=value",
+              "Write for example --escrowmq.data-dir=./data; commands of a running server begin"
+                  + " with 'cli'.",
+              null));
+    }
+    for (String name : arguments.getPropertyNames()) {
+      if (KNOWN_ARGUMENT_PREFIXES.stream().noneMatch(name::startsWith)) {
+        String key = KEY_PREFIX + name;
+        String remedy = remedy(key, "--", false);
+        settingsProblems.add(
+            key, unknown(name, "command line", "no setting has this name", remedy));
+      }
+    }
+  }
+
+  private void check(PropertySource<?> source, String name, SettingsProblems settingsProblems) {
+    boolean environment =
+        source.getName().contains(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME);
+    boolean variable = name.toUpperCase(Locale.ROOT).startsWith(VARIABLE_PREFIX);
+    boolean key = name.toLowerCase(Locale.ROOT).startsWith(KEY_PREFIX);
+    boolean known =
+        variable
+            ? environment && (catalog.knowsVariable(name) || isServiceLink(source, name))
+            : !key || catalog.knows(name);
+    if (!known) {
+      String meant = variable ? name.toLowerCase(Locale.ROOT).replace('_', '.') : name;
+      settingsProblems.add(
+          meant,
+          unknown(
+              name,
+              where(source, name),
+              variable && !environment
+                  ? "only environment variables are written in this way"
+                  : "no setting has this name",
+              remedy(meant, "", variable && environment)));
+    }
+  }
+
+  private static boolean isServiceLink(PropertySource<?> source, String name) {
+    return ServiceLinks.isLink(name, String.valueOf(source.getProperty(name)));
+  }
+
+  private static NodeStartException unknown(String name, String where, String why, String remedy) {
+    return new NodeStartException("Unknown setting '" + name + "'", where, why, remedy, null);
+  }
+
+  private String remedy(String key, String dashes, boolean variable) {
+    return catalog
+        .nearest(key)
+        .map(known -> "Did you mean '" + dashes + (variable ? asVariable(known) : known) + "'?")
+        .orElse("Remove it; docs/operating/settings.md lists every setting.");
+  }
+
+  private static String asVariable(String key) {
+    return SettingsCatalog.variable(key, "_");
+  }
+
+  private static String where(PropertySource<?> source, String name) {
+    @Nullable Origin origin = OriginLookup.getOrigin(source, name);
+    if (origin != null) {
+      return origin.toString();
+    }
+    return switch (source.getName()) {
+      case "commandLineArgs" -> "command line";
+      case StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME -> "Java system properties";
+      case StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME -> "environment";
+      default -> source.getName();
+    };
+  }
+}

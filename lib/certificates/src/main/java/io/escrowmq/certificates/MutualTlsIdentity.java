@@ -1,0 +1,42 @@
+package io.escrowmq.certificates;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+
+/**
+ * An identity among peers that authenticate each other through a common authority.
+ *
+ * @param authorities the authorities that this peer trusts
+ */
+public record MutualTlsIdentity(TlsIdentity identity, List<X509Certificate> authorities) {
+
+  public MutualTlsIdentity {
+    authorities = List.copyOf(authorities);
+  }
+
+  /**
+   * Reads the identity from a certificate, its key and the authorities. A renewed certificate that
+   * the authorities did not sign is rejected, because it would cut its owner off from its peers; on
+   * the first read, the peers report that problem instead. Use one reader per {@link RenewedFiles}.
+   */
+  public static final class Reader implements RenewedFiles.Loader<MutualTlsIdentity> {
+
+    private boolean renewed;
+
+    @Override
+    public MutualTlsIdentity of(List<byte[]> contents)
+        throws IOException, GeneralSecurityException {
+      MutualTlsIdentity read =
+          new MutualTlsIdentity(
+              TlsIdentity.of(contents.get(0), contents.get(1)),
+              TlsIdentity.certificates(contents.get(2)));
+      if (renewed) {
+        read.identity().requireSignedBy(read.authorities());
+      }
+      renewed = true;
+      return read;
+    }
+  }
+}

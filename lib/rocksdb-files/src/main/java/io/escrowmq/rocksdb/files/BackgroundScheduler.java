@@ -1,0 +1,64 @@
+package io.escrowmq.rocksdb.files;
+
+import io.escrowmq.spi.storage.engine.Threads;
+import java.io.IOException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the periodic background tasks of a store, concurrently with each other. Thread-safe. */
+public final class BackgroundScheduler implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BackgroundScheduler.class);
+
+  private final ScheduledExecutorService worker;
+
+  @FunctionalInterface
+  public interface PeriodicTask {
+    void run() throws IOException;
+  }
+
+  /**
+   * Creates a scheduler whose threads are named after the engine; at most {@code maxThreads} tasks
+   * run at once.
+   */
+  public BackgroundScheduler(String engine, int maxThreads) {
+    worker =
+        Executors.newScheduledThreadPool(
+            maxThreads, Thread.ofPlatform().daemon().name(engine + "-keeper-", 0).factory());
+  }
+
+  /**
+   * Runs a task periodically. A failure is logged and does not cancel the task.
+   *
+   * @param delayMs the delay between the end of one run and the start of the next, in milliseconds;
+   *     0 to never run the task
+   */
+  public void repeat(String description, long delayMs, PeriodicTask periodicTask) {
+    if (delayMs > 0) {
+      var _ =
+          worker.scheduleWithFixedDelay(
+              () -> {
+                try {
+                  periodicTask.run();
+                } catch (IOException e) {
+                  LOG.warn("{} failed: {}", description, e.toString());
+                } catch (RuntimeException e) {
+                  LOG.error("{} failed", description, e);
+                }
+              },
+              delayMs,
+              delayMs,
+              TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /** Stops the scheduler and waits for the running tasks. */
+  @Override
+  public void close() {
+    worker.shutdown();
+    Threads.awaitEnd(worker, "housekeeping");
+  }
+}

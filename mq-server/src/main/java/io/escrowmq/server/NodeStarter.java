@@ -1,0 +1,146 @@
+package io.escrowmq.server;
+
+import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.node.EscrowNode;
+import io.escrowmq.node.NodeEnvironment;
+import io.escrowmq.node.RunningServer;
+import io.escrowmq.server.settings.EscrowSettings;
+import io.escrowmq.server.settings.HostNameDiagnostics;
+import io.escrowmq.server.settings.NodeSettingsFactory;
+import io.escrowmq.server.settings.SettingsBinder;
+import io.escrowmq.spi.storage.ShardLeases.ShardState;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.event.ApplicationFailedEvent;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/**
+ * Starts the node in parallel with the framework, as soon as the settings are known. Log recovery
+ * and framework startup do not wait for each other, except for the {@link WebStartDelay}. If the
+ * framework fails to start, the node is closed again.
+ */
+final class NodeStarter
+    implements ApplicationContextInitializer<ConfigurableApplicationContext>,
+        ApplicationListener<ApplicationFailedEvent> {
+
+  private static final Logger log = LoggerFactory.getLogger(NodeStarter.class);
+
+  /**
+   * The maximum number of name lookups, one per second. The JVM caches a failed lookup for ten
+   * seconds.
+   */
+  private static final int MAX_NAME_LOOKUPS = 30;
+
+  private final NodeEnvironment nodeEnvironment;
+  private final CompletableFuture<RunningServer> node = new CompletableFuture<>();
+  private volatile boolean begun;
+
+  NodeStarter(NodeEnvironment nodeEnvironment) {
+    this.nodeEnvironment = nodeEnvironment;
+  }
+
+  @Override
+  public void initialize(ConfigurableApplicationContext context) {
+    EscrowSettings settings = SettingsBinder.bind(context.getEnvironment());
+    context.getBeanFactory().registerSingleton("escrowSettings", settings);
+    context.getBeanFactory().registerSingleton("nodeStart", this);
+    begun = true;
+    Thread.ofPlatform().daemon().name("node-start").start(() -> start(settings));
+    if (settings.cluster().shards() > 0) {
+      WebStartDelay.await(Runtime.getRuntime().availableProcessors(), this::isElected);
+    }
+  }
+
+  /**
+   * Whether every shard is served. Also true if the node failed to start or has no replicas that
+   * need an election.
+   */
+  private boolean isElected() {
+    return switch (node.state()) {
+      case RUNNING -> false;
+      case FAILED, CANCELLED -> true;
+      case SUCCESS ->
+          !(node.resultNow() instanceof EscrowCluster cluster)
+              || cluster.replicas().isEmpty()
+              || (!cluster.shards().isEmpty()
+                  && cluster.shards().stream().allMatch(ShardState::isServed));
+    };
+  }
+
+  /** Waits for the node to start, and rethrows the failure if it did not. */
+  RunningServer await() {
+    try {
+      return node.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  @Override
+  public void onApplicationEvent(ApplicationFailedEvent event) {
+    if (begun) {
+      // If the node itself failed, there is nothing to close.
+      node.handle(
+              (started, failure) -> {
+                if (started != null) {
+                  log.info("the server did not start: closing what was opened");
+                  started.close();
+                }
+                return started;
+              })
+          .join();
+    }
+  }
+
+  private RunningServer run(EscrowSettings settings) {
+    return settings.cluster().shards() == 0
+        ? EscrowNode.start(NodeSettingsFactory.from(settings), nodeEnvironment)
+        : EscrowCluster.start(
+            NodeSettingsFactory.from(settings), NodeSettingsFactory.cluster(settings));
+  }
+
+  /**
+   * Waits until the host name resolves. After a power failure, the name service may start later
+   * than this server.
+   */
+  private static void awaitName(String host) {
+    for (int lookup = 0; lookup < MAX_NAME_LOOKUPS && isUnresolved(host); lookup++) {
+      if (lookup == 0) {
+        log.warn(
+            "escrowmq.advertised-address={} has no address yet; waiting up to {} s for the name"
+                + " service",
+            host,
+            MAX_NAME_LOOKUPS);
+      }
+      LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+    }
+  }
+
+  private static boolean isUnresolved(String host) {
+    return new InetSocketAddress(host, 0).isUnresolved();
+  }
+
+  private static void checkHostNames(EscrowSettings settings) {
+    HostNameDiagnostics.ofThisMachine()
+        .findProblems(settings)
+        .forEach(it -> log.warn("{}: {}. {}", it.where(), it.why(), it.remedy()));
+  }
+
+  private void start(EscrowSettings settings) {
+    try {
+      DataDirectory.prepare(settings.dataDir(), settings.storage().type());
+      awaitName(settings.effectiveAdvertisedAddress());
+      Thread _ = Thread.ofVirtual().name("host-names").start(() -> checkHostNames(settings));
+      node.complete(run(settings));
+    } catch (Throwable e) { // top of the thread: the failure is passed to the waiting caller
+      node.completeExceptionally(e);
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package io.escrowmq.server.metrics;
+
+import io.escrowmq.server.overview.DeadLetterCount;
+import io.escrowmq.server.overview.GroupLags;
+import io.escrowmq.server.overview.GroupLags.GroupTopic;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.Map;
+
+/**
+ * Collects the metrics of consumer groups: the lag of each group in each topic, with RocketMQ's
+ * labels; whether that lag is abandoned; the dead letters that have not been resent; and client ids
+ * that several clients share.
+ */
+final class ConsumerMetrics {
+
+  private static final String GROUP = "consumer_group";
+
+  /**
+   * The maximum number of lags, largest first, that are checked for abandonment. The check has to
+   * read messages.
+   */
+  private static final int MAX_ABANDONMENT_CHECKS = 200;
+
+  private static final String LAG_METRIC = "escrowmq_consumer_lag_messages";
+
+  private ConsumerMetrics() {}
+
+  static void add(BrokerServices broker, long nowMs, GaugeCollector gaugeCollector) {
+    GroupLags lags = GroupLags.ofAll(broker);
+    Map<GroupTopic, Long> byTopic = lags.byTopic();
+    byTopic.forEach((at, messages) -> gaugeCollector.add(LAG_METRIC, labels(at), messages));
+    byTopic.entrySet().stream()
+        .filter(it -> it.getValue() > 0)
+        .sorted(Map.Entry.<GroupTopic, Long>comparingByValue().reversed())
+        .limit(MAX_ABANDONMENT_CHECKS)
+        .filter(it -> lags.isAbandoned(it.getKey(), nowMs))
+        .forEach(
+            it -> gaugeCollector.max("escrowmq_consumer_lag_abandoned", labels(it.getKey()), 1));
+    for (String group : GroupLags.names(broker)) {
+      int shared = broker.groups().sharedClientIds(group).size();
+      if (shared > 0) {
+        // Every broker knows the same clients, so the counts are not added up.
+        gaugeCollector.max("escrowmq_consumer_shared_client_ids", Labels.of(GROUP, group), shared);
+      }
+    }
+    DeadLetterCount.of(broker, nowMs).stream()
+        .filter(count -> count.lately() > 0)
+        .forEach(count ->
+            gaugeCollector.add(
+                "escrowmq_consumer_dead_letters", Labels.of(GROUP, count.group()), count.lately()));
+    gaugeCollector.max("escrowmq_consumer_lag_max_messages", gaugeCollector.maxValue(LAG_METRIC));
+    gaugeCollector.copy(LAG_METRIC, "rocketmq_consumer_lag_messages");
+  }
+
+  private static Labels labels(GroupTopic at) {
+    return Labels.of(GROUP, at.group(), "topic", at.topic());
+  }
+}

@@ -1,0 +1,43 @@
+package io.escrowmq.server.metrics;
+
+import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.node.RunningServer;
+import io.escrowmq.spi.storage.ShardReplicas;
+import io.escrowmq.spi.storage.ShardReplicas.Replica;
+import io.escrowmq.spi.storage.ShardReplicas.Role;
+import io.prometheus.metrics.model.snapshots.Labels;
+
+/**
+ * Collects the lag of the other members in the shards that this server leads, so that each lag is
+ * reported only once in a cluster.
+ */
+final class ReplicaLagMetrics {
+
+  private ReplicaLagMetrics() {}
+
+  static void add(RunningServer node, GaugeCollector gaugeCollector) {
+    // The maximum is always present, so that an alert can query it on every server.
+    gaugeCollector.max("escrowmq_replica_lag_max_ms", 0);
+    if (node instanceof EscrowCluster cluster) {
+      for (ShardReplicas shard : cluster.replicas()) {
+        if (shard.leader().filter(it -> it.server().equals(cluster.serverName())).isPresent()) {
+          shard.replicas().stream()
+              .filter(replica -> replica.role() != Role.LEADER)
+              .forEach(replica -> add(shard.shard(), replica, gaugeCollector));
+        }
+      }
+    }
+  }
+
+  /** Adds the lag of one replica. Negative values mean unknown and are skipped. */
+  private static void add(int shard, Replica replica, GaugeCollector gaugeCollector) {
+    Labels labels = Labels.of("shard", Integer.toString(shard), "member", replica.member());
+    if (replica.behindMs() >= 0) {
+      gaugeCollector.max("escrowmq_replica_lag_max_ms", replica.behindMs());
+      gaugeCollector.max("escrowmq_replica_lag_ms", labels, replica.behindMs());
+    }
+    if (replica.behindBytes() >= 0) {
+      gaugeCollector.max("escrowmq_replica_lag_bytes", labels, replica.behindBytes());
+    }
+  }
+}

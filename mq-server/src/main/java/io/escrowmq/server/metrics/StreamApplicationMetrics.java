@@ -1,0 +1,44 @@
+package io.escrowmq.server.metrics;
+
+import io.escrowmq.server.streams.StreamDetails;
+import io.escrowmq.server.streams.StreamPart;
+import io.escrowmq.server.streams.StreamSummary;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.Objects;
+
+/**
+ * Collects the metrics of each stream application on each broker. The broker's name is a label, so
+ * that a counter does not jump when a shard moves to another server. There are no per-task series,
+ * because an application may have a thousand tasks.
+ */
+final class StreamApplicationMetrics {
+
+  private StreamApplicationMetrics() {}
+
+  static void add(BrokerServices broker, long nowMs, GaugeCollector gaugeCollector) {
+    for (StreamPart part : StreamPart.all(broker, nowMs)) {
+      StreamSummary it = part.summary();
+      StreamDetails.Share share = part.share();
+      Labels labels = Labels.of("stream", it.name(), "broker", share.broker());
+      gaugeCollector.add("escrowmq_stream_instances", labels, it.instances().size());
+      gaugeCollector.add("escrowmq_stream_parked_tasks", labels, it.parkedTasks());
+      gaugeCollector.add("escrowmq_stream_refused", labels, share.refusal() == null ? 0 : 1);
+      gaugeCollector.add("escrowmq_stream_lag_events", labels, it.lag());
+      gaugeCollector.add(
+          "escrowmq_stream_oldest_waiting_ms", labels, Objects.requireNonNullElse(it.lagMs(), 0L));
+      gaugeCollector.add(
+          "escrowmq_stream_retention_used_percent", labels, it.retentionUsedPercent());
+      Long watermarkAgeMs = it.watermarkAgeMs();
+      if (watermarkAgeMs != null) {
+        gaugeCollector.add("escrowmq_stream_watermark_age_ms", labels, watermarkAgeMs);
+      }
+      gaugeCollector.add("escrowmq_stream_events_total", labels, it.events());
+      gaugeCollector.add("escrowmq_stream_late_total", labels, it.late());
+      gaugeCollector.add("escrowmq_stream_failed_total", labels, it.failed());
+      gaugeCollector.add("escrowmq_stream_state_rows", labels, it.stateRows());
+      gaugeCollector.add("escrowmq_stream_state_bytes", labels, it.stateBytes());
+      gaugeCollector.add("escrowmq_stream_state_used_percent", labels, share.usedPercent());
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package io.escrowmq.server.metrics;
+
+import io.escrowmq.server.overview.UndecidedGroup;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.transactions.TransactionEntry.State;
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.Locale;
+
+/** Collects the metrics of each producer group's undecided transactions. */
+final class UndecidedTransactionMetrics {
+
+  private static final String GROUP = "producer_group";
+
+  private UndecidedTransactionMetrics() {}
+
+  static void add(BrokerServices broker, long nowMs, GaugeCollector gaugeCollector) {
+    for (State state : new State[] {State.PARKED, State.HELD}) {
+      for (UndecidedGroup group :
+          UndecidedGroup.of(broker.operations().transactionDesk(), state, nowMs)) {
+        Labels labels =
+            Labels.of(GROUP, group.name(), "state", state.name().toLowerCase(Locale.ROOT));
+        gaugeCollector.add("escrowmq_transactions_undecided", labels, group.count());
+        gaugeCollector.max(
+            "escrowmq_transactions_undecided_oldest_ms",
+            labels,
+            Math.max(0, nowMs - group.oldestMs()));
+        if (group.overdue() > 0) {
+          gaugeCollector.add(
+              "escrowmq_transactions_without_producer",
+              Labels.of(GROUP, group.name()),
+              group.overdue());
+        }
+      }
+    }
+  }
+}

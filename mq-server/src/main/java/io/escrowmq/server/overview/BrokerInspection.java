@@ -1,0 +1,509 @@
+package io.escrowmq.server.overview;
+
+import io.escrowmq.certificates.CertificateState;
+import io.escrowmq.node.NodeHealth;
+import io.escrowmq.server.overview.Finding.Code;
+import io.escrowmq.server.overview.GroupLags.Cause;
+import io.escrowmq.server.streams.StreamPart;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.Operations;
+import io.escrowmq.spi.protocol.RetentionReport;
+import io.escrowmq.spi.protocol.devices.DeviceTrouble;
+import io.escrowmq.spi.protocol.transactions.TransactionDesk;
+import io.escrowmq.spi.protocol.transactions.TransactionEntry;
+import io.escrowmq.spi.storage.StorageHealth;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Inspects a broker once and reports its problems, when they began, and their remedies. Not
+ * thread-safe.
+ */
+public final class BrokerInspection {
+
+  /** The maximum number of findings with the same code. The worst ones are reported. */
+  private static final int MAX_FINDINGS_PER_CODE = 10;
+
+  private static final Duration MIN_REPORTED_CLOCK_JUMP = Duration.ofMinutes(10);
+  private static final Duration STALLED_AFTER = Duration.ofSeconds(10);
+  private static final String TRANSACTIONS = "transactions";
+
+  private final BrokerServices broker;
+  private final long nowMs;
+  private final Optional<String> name;
+  private final List<Finding> findings = new ArrayList<>();
+
+  private BrokerInspection(BrokerServices broker, long nowMs, Optional<String> name) {
+    this.name = name;
+    this.broker = broker;
+    this.nowMs = nowMs;
+  }
+
+  /**
+   * Inspects the broker. Blocks.
+   *
+   * @param name the broker's name, if the suggested commands must name a broker
+   */
+  public static Overview of(
+      BrokerServices broker,
+      NodeHealth health,
+      List<CertificateState> certificates,
+      long nowMs,
+      Optional<String> name) {
+    BrokerInspection brokerInspection = new BrokerInspection(broker, nowMs, name);
+    brokerInspection.health(health);
+    certificates.forEach(brokerInspection::certificate);
+    Map<String, Long> statistics = broker.operations().statistics();
+    long transactions = brokerInspection.transactions(statistics);
+    brokerInspection.sagas(statistics);
+    List<StreamPart> applications = StreamPart.all(broker, nowMs);
+    long streams = brokerInspection.streams(applications);
+    long groups =
+        brokerInspection.groups(
+            applications.stream().map(StreamPart::name).collect(Collectors.toSet()));
+    long deadLetters = brokerInspection.deadLetters();
+    brokerInspection.devices();
+    brokerInspection.retention();
+    brokerInspection.load();
+    brokerInspection.findings.sort(Comparator.comparing(Finding::severity));
+    return new Overview(
+        brokerInspection.findings.stream().noneMatch(it -> it.severity() == Finding.Severity.ACT),
+        List.copyOf(brokerInspection.findings),
+        new Overview.Counts(transactions, groups, deadLetters, streams));
+  }
+
+  private void health(NodeHealth health) {
+    boolean degraded = health.storage().state() == StorageHealth.State.DEGRADED;
+    if (!health.canSend() || degraded) {
+      add(
+          health.canSend() ? Code.STORE_DEGRADED : Code.NOT_ACCEPTING,
+          new FindingSubject(null, null, null),
+          health.reason() + ". " + health.remedy(),
+          new DetailsLink("cluster", "cluster info"));
+    }
+  }
+
+  private void certificate(CertificateState state) {
+    state
+        .warning()
+        .ifPresent(warning ->
+            add(
+                Code.CERTIFICATE,
+                new FindingSubject(null, state.port(), null),
+                warning + ". " + CertificateState.REMEDY,
+                new DetailsLink("cluster", "doctor")));
+  }
+
+  private long transactions(Map<String, Long> statistics) {
+    Operations operations = broker.operations();
+    TransactionDesk desk = operations.transactionDesk();
+    Collection<UndecidedGroup> parked =
+        UndecidedGroup.of(desk, TransactionEntry.State.PARKED, nowMs);
+    parked.stream()
+        .sorted(Comparator.comparingLong(it -> -it.count()))
+        .limit(MAX_FINDINGS_PER_CODE)
+        .forEach(this::parked);
+    List<TransactionDesk.Proposal> proposals = desk.proposals();
+    if (!proposals.isEmpty()) {
+      long since = proposals.stream().mapToLong(TransactionDesk.Proposal::atMs).min().orElse(nowMs);
+      add(
+          Code.DECISIONS_PROPOSED,
+          new FindingSubject((long) proposals.size(), null, since),
+          "A second operator is needed for " + countOf(proposals.size(), "decision") + " by hand",
+          new DetailsLink(TRANSACTIONS, "tx proposals"));
+    }
+    UndecidedGroup.of(desk, TransactionEntry.State.HELD, nowMs).stream()
+        .filter(it -> it.overdue() > 0)
+        .sorted(Comparator.comparingLong(it -> -it.overdue()))
+        .limit(MAX_FINDINGS_PER_CODE)
+        .forEach(this::withoutProducer);
+    long found = parked.stream().mapToLong(UndecidedGroup::count).sum();
+    long inAll = statistics.getOrDefault("transactions-parked", found);
+    return inAll + proposals.size();
+  }
+
+  private void sagas(Map<String, Long> statistics) {
+    long parked = statistics.getOrDefault("sagas-parked", 0L);
+    if (parked > 0) {
+      add(
+          Code.SAGAS_PARKED,
+          new FindingSubject(parked, null, null),
+          countOf(parked, "saga") + " parked: an operator must retry or answer the step",
+          new DetailsLink("sagas?status=PARKED", "saga list --status parked"));
+    }
+    long failing = statistics.getOrDefault("sagas-failing", 0L);
+    if (failing > 0) {
+      add(
+          Code.SAGAS_FAILING,
+          new FindingSubject(failing, null, null),
+          countOf(failing, "saga") + " with a step that keeps failing",
+          new DetailsLink("sagas?status=FAILING", "saga list --status failing"));
+    }
+    if (statistics.getOrDefault("sagas-running", 0L)
+            + statistics.getOrDefault("sagas-turning-back", 0L)
+        > 0) {
+      UnservedStep.of(broker, nowMs - STALLED_AFTER.toMillis()).stream()
+          .limit(MAX_FINDINGS_PER_CODE)
+          .forEach(this::unserved);
+    }
+    long waitedMs = statistics.getOrDefault("sagas-oldest-event-ms", 0L);
+    if (waitedMs > STALLED_AFTER.toMillis()) {
+      add(
+          Code.SAGAS_STALLED,
+          new FindingSubject(statistics.get("sagas-events-waiting"), null, nowMs - waitedMs),
+          "Saga starts and step replies are waiting to be processed; see the server's log"
+              + " for the cause",
+          new DetailsLink("cluster", "cluster info"));
+    }
+  }
+
+  private void unserved(UnservedStep step) {
+    String id = step.saga().id();
+    add(
+        Code.SAGA_STEP_UNSERVED,
+        new FindingSubject(null, step.name(), step.saga().startedAtMs()),
+        ("Saga %s waits for step %s, to which no service has ever subscribed: start the"
+                + " service, or correct the name")
+            .formatted(step.saga().saga(), step.name()),
+        new DetailsLink("sagas/" + id, "saga show " + id));
+  }
+
+  private long streams(List<StreamPart> applications) {
+    Map<Code, Integer> reported = new EnumMap<>(Code.class);
+    long troubled = 0;
+    for (StreamPart part : applications) {
+      List<StreamProblem> troubles = StreamProblem.of(part, nowMs);
+      troubled += troubles.isEmpty() ? 0 : 1;
+      for (StreamProblem it : troubles) {
+        if (reported.merge(it.code(), 1, Integer::sum) <= MAX_FINDINGS_PER_CODE) {
+          add(
+              it.code(),
+              new FindingSubject(it.count(), part.name(), it.sinceMs()),
+              it.text(),
+              DetailsLink.stream(part.name()));
+        }
+      }
+    }
+    return troubled;
+  }
+
+  private void withoutProducer(UndecidedGroup it) {
+    add(
+        Code.TRANSACTIONS_WITHOUT_PRODUCER,
+        new FindingSubject(it.overdue(), it.name(), it.oldestMs()),
+        "No producer of %s is connected to answer check-backs for %s"
+            .formatted(it.name(), countOf(it.overdue(), "open transaction")),
+        new DetailsLink(
+            TRANSACTIONS + "?group=" + DetailsLink.urlEncode(it.name()),
+            "tx list --state held --group " + DetailsLink.shellQuote(it.name())));
+  }
+
+  private void parked(UndecidedGroup it) {
+    add(
+        Code.TRANSACTIONS_PARKED,
+        new FindingSubject(it.count(), it.name(), it.oldestMs()),
+        "%s has %s: check-backs have stopped, an operator must decide"
+            .formatted(it.name(), countOf(it.count(), "parked transaction")),
+        new DetailsLink(
+            TRANSACTIONS + "?state=PARKED&group=" + DetailsLink.urlEncode(it.name()),
+            "tx list --state parked --group " + DetailsLink.shellQuote(it.name())));
+  }
+
+  private record LaggingGroup(String group, Cause cause, long messages) {}
+
+  /**
+   * Inspects the consumer groups. The lag of stream applications' groups is skipped, because they
+   * have their own findings with different remedies.
+   */
+  private long groups(Set<String> streamGroups) {
+    GroupLags lags = GroupLags.ofAll(broker);
+    List<LaggingGroup> laggingGroup = new ArrayList<>();
+    for (String group : GroupLags.names(broker)) {
+      sharedClientIds(group);
+      Cause cause = streamGroups.contains(group) ? Cause.NONE : lags.cause(group, nowMs);
+      if (cause != Cause.NONE) {
+        long messages = cause == Cause.SLOW ? lags.lagInSubscribedTopics(group) : lags.lag(group);
+        laggingGroup.add(new LaggingGroup(group, cause, messages));
+      }
+    }
+    for (Cause cause : Cause.values()) {
+      laggingGroup.stream()
+          .filter(it -> it.cause() == cause)
+          .sorted(Comparator.comparingLong(it -> -it.messages()))
+          .limit(MAX_FINDINGS_PER_CODE)
+          .forEach(it -> behind(it, lags));
+    }
+    return laggingGroup.size();
+  }
+
+  private void behind(LaggingGroup it, GroupLags lags) {
+    String group = it.group();
+    long failed = lags.waitingForRetry(group);
+    OptionalLong oldestMs = lags.oldestUnreadMs(group);
+    Long since = oldestMs.isPresent() ? (Long) oldestMs.getAsLong() : null;
+    switch (it.cause()) {
+      case NONE -> {}
+      case NO_MEMBER -> withoutMember(it, since, lags.isAbandoned(group, nowMs));
+      case FAILING ->
+          add(
+              Code.GROUP_FAILING,
+              new FindingSubject(failed, group, null),
+              group + " failed to process " + countOf(failed, "message") + " and is retrying",
+              DetailsLink.group(group));
+      case SLOW ->
+          add(
+              Code.GROUP_SLOW,
+              new FindingSubject(it.messages(), group, since),
+              group + " does not keep up: it is " + countOf(it.messages(), "message") + " behind",
+              DetailsLink.group(group));
+    }
+  }
+
+  private void withoutMember(LaggingGroup it, @Nullable Long since, boolean abandoned) {
+    FindingSubject findingSubject = new FindingSubject(it.messages(), it.group(), since);
+    String text = it.group() + " has " + countOf(it.messages(), "message") + " to consume and ";
+    if (abandoned) {
+      add(
+          Code.GROUP_ABANDONED,
+          findingSubject,
+          text + "has had no consumer for days: delete the group if it is no longer needed",
+          new DetailsLink(
+              DetailsLink.group(it.group()).page(),
+              "group delete " + DetailsLink.shellQuote(it.group())));
+    } else {
+      add(
+          Code.GROUP_WITHOUT_MEMBER,
+          findingSubject,
+          text + "no consumer",
+          DetailsLink.group(it.group()));
+    }
+  }
+
+  private void sharedClientIds(String group) {
+    int ids = broker.groups().sharedClientIds(group).size();
+    if (ids > 0) {
+      add(
+          Code.CLIENT_ID_SHARED,
+          new FindingSubject((long) ids, group, null),
+          "Several clients of "
+              + group
+              + " share a client id, and each receives the messages of all",
+          DetailsLink.group(group));
+    }
+  }
+
+  private long deadLetters() {
+    List<DeadLetterCount> counts = DeadLetterCount.of(broker, nowMs);
+    counts.stream()
+        .filter(it -> it.lately() > 0)
+        .sorted(Comparator.comparingLong(it -> -it.lately()))
+        .limit(MAX_FINDINGS_PER_CODE)
+        .forEach(it ->
+            add(
+                Code.DEAD_LETTERS,
+                new FindingSubject(it.lately(), it.group(), it.sinceMs()),
+                it.group()
+                    + " gave up "
+                    + countOf(it.lately(), "message")
+                    + " in the last 24 hours",
+                new DetailsLink(
+                    "dead-letters/" + DetailsLink.urlEncode(it.group()),
+                    "dead-letter show " + DetailsLink.shellQuote(it.group()))));
+    return counts.stream().mapToLong(DeadLetterCount::all).sum();
+  }
+
+  private void devices() {
+    List<DeviceTrouble> troubles = broker.operations().deviceDesk().troubles();
+    for (DeviceTrouble.Kind kind : DeviceTrouble.Kind.values()) {
+      troubles.stream()
+          .filter(it -> it.kind() == kind)
+          .sorted(Comparator.comparingLong(it -> -it.count()))
+          .limit(MAX_FINDINGS_PER_CODE)
+          .forEach(this::device);
+    }
+  }
+
+  private void device(DeviceTrouble it) {
+    String subject = it.subject();
+    FindingSubject findingSubject = new FindingSubject(it.count(), subject, null);
+    switch (it.kind()) {
+      case CLIENT_ID_SHARED ->
+          add(
+              Code.DEVICE_ID_SHARED,
+              findingSubject,
+              ("Devices with the client id %s disconnected each other %s times: give each"
+                      + " its own id")
+                  .formatted(subject, it.count()),
+              DetailsLink.device(it));
+      case MESSAGES_MISSED ->
+          add(
+              Code.DEVICE_MISSED_MESSAGES,
+              findingSubject,
+              "Device %s missed up to %s: deleted before its session had read them"
+                  .formatted(subject, countOf(it.count(), "message")),
+              DetailsLink.device(it));
+      case TOPIC_ELSEWHERE ->
+          add(
+              Code.DEVICE_TOPIC_ELSEWHERE,
+              new FindingSubject(null, subject, null),
+              "Devices get only a part of topic "
+                  + subject
+                  + ": delete it on all brokers but the first",
+              DetailsLink.topic(subject));
+    }
+  }
+
+  private void retention() {
+    RetentionReport report = broker.operations().retention();
+    reportWorst(report.deleted(), this::deleted);
+    reportWorst(report.endangered(), this::expiring);
+    Duration unseen = report.unseen();
+    if (unseen.compareTo(MIN_REPORTED_CLOCK_JUMP) > 0) {
+      add(
+          Code.TIME_UNSEEN,
+          new FindingSubject(null, null, null),
+          "The clock went ahead by "
+              + formatDuration(unseen)
+              + " that this server did not observe. Correct the clock if it is wrong;"
+              + " otherwise no action is needed: old messages are deleted that much later",
+          new DetailsLink("cluster", "cluster info"));
+    }
+  }
+
+  private static void reportWorst(
+      List<RetentionReport.Unread> all, Consumer<RetentionReport.Unread> reporter) {
+    all.stream()
+        .sorted(Comparator.comparingLong(it -> -it.messages()))
+        .limit(MAX_FINDINGS_PER_CODE)
+        .forEach(reporter);
+  }
+
+  private void deleted(RetentionReport.Unread it) {
+    String group = it.consumerGroup();
+    String what = countOf(it.messages(), "message") + " of " + it.topic();
+    add(
+        Code.UNREAD_DELETED,
+        new FindingSubject(it.messages(), group.isEmpty() ? it.topic() : group, it.sinceMs()),
+        group.isEmpty()
+            ? what + " were deleted by the retention, and no consumer group had read them"
+            : group + " lost " + what + ": deleted by the retention before the group had read them",
+        group.isEmpty() ? DetailsLink.topic(it.topic()) : DetailsLink.group(group));
+  }
+
+  private void expiring(RetentionReport.Unread it) {
+    add(
+        Code.UNREAD_EXPIRING,
+        new FindingSubject(it.messages(), it.consumerGroup(), null),
+        ("%s has not read %s of %s that the retention deletes soon: start its consumers, or "
+                + "keep messages for longer")
+            .formatted(it.consumerGroup(), countOf(it.messages(), "message"), it.topic()),
+        DetailsLink.group(it.consumerGroup()));
+  }
+
+  private static String formatDuration(Duration time) {
+    return time.toDays() > 0
+        ? countOf(time.toDays(), "day")
+        : time.toHours() > 0
+            ? countOf(time.toHours(), "hour")
+            : countOf(time.toMinutes(), "minute");
+  }
+
+  private void load() {
+    Operations.@Nullable Rate refused =
+        broker.operations().rates().get("overloaded-refusals-total");
+    long lastMinute = refused == null ? 0 : Math.round(refused.minute() * 60);
+    if (lastMinute > 0) {
+      add(
+          Code.OVERLOADED,
+          new FindingSubject(lastMinute, null, null),
+          "The store is overloaded: in the last minute "
+              + countOf(lastMinute, "message")
+              + " had to be rejected",
+          new DetailsLink("cluster", "cluster info"));
+    }
+  }
+
+  static String countOf(long count, String noun) {
+    return count + " " + noun + (count == 1 ? "" : "s");
+  }
+
+  private record FindingSubject(
+      @Nullable Long count, @Nullable String subject, @Nullable Long sinceMs) {}
+
+  /**
+   * The console page and the command that show a finding's details. Names are escaped, because they
+   * may contain characters that are special in URLs and shells.
+   */
+  private record DetailsLink(String page, String command) {
+
+    static DetailsLink topic(String name) {
+      return new DetailsLink(
+          "messages?topic=" + urlEncode(name), "topic describe " + shellQuote(name));
+    }
+
+    static DetailsLink group(String name) {
+      return new DetailsLink("groups/" + urlEncode(name), "group describe " + shellQuote(name));
+    }
+
+    static DetailsLink stream(String name) {
+      return new DetailsLink("streams/" + urlEncode(name), "streams show " + shellQuote(name));
+    }
+
+    static DetailsLink device(DeviceTrouble it) {
+      String id = it.subject();
+      return new DetailsLink(
+          "devices?open=" + urlEncode(id) + "&of=" + urlEncode(it.user()),
+          "device show "
+              + (it.user().isEmpty() ? "" : "--of " + shellQuote(it.user()) + " ")
+              + (id.startsWith("-") ? "-- " : "")
+              + shellQuote(id));
+    }
+
+    /**
+     * Returns the command with {@code --broker}, unless the command queries all brokers or finds
+     * the broker itself.
+     */
+    String commandFor(String broker) {
+      return command.matches("(?s)(doctor|device|streams)\\b.*")
+          ? command
+          : command + " --broker " + broker;
+    }
+
+    static String urlEncode(String name) {
+      return URLEncoder.encode(name, StandardCharsets.UTF_8);
+    }
+
+    static String shellQuote(String name) {
+      return name.matches("[\\w-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
+    }
+  }
+
+  private void add(Code code, FindingSubject findingSubject, String text, DetailsLink detailsLink) {
+    findings.add(
+        new Finding(
+            code,
+            code.severity(),
+            findingSubject.count(),
+            findingSubject.subject(),
+            findingSubject.sinceMs() == null
+                ? null
+                : Instant.ofEpochMilli(findingSubject.sinceMs()),
+            text,
+            detailsLink.page(),
+            "./mq " + name.map(detailsLink::commandFor).orElse(detailsLink.command())));
+  }
+}

@@ -1,0 +1,175 @@
+package io.escrowmq.server.overview;
+
+import io.escrowmq.node.EscrowNode;
+import io.escrowmq.node.RunningServer;
+import io.escrowmq.server.NodeLifecycle;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.Flow;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.stereotype.Component;
+
+/**
+ * Samples the metrics of this server's brokers every two seconds, even without clients, so that a
+ * new client sees the last ten minutes. Stops before the node does, so that open event streams
+ * cannot delay shutdown. Thread-safe.
+ */
+@Component
+public final class LiveMetricsSampler implements SmartLifecycle {
+
+  private static final Logger log = LoggerFactory.getLogger(LiveMetricsSampler.class);
+
+  private static final long SAMPLE_INTERVAL_MS = 2_000;
+  private static final double NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /**
+   * After a query of the store, the next query is postponed by this multiple of the query's
+   * duration.
+   */
+  private static final long STORE_QUERY_BACKOFF_FACTOR = 50;
+
+  private final NodeLifecycle lifecycle;
+  private final TimeSource time = TimeSource.system();
+  private final Map<String, BrokerSamples> brokers = new ConcurrentHashMap<>();
+  private volatile @Nullable ScheduledExecutorService timer;
+
+  LiveMetricsSampler(NodeLifecycle lifecycle) {
+    this.lifecycle = lifecycle;
+  }
+
+  /** The sampling state of one broker. The mutable fields belong to the timer thread. */
+  private static final class BrokerSamples {
+    private final LivePointHistory livePointHistory = new LivePointHistory();
+    private Flow.@Nullable Totals before;
+    private long beforeNanos;
+    private Map<String, Long> stored = Map.of();
+    private long nextStoreQueryNanos;
+
+    private BrokerSamples(long nowNanos) {
+      nextStoreQueryNanos = nowNanos;
+    }
+  }
+
+  /**
+   * Returns the history of a broker, which receives new points while this server serves the broker.
+   */
+  public LivePointHistory of(String broker) {
+    LivePointHistory livePointHistory = watched(broker).livePointHistory;
+    if (timer == null) {
+      livePointHistory.close(); // otherwise a client that connects during shutdown would delay it
+    }
+    return livePointHistory;
+  }
+
+  private BrokerSamples watched(String broker) {
+    return brokers.computeIfAbsent(broker, _ -> new BrokerSamples(time.nanos()));
+  }
+
+  @Override
+  public void start() {
+    ScheduledExecutorService started =
+        Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("live-figures").factory());
+    timer = started;
+    var _ =
+        started.scheduleAtFixedRate(
+            this::sample, SAMPLE_INTERVAL_MS, SAMPLE_INTERVAL_MS, TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public void stop() {
+    ScheduledExecutorService running = timer;
+    if (running != null) {
+      running.shutdownNow();
+      timer = null;
+    }
+    brokers.values().forEach(brokerSamples -> brokerSamples.livePointHistory.close());
+  }
+
+  @Override
+  public boolean isRunning() {
+    return timer != null;
+  }
+
+  private void sample() {
+    try {
+      RunningServer server = lifecycle.node().orElse(null);
+      if (server == null) {
+        return;
+      }
+      Set<String> here = new HashSet<>();
+      for (BrokerServices broker : NodeLifecycle.brokers(server)) {
+        here.add(broker.identity().name());
+        sample(broker, server);
+      }
+      brokers.forEach((name, brokerSamples) -> {
+        if (!here.contains(name)) {
+          brokers.remove(name);
+          brokerSamples.livePointHistory.close();
+        }
+      });
+    } catch (RuntimeException e) { // top of the thread: the next sample may succeed
+      log.warn("a sample of the live metrics failed", e);
+    }
+  }
+
+  private void sample(BrokerServices broker, RunningServer server) {
+    Flow.Totals now = broker.operations().flow().totals().orElse(null);
+    if (now == null) {
+      return;
+    }
+    BrokerSamples brokerSamples = watched(broker.identity().name());
+    long nanos = time.nanos();
+    if (nanos - brokerSamples.nextStoreQueryNanos >= 0) {
+      brokerSamples.stored = stored(broker, server);
+      brokerSamples.nextStoreQueryNanos =
+          time.nanos() + (time.nanos() - nanos) * STORE_QUERY_BACKOFF_FACTOR;
+    }
+    Flow.Totals before = brokerSamples.before;
+    if (before != null) {
+      double seconds = (nanos - brokerSamples.beforeNanos) / NANOS;
+      brokerSamples.livePointHistory.add(
+          new LivePoint(
+              Instant.ofEpochMilli(time.nowMs()),
+              (now.sent() - before.sent()) / seconds,
+              (now.pulled() - before.pulled()) / seconds,
+              LatencyPercentile.ms(before.acknowledged(), now.acknowledged(), 0.5),
+              LatencyPercentile.ms(before.acknowledged(), now.acknowledged(), 0.99),
+              brokerSamples.stored.get("broker-transactions-open"),
+              brokerSamples.stored.get("storage-used-bytes"),
+              brokerSamples.stored.get("storage-free-bytes")));
+    }
+    brokerSamples.before = now;
+    brokerSamples.beforeNanos = nanos;
+  }
+
+  /**
+   * Returns the statistics that need the store. In a cluster these are only the broker's own,
+   * because the store is shared.
+   */
+  private static Map<String, Long> stored(BrokerServices broker, RunningServer server) {
+    try {
+      if (server instanceof EscrowNode) {
+        return server.statistics();
+      }
+      Long open = broker.operations().statistics().get("transactions-open");
+      return open == null ? Map.of() : Map.of("broker-transactions-open", open);
+    } catch (BrokerException | StorageException e) {
+      log.debug("the store's statistics are unavailable", e);
+      return Map.of();
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package io.escrowmq.server.overview;
+
+import static io.escrowmq.server.overview.BrokerInspection.countOf;
+
+import io.escrowmq.server.overview.Finding.Code;
+import io.escrowmq.server.streams.StreamPart;
+import io.escrowmq.server.streams.StreamState;
+import io.escrowmq.server.streams.StreamSummary;
+import io.escrowmq.server.streams.StreamTask;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A problem of a stream application on one broker.
+ *
+ * @param count the number of parked tasks or pending events
+ */
+record StreamProblem(Code code, @Nullable Long count, @Nullable Long sinceMs, String text) {
+  private static final long NEAR_RETENTION_PERCENT = 50;
+
+  /** Returns all problems that apply. Each has a different remedy. */
+  static List<StreamProblem> of(StreamPart part, long nowMs) {
+    StreamSummary it = part.summary();
+    String name = "Stream application " + it.name();
+    if (it.state() == StreamState.HALF_RESET) {
+      return List.of(
+          new StreamProblem(
+              Code.STREAM_HALF_RESET,
+              null,
+              null,
+              name + " is half reset, and cannot start: wait for the reset, or repeat it"));
+    }
+    List<StreamProblem> found = new ArrayList<>();
+    if (it.parkedTasks() > 0) {
+      StreamTask.Parked first =
+          Collections.min(part.parkedTasks().values(), Comparator.comparing(StreamTask.Parked::at));
+      String text =
+          "%s has %s, the first in step %s: fix the cause and resume, or skip the event"
+              .formatted(name, countOf(it.parkedTasks(), "parked task"), first.step());
+      found.add(
+          new StreamProblem(Code.STREAM_PARKED, it.parkedTasks(), first.at().toEpochMilli(), text));
+    }
+    String refusal = part.share().refusal();
+    if (refusal != null) {
+      found.add(
+          new StreamProblem(Code.STREAM_REFUSED, null, null, name + " is refused: " + refusal));
+    }
+    Long lagMs = it.lagMs();
+    if (lagMs != null) {
+      waiting(
+          it, name + " has " + countOf(it.lag(), "event") + " to process", nowMs - lagMs, found);
+    }
+    return found;
+  }
+
+  private static void waiting(
+      StreamSummary it, String fact, long sinceMs, List<StreamProblem> found) {
+    if (it.instances().isEmpty()) {
+      String text =
+          fact + " and no instance: start one, or reset the application if it is no longer needed";
+      found.add(new StreamProblem(Code.STREAM_WITHOUT_INSTANCE, it.lag(), sinceMs, text));
+    }
+    if (it.retentionUsedPercent() >= NEAR_RETENTION_PERCENT) {
+      String text =
+          fact
+              + ", and some have reached half their retention time: let it catch up, or"
+              + " increase the retention";
+      found.add(new StreamProblem(Code.STREAM_NEAR_RETENTION, it.lag(), sinceMs, text));
+    }
+    if (it.state() == StreamState.BEHIND) {
+      found.add(
+          new StreamProblem(
+              Code.STREAM_BEHIND, it.lag(), sinceMs, fact + ", and does not keep up"));
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package io.escrowmq.server.rest;
+
+import io.escrowmq.http.api.TransactionHandlers;
+import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.node.RunningServer;
+import io.escrowmq.server.NodeLifecycle;
+import io.escrowmq.spi.protocol.BrokerServices;
+import jakarta.servlet.http.HttpServletRequest;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import org.springframework.http.HttpStatus;
+import org.springframework.stereotype.Component;
+
+/**
+ * Resolves the broker of a request: the only broker or, if servers share a store, the broker that
+ * the parameter {@code broker} names.
+ *
+ * @param request a proxy for the current thread's request
+ */
+@Component
+public record BrokerResolver(
+    NodeLifecycle lifecycle, HttpServletRequest request, RestCaller caller) {
+
+  /** The request parameter with a broker's name. */
+  static final String BROKER = "broker";
+
+  /** Returns the broker of the current request, restricted to the caller's permissions. */
+  public BrokerServices current() {
+    return broker().as(caller.current());
+  }
+
+  /** The transaction and check routes of the current request's broker and caller. */
+  TransactionHandlers transactions() {
+    InetSocketAddress address = new InetSocketAddress(caller.address(), request.getRemotePort());
+    return new TransactionHandlers(current(), caller.identity(), caller.current().user(), address);
+  }
+
+  /**
+   * Returns the broker of the first shard, or the only broker, for routes that this broker handles.
+   */
+  public BrokerServices first() {
+    RunningServer server = lifecycle.require();
+    return (server instanceof EscrowCluster cluster
+            ? local(cluster, cluster.brokerOf(0))
+            : server.services())
+        .as(caller.current());
+  }
+
+  /** Returns all brokers on this server, restricted to the caller's permissions. */
+  public List<BrokerServices> local() {
+    return NodeLifecycle.brokers(lifecycle.require()).stream()
+        .map(broker -> broker.as(caller.current()))
+        .toList();
+  }
+
+  /**
+   * Whether the current request targets a single broker. False if the response combines the data of
+   * several brokers.
+   */
+  boolean targetsOneBroker() {
+    return !(lifecycle.require() instanceof EscrowCluster) || request.getParameter(BROKER) != null;
+  }
+
+  /** Returns the name of the current request's broker if the cluster has several brokers. */
+  Optional<String> brokerNameIfSeveral() {
+    return Optional.ofNullable(request.getParameter(BROKER))
+        .filter(_ ->
+            lifecycle.require() instanceof EscrowCluster cluster && cluster.brokers().size() > 1);
+  }
+
+  /**
+   * Whether a consumer group belongs to a stream application. Any caller that may see the group may
+   * know this.
+   */
+  boolean isStreamApplication(String group) {
+    return !broker().streams().inputs(group).isEmpty();
+  }
+
+  private BrokerServices broker() {
+    String name = request.getParameter(BROKER);
+    if (lifecycle.require() instanceof EscrowCluster cluster && name != null) {
+      return local(cluster, name);
+    }
+    return lifecycle.require().services();
+  }
+
+  private static BrokerServices local(EscrowCluster cluster, String name) {
+    return cluster
+        .localBroker(name)
+        .orElseThrow(() ->
+            new ApiException(
+                HttpStatus.SERVICE_UNAVAILABLE,
+                "NOT_SERVING",
+                "Broker " + name + " has just left this server",
+                "Retry the request."));
+  }
+}

@@ -1,0 +1,36 @@
+package io.escrowmq.server.rest;
+
+/** Creates the errors for missing resources, so that all routes word them the same way. */
+public final class NotFoundErrors {
+
+  private NotFoundErrors() {}
+
+  public static ApiException topic(String name) {
+    return ApiException.notFound(
+        "TOPIC_NOT_FOUND",
+        "Topic " + name + " does not exist",
+        "List topics with './mq topic list', create it with './mq topic create " + name + "'.");
+  }
+
+  public static ApiException group(String name) {
+    return ApiException.notFound(
+        "GROUP_NOT_FOUND",
+        "Group " + name + " does not exist",
+        "List groups with './mq group list'; a group exists once a consumer of it connected.");
+  }
+
+  public static ApiException transaction(String handle) {
+    return ApiException.notFound(
+        "TRANSACTION_NOT_FOUND",
+        "There is no transaction " + handle,
+        "It may have been decided longer ago than decisions are kept. List open ones with './mq tx"
+            + " list', look for a message's key with './mq tx list --key KEY'.");
+  }
+
+  public static ApiException message(String what) {
+    return ApiException.notFound(
+        "MESSAGE_NOT_FOUND",
+        "No visible message has " + what,
+        "It may be undecided, delayed, expired by retention, or in another topic.");
+  }
+}

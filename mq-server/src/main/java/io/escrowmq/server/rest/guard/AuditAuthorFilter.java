@@ -1,0 +1,68 @@
+package io.escrowmq.server.rest.guard;
+
+import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.spi.protocol.audit.Author;
+import io.escrowmq.spi.protocol.security.Principal;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.Objects;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.stereotype.Component;
+import org.springframework.web.filter.OncePerRequestFilter;
+
+/**
+ * Makes the sender of a request the author of its changes in the audit log: the authenticated user
+ * if there is one, otherwise the name that the request gives.
+ */
+@Component
+@Order(Ordered.HIGHEST_PRECEDENCE + 11)
+final class AuditAuthorFilter extends OncePerRequestFilter {
+
+  @Override
+  protected void doFilterInternal(
+      HttpServletRequest request, HttpServletResponse response, FilterChain chain)
+      throws ServletException, IOException {
+    try {
+      boolean _ =
+          new Sender(request)
+              .call(() -> {
+                chain.doFilter(request, response);
+                return true;
+              });
+    } catch (ServletException | IOException | RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new ServletException(e);
+    }
+  }
+
+  /** Evaluated when an audit record is written, at which point the request has been read. */
+  private record Sender(HttpServletRequest request) implements Author {
+
+    @Override
+    public String user() {
+      return request.getAttribute(RestCaller.PRINCIPAL) instanceof Principal known
+          ? known.name()
+          : attribute(RestCaller.NAMED, "");
+    }
+
+    @Override
+    public String from() {
+      return "rest@" + request.getRemoteAddr();
+    }
+
+    @Override
+    public String reason() {
+      return attribute(
+          RestCaller.REASON, Objects.requireNonNullElse(request.getParameter("reason"), ""));
+    }
+
+    private String attribute(String name, String otherwise) {
+      return request.getAttribute(name) instanceof String text ? text : otherwise;
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package io.escrowmq.server.rest.messages;
+
+import io.escrowmq.spi.protocol.OffsetServices;
+import io.escrowmq.spi.protocol.messages.Withheld;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.QueueId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+/**
+ * Scans dead letters in batches, queue by queue, in the order in which they were stored. Not
+ * thread-safe. Blocks.
+ */
+final class DeadLetterScanner {
+
+  private static final int MAX_BATCH_SIZE = 1_000;
+
+  private final OffsetServices offsets;
+  private final List<QueueId> queues;
+  private final DeadLetterFilter filter;
+  private final TimeRange timeRange;
+  private final boolean reads;
+  private ResendCursor position;
+
+  /**
+   * Creates a scanner.
+   *
+   * @param reads true if the original topics are needed; otherwise, without a filter, the offsets
+   *     are computed without reading the messages
+   */
+  DeadLetterScanner(
+      OffsetServices offsets,
+      List<QueueId> queues,
+      DeadLetterFilter filter,
+      TimeRange timeRange,
+      boolean reads,
+      ResendCursor begin) {
+    this.offsets = offsets;
+    this.queues = queues;
+    this.filter = filter;
+    this.timeRange = timeRange;
+    this.reads = reads || !filter.matchesAll();
+    this.position = begin;
+  }
+
+  /**
+   * The matching dead letters of one range of a queue, possibly none.
+   *
+   * @param topics the original topics, if the messages were read
+   */
+  record ScanBatch(QueueId queue, List<Long> offsets, Set<String> topics) {}
+
+  /** Returns the position at which the next batch begins. */
+  ResendCursor position() {
+    return position;
+  }
+
+  /** Returns the next batch, or empty at the end. */
+  Optional<ScanBatch> next() {
+    while (position.queue() < queues.size()) {
+      QueueId queue = queues.get(position.queue());
+      long from = Math.max(position.offset(), first(queue));
+      long to = Math.min(position.ends().get(position.queue()), end(queue));
+      if (from >= to) {
+        position = position.nextQueue();
+        continue;
+      }
+      int count = (int) Math.min(MAX_BATCH_SIZE, to - from);
+      if (!reads) {
+        position = position.at(from + count);
+        List<Long> all = LongStream.range(from, from + count).boxed().toList();
+        return Optional.of(new ScanBatch(queue, all, Set.of()));
+      }
+      List<Message> read = offsets.look(queue, from, count);
+      // Skips messages that retention has just deleted.
+      position = position.at(read.isEmpty() ? from + 1 : read.getLast().queueOffset() + 1);
+      List<Message> matching = read.stream().filter(Withheld::isShown).filter(filter).toList();
+      return Optional.of(
+          new ScanBatch(
+              queue,
+              matching.stream().map(Message::queueOffset).toList(),
+              matching.stream().map(DeadLetterFilter::origin).collect(Collectors.toSet())));
+    }
+    return Optional.empty();
+  }
+
+  private long first(QueueId queue) {
+    long min = offsets.bounds(queue).min();
+    return timeRange.fromMs() <= 0
+        ? min
+        : Math.max(min, offsets.offsetAt(queue, timeRange.fromMs(), false));
+  }
+
+  private long end(QueueId queue) {
+    return timeRange.toMs() == Long.MAX_VALUE
+        ? Long.MAX_VALUE
+        : offsets.offsetAt(queue, timeRange.toMs() + 1, false);
+  }
+}

@@ -1,0 +1,50 @@
+package io.escrowmq.server.rest.servers;
+
+import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.BrokerServices;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.stereotype.Component;
+
+/**
+ * Records operators' actions on the server itself, which are not writes to the store, in the audit
+ * log of each broker on this server. A failure to record is only logged, so that a broken store
+ * does not prevent a backup.
+ */
+@Component
+record ServerAuditRecorder(BrokerResolver doors, RestCaller caller) {
+
+  private static final Logger log = LoggerFactory.getLogger(ServerAuditRecorder.class);
+
+  /** Records an action of the current request's caller, for example {@code backup.begin}. */
+  void write(String action, String subject, Map<String, ?> details) {
+    List<BrokerServices> brokers = doors.local();
+    if (brokers.isEmpty()) {
+      log.info(
+          "{} {} by {}: this server has no broker that could record it",
+          action,
+          subject,
+          callerIdentity());
+    }
+    for (BrokerServices broker : brokers) {
+      try {
+        broker.operations().auditLog().note(action, subject, details);
+      } catch (BrokerException e) {
+        log.warn(
+            "could not write {} {} by {} to the audit log: {}",
+            action,
+            subject,
+            callerIdentity(),
+            e.getMessage());
+      }
+    }
+  }
+
+  private String callerIdentity() {
+    return caller.identity();
+  }
+}

@@ -1,0 +1,156 @@
+package io.escrowmq.server.sessions;
+
+import io.escrowmq.server.settings.EscrowSettings;
+import io.escrowmq.spi.protocol.security.Authority;
+import io.escrowmq.spi.protocol.security.Principal;
+import io.escrowmq.spi.protocol.security.Secret;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.tx.RandomBytesSource;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.stereotype.Component;
+
+/**
+ * Keeps the sessions of logged-in users in memory only, so a restart ends all sessions. A session
+ * also ends at logout, after the idle timeout, at the end of its maximum lifetime, and when its
+ * user is deleted, is disabled or gets a new secret. Only hashes of the session ids are kept. If
+ * there are too many sessions, the least recently used ones are ended. Thread-safe.
+ */
+@Component
+public final class LoginSessionStore {
+
+  /** The maximum number of sessions of all users together. */
+  public static final int MAX_SESSIONS = 2_000;
+
+  /**
+   * The maximum number of sessions per user, so that one user cannot evict the sessions of others.
+   */
+  public static final int MAX_SESSIONS_PER_USER = 20;
+
+  /** A session ends this long after the login, even if it is in use. */
+  public static final Duration MAX_LIFETIME = Duration.ofHours(12);
+
+  private static final int RANDOM_BYTES = 32;
+
+  private final Duration idle;
+  private final TimeSource time;
+  private final RandomBytesSource random;
+
+  /** The sessions by the hash of their id, least recently used first. */
+  private final Map<String, StoredSession> sessions = new LinkedHashMap<>(16, 0.75f, true);
+
+  @Autowired
+  LoginSessionStore(EscrowSettings settings) {
+    this(settings.security().sessionIdle(), TimeSource.system(), RandomBytesSource.system());
+  }
+
+  /** Creates a store in which an unused session expires after {@code idle}. */
+  public LoginSessionStore(Duration idle, TimeSource time, RandomBytesSource random) {
+    this.idle = idle;
+    this.time = time;
+    this.random = random;
+  }
+
+  /** A session with the times of its creation and last use. */
+  private record StoredSession(LoginSession session, long openedNanos, long usedNanos) {
+    boolean isOf(String user) {
+      return session.user().name().equals(user);
+    }
+  }
+
+  /**
+   * A new session.
+   *
+   * @param id the id that the user must present; the server does not keep it
+   */
+  public record Opened(String id, LoginSession session) {
+
+    /** Omits the id. */
+    @Override
+    public String toString() {
+      return "new " + session;
+    }
+  }
+
+  /** Opens a session for a user whose secret has been verified. */
+  public synchronized Opened open(Principal user, Secret secret) {
+    long now = time.nanos();
+    sessions.values().removeIf(storedSession -> isExpired(storedSession, now));
+    List<String> own = new ArrayList<>();
+    sessions.forEach((hash, storedSession) -> {
+      if (storedSession.isOf(user.name())) {
+        own.add(hash);
+      }
+    });
+    if (own.size() >= MAX_SESSIONS_PER_USER) {
+      sessions.remove(own.getFirst());
+    } else if (sessions.size() >= MAX_SESSIONS) {
+      sessions.remove(sessions.keySet().iterator().next());
+    }
+    String id = token();
+    LoginSession loginSession = new LoginSession(user, secret, token());
+    sessions.put(hash(id), new StoredSession(loginSession, now, now));
+    return new Opened(id, loginSession);
+  }
+
+  /**
+   * Returns the session with this id and marks it as used; empty if the session has ended.
+   *
+   * @param authority decides whether the session's user may still log in
+   */
+  public synchronized Optional<LoginSession> use(String id, Authority authority) {
+    String hash = hash(id);
+    StoredSession storedSession = sessions.get(hash);
+    if (storedSession == null) {
+      return Optional.empty();
+    }
+    long now = time.nanos();
+    Principal proven = storedSession.session().user();
+    boolean known = authority.principal(proven.name()).filter(proven::isSameLogin).isPresent();
+    if (!known || isExpired(storedSession, now)) {
+      sessions.remove(hash);
+      return Optional.empty();
+    }
+    sessions.put(
+        hash, new StoredSession(storedSession.session(), storedSession.openedNanos(), now));
+    return Optional.of(storedSession.session());
+  }
+
+  /** Ends a session. Does nothing if the session has already ended. */
+  public synchronized void end(String id) {
+    sessions.remove(hash(id));
+  }
+
+  public synchronized void endAllOf(String user) {
+    sessions.values().removeIf(storedSession -> storedSession.isOf(user));
+  }
+
+  private boolean isExpired(StoredSession storedSession, long nowNanos) {
+    return nowNanos - storedSession.usedNanos() >= idle.toNanos()
+        || nowNanos - storedSession.openedNanos() >= MAX_LIFETIME.toNanos();
+  }
+
+  private String token() {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(random.bytes(RANDOM_BYTES));
+  }
+
+  private static String hash(String id) {
+    try {
+      byte[] digest =
+          MessageDigest.getInstance("SHA-256").digest(id.getBytes(StandardCharsets.UTF_8));
+      return Base64.getEncoder().encodeToString(digest);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(
+          "SHA-256 is not available, although every Java platform must provide it", e);
+    }
+  }
+}

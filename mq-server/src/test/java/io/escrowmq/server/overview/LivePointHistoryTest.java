@@ -1,0 +1,40 @@
+package io.escrowmq.server.overview;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class LivePointHistoryTest {
+
+  private static final Duration LONG = Duration.ofMinutes(1);
+
+  private static LivePoint point(int number) {
+    return new LivePoint(Instant.ofEpochSecond(number), number, 0, null, null, null, null, null);
+  }
+
+  @Test
+  void theOldestPointsMakeRoomAndReadersGoOnWhereTheyWere() throws Exception {
+    LivePointHistory livePointHistory = new LivePointHistory();
+    for (int number = 0; number < LivePointHistory.MAX_POINTS + 5; number++) {
+      livePointHistory.add(point(number));
+    }
+    LivePointHistory.Slice all = livePointHistory.all();
+    assertThat(all.points()).hasSize(LivePointHistory.MAX_POINTS).startsWith(point(5));
+    livePointHistory.add(point(1_000));
+    LivePointHistory.Slice next = livePointHistory.after(all.until(), LONG);
+    assertThat(next.points()).containsExactly(point(1_000));
+    assertThat(livePointHistory.after(0, LONG).points())
+        .as("who was away for too long gets what there is")
+        .hasSize(LivePointHistory.MAX_POINTS);
+    assertThat(livePointHistory.after(next.until(), Duration.ofMillis(1)))
+        .as("nothing came in this time")
+        .isEqualTo(new LivePointHistory.Slice(List.of(), next.until(), false));
+    livePointHistory.close();
+    assertThat(livePointHistory.after(next.until(), LONG))
+        .as("nothing comes any more")
+        .isEqualTo(new LivePointHistory.Slice(List.of(), next.until(), true));
+  }
+}

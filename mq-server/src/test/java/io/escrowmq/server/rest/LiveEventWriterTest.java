@@ -1,0 +1,22 @@
+package io.escrowmq.server.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.server.overview.LivePointHistory;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+final class LiveEventWriterTest {
+
+  /** A proxy would take a connection without them for dead after a minute. */
+  @Test
+  void whereNothingHappensCommentsKeepTheConnection() throws Exception {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    new LiveEventWriter(new LivePointHistory(), out)
+        .write(Duration.ofMillis(20), Duration.ofMillis(1));
+    assertThat(out.toString(StandardCharsets.UTF_8))
+        .matches("event: history\ndata: \\{\"points\":\\[]}\n\n(: nothing new\n\n)+");
+  }
+}

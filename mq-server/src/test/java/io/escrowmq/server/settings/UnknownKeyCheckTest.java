@@ -1,0 +1,132 @@
+package io.escrowmq.server.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.node.NodeStartException;
+import io.escrowmq.server.files.SettingsProblems;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.SimpleCommandLinePropertySource;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
+final class UnknownKeyCheckTest {
+
+  private final UnknownKeyCheck check = new UnknownKeyCheck(SettingsCatalog.instance());
+
+  @Test
+  void refusesAnArgument() {
+    assertThatThrownBy(() -> check(new SimpleCommandLinePropertySource("--escrowmq.data-dirr=x")))
+        .isInstanceOfSatisfying(
+            NodeStartException.class,
+            e -> {
+              assertThat(e.what()).isEqualTo("Unknown setting 'escrowmq.data-dirr'");
+              assertThat(e.where()).isEqualTo("command line");
+              assertThat(e.remedy()).isEqualTo("Did you mean 'escrowmq.data-dir'?");
+            });
+  }
+
+  @Test
+  void refusesAnEnvironmentVariable() {
+    assertThatThrownBy(() ->
+            check(
+                new SystemEnvironmentPropertySource(
+                    StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
+                    Map.of("ESCROWMQ_STORAGE_TYP", "commitlog"))))
+        .isInstanceOfSatisfying(
+            NodeStartException.class,
+            e -> assertThat(e.remedy()).isEqualTo("Did you mean 'ESCROWMQ_STORAGE_TYPE'?"));
+  }
+
+  @Test
+  void refusesAKeyOfAFile() {
+    assertThatThrownBy(
+            () -> check(new MapPropertySource("a file", Map.of("escrowmq.grpc.prt", "1"))))
+        .hasMessageContaining("escrowmq.grpc.prt")
+        .hasMessageContaining("a file");
+  }
+
+  @Test
+  void acceptsWhatItKnowsAndWhatIsNotOurs() {
+    assertThatCode(() ->
+            check(
+                new SimpleCommandLinePropertySource(
+                    "--escrowmq.data-dir=x",
+                    "--server.port=0",
+                    "--escrowmq.storage.commitlog.segment-bytes=1MB")))
+        .doesNotThrowAnyException();
+  }
+
+  @Test
+  void aVariableInAFileIsNoSetting() {
+    assertThatThrownBy(
+            () -> check(new MapPropertySource("a file", Map.of("ESCROWMQ_DATA_DIR", "x"))))
+        .hasMessageContaining("only environment variables")
+        .isInstanceOfSatisfying(
+            NodeStartException.class,
+            e -> assertThat(e.remedy()).isEqualTo("Did you mean 'escrowmq.data-dir'?"));
+  }
+
+  @Test
+  void allAreToldAtOnce() {
+    assertThatThrownBy(() ->
+            check(
+                new SimpleCommandLinePropertySource(
+                    "--escrowmq.a=1", "--escrowmq.b=2", "--escrowmq.c=3")))
+        .satisfies(e -> assertThat(e.getSuppressed()).hasSize(2));
+  }
+
+  /** As the kubelet makes them for services named escrowmq, escrowmq-remoting and escrowmq-2. */
+  @Test
+  void whatKubernetesSaysAboutServicesIsNoSetting() {
+    Map<String, Object> links = new HashMap<>();
+    for (String service : List.of("ESCROWMQ", "ESCROWMQ_REMOTING", "ESCROWMQ_2")) {
+      links.put(service + "_SERVICE_HOST", "10.0.0.11");
+      links.put(service + "_SERVICE_PORT", "9876");
+      links.put(service + "_SERVICE_PORT_NAME_SERVER", "9876");
+      links.put(service + "_PORT", "tcp://10.0.0.11:9876");
+      links.put(service + "_PORT_9876_TCP", "tcp://10.0.0.11:9876");
+      links.put(service + "_PORT_9876_TCP_PROTO", "tcp");
+      links.put(service + "_PORT_9876_TCP_PORT", "9876");
+      links.put(service + "_PORT_9876_TCP_ADDR", "10.0.0.11");
+    }
+    StandardEnvironment environment = with(variables(links));
+    ServiceLinks.hide(environment, SettingsCatalog.instance());
+    SettingsProblems settingsProblems = new SettingsProblems();
+    check.check(environment, settingsProblems);
+    assertThat(SettingsBinder.bind(environment, settingsProblems).protocols().get("remoting"))
+        .isEmpty();
+    settingsProblems.throwIfAny();
+    assertThatThrownBy(() -> check(variables(Map.of("ESCROWMQ_PORT", "9876"))))
+        .as("a misspelt setting stays one")
+        .isInstanceOf(NodeStartException.class);
+  }
+
+  private static PropertySource<?> variables(Map<String, Object> values) {
+    return new SystemEnvironmentPropertySource(
+        StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME, values);
+  }
+
+  private void check(PropertySource<?> source) {
+    SettingsProblems settingsProblems = new SettingsProblems();
+    check.check(with(source), settingsProblems);
+    settingsProblems.throwIfAny();
+  }
+
+  private static StandardEnvironment with(PropertySource<?> source) {
+    StandardEnvironment environment = new StandardEnvironment();
+    environment
+        .getPropertySources()
+        .forEach(s -> environment.getPropertySources().remove(s.getName()));
+    environment.getPropertySources().addFirst(source);
+    ConfigurationPropertySources.attach(environment);
+    return environment;
+  }
+}

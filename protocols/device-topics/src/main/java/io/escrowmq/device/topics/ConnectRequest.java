@@ -1,0 +1,27 @@
+package io.escrowmq.device.topics;
+
+import io.escrowmq.device.topics.messages.DeviceMessage;
+import java.util.Optional;
+
+/**
+ * The parameters with which a client connects.
+ *
+ * @param cleanStart whether to discard the client's existing session
+ * @param expirySeconds how long the session outlives the connection
+ * @param receiveMaximum the maximum number of unacknowledged messages in flight to the client
+ */
+public record ConnectRequest(
+    ClientIdentity clientIdentity,
+    boolean cleanStart,
+    long expirySeconds,
+    int receiveMaximum,
+    Optional<Will> will) {
+
+  /**
+   * The message that is published if the client disconnects unexpectedly.
+   *
+   * @param delaySeconds the delay after the disconnect. The will is cancelled if the client resumes
+   *     its session earlier, and published earlier if the session ends
+   */
+  public record Will(DeviceMessage message, long delaySeconds) {}
+}

@@ -1,0 +1,179 @@
+package io.escrowmq.device.topics;
+
+import io.escrowmq.device.topics.messages.OutboundPublish;
+import io.escrowmq.device.topics.rows.SessionKey;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The state of a session during one connection. Confined to the session event loop. */
+final class ConnectedSession {
+
+  /** The maximum size of this session's output that waits for row writes. */
+  private static final int MAX_WAITING_BYTES = 256 * 1024;
+
+  /** The minimum size that is accounted for each waiting packet. */
+  static final int MIN_PACKET_BYTES = 64;
+
+  final Identity identity;
+  final DeviceConnection deviceConnection;
+  final InFlightMessages inFlightMessages;
+  final Map<String, ActiveSubscription> filters = new LinkedHashMap<>();
+
+  /** The queues in which the session lags; the queue that has waited longest is first. */
+  final Map<QueueFeed, CatchUpCursor> catchUpCursors = new LinkedHashMap<>();
+
+  /** The shared subscriptions, including ended ones that still have unacknowledged messages. */
+  final List<SharedSubscription> shares = new ArrayList<>();
+
+  /**
+   * Whether the session was caught up when its row was last written, so that the reader offsets
+   * describe its position.
+   */
+  boolean storedCaughtUp;
+
+  boolean changed;
+  private final SessionContext sessionContext;
+  private State state = State.PAUSED;
+  private long waitingBytes;
+
+  private enum State {
+    /** The client must be sent a response before any message. */
+    PAUSED,
+    ATTACHED,
+    DISMISSED,
+    DETACHED
+  }
+
+  /**
+   * The attributes that are constant during a connection.
+   *
+   * @param publisherId see {@link SessionKey#publisherId}
+   * @param stored whether the session has a row
+   * @param sinceMs the time of the connect
+   */
+  record Identity(
+      ClientIdentity clientIdentity,
+      SessionKey key,
+      long publisherId,
+      long incarnation,
+      boolean stored,
+      long expirySeconds,
+      int receiveMaximum,
+      long sinceMs) {}
+
+  ConnectedSession(
+      Identity identity,
+      DeviceConnection deviceConnection,
+      InFlightMessages inFlightMessages,
+      SessionContext sessionContext) {
+    this.identity = identity;
+    this.deviceConnection = deviceConnection;
+    this.inFlightMessages = inFlightMessages;
+    this.sessionContext = sessionContext;
+  }
+
+  SubscribedTopics subscribedTopics() {
+    return SubscribedTopics.of(filters.values().stream().map(it -> it.topicFilter));
+  }
+
+  boolean isAttached() {
+    return state != State.DETACHED;
+  }
+
+  void pause() {
+    state = state == State.ATTACHED ? State.PAUSED : state;
+  }
+
+  void resumeDelivery() {
+    state = state == State.PAUSED ? State.ATTACHED : state;
+    wake();
+  }
+
+  void detached() {
+    state = State.DETACHED;
+    sessionContext.readySessions().remove(this);
+  }
+
+  /** Closes the connection, which then detaches from the session in the usual way. */
+  void disconnect(DeviceConnection.DisconnectReason reason, String text) {
+    if (state == State.ATTACHED || state == State.PAUSED) {
+      state = State.DISMISSED;
+      deviceConnection.disconnect(reason, text);
+    }
+  }
+
+  /** Returns whether the session can be sent a new message. */
+  boolean hasRoom() {
+    return !inFlightMessages.isResending() && hasRoomToResend();
+  }
+
+  boolean hasRoomToResend() {
+    return state == State.ATTACHED
+        && inFlightMessages.sentCount() < identity.receiveMaximum()
+        && waitingBytes < MAX_WAITING_BYTES
+        && sessionContext.readySessions().hasRoomFor(this)
+        && deviceConnection.hasRoom();
+  }
+
+  /** Returns whether the reader offsets fully describe the position of the session. */
+  boolean isCaughtUp() {
+    return catchUpCursors.isEmpty()
+        && inFlightMessages.size() == 0
+        && filters.values().stream().allMatch(it -> it.retainedAfter == null);
+  }
+
+  void wake() {
+    sessionContext.readySessions().woken.add(this);
+  }
+
+  /** Marks the session row as stale. */
+  void markChanged() {
+    if (identity.stored() && !changed) {
+      changed = true;
+      sessionContext.readySessions().changed.add(this);
+    }
+  }
+
+  /**
+   * Passes a message to the connection. Call from an action given to {@link #emit} or its variants.
+   */
+  void send(OutboundPublish message) {
+    deviceConnection.send(message);
+    sessionContext.readySessions().unflushed.add(this);
+  }
+
+  /** Runs an action that writes to the client, after all earlier such actions. */
+  void emit(int bytes, Runnable action) {
+    if (waitingBytes == 0) {
+      action.run();
+    } else {
+      emitAfterPendingWrites(bytes, action);
+    }
+  }
+
+  /** Like {@link #emit}, but waits until the current state of the session is durable. */
+  void emitWhenDurable(int bytes, Runnable action) {
+    if (identity.stored()) {
+      sessionContext.readySessions().due.add(this);
+      emitAfterPendingWrites(bytes, action);
+    } else {
+      emit(bytes, action);
+    }
+  }
+
+  /** Like {@link #emit}, but waits until all changed rows are written. */
+  void emitAfterPendingWrites(int bytes, Runnable action) {
+    waitingBytes += bytes;
+    sessionContext.readySessions().countWaiting(bytes);
+    sessionContext
+        .sessionWriter()
+        .whenDurable(() -> {
+          waitingBytes -= bytes;
+          sessionContext.readySessions().countWaiting(-bytes);
+          action.run();
+          wake();
+        });
+  }
+}

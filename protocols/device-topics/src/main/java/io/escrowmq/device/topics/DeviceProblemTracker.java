@@ -1,0 +1,105 @@
+package io.escrowmq.device.topics;
+
+import io.escrowmq.device.topics.rows.SessionKey;
+import io.escrowmq.spi.protocol.devices.DeviceTrouble;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks recent problems of devices. Beyond {@link #MAX_ENTRIES} entries, the oldest are evicted.
+ * Thread-safe.
+ */
+final class DeviceProblemTracker {
+
+  private static final Logger LOG = LoggerFactory.getLogger(DeviceProblemTracker.class);
+  private static final int MAX_ENTRIES = 1_000;
+
+  /**
+   * A client that reconnects after a network failure takes over its own session, but not this many
+   * times in a row.
+   */
+  private static final int SUSPICIOUS_TAKE_OVERS = 3;
+
+  private static final long TAKEOVER_WINDOW_MS = Duration.ofMinutes(1).toMillis();
+  private static final long SHARED_MS = Duration.ofMinutes(10).toMillis();
+  private static final long MISSED_MS = Duration.ofDays(1).toMillis();
+  private static final long ELSEWHERE_MS = Duration.ofMinutes(1).toMillis();
+
+  private final TimeSource time;
+  private final SequencedMap<ProblemKey, DeviceTrouble> known = new LinkedHashMap<>();
+  private long missedMessages;
+
+  private record ProblemKey(DeviceTrouble.Kind kind, SessionKey subject) {}
+
+  DeviceProblemTracker(TimeSource time) {
+    this.time = time;
+  }
+
+  synchronized void takenOver(SessionKey session) {
+    if (add(DeviceTrouble.Kind.CLIENT_ID_SHARED, session, 1, TAKEOVER_WINDOW_MS)
+        == SUSPICIOUS_TAKE_OVERS) {
+      LOG.warn(
+          "Connections with the client id {} keep taking over each other's session; give"
+              + " each device its own client id",
+          session);
+    }
+  }
+
+  synchronized void missed(SessionKey session, long messages) {
+    missedMessages += messages;
+    long _ = add(DeviceTrouble.Kind.MESSAGES_MISSED, session, messages, MISSED_MS);
+  }
+
+  synchronized void elsewhere(String topic) {
+    if (add(DeviceTrouble.Kind.TOPIC_ELSEWHERE, new SessionKey("", topic), 1, ELSEWHERE_MS) == 1) {
+      LOG.warn(
+          "Devices receive only part of topic {}, because other brokers have it too. Delete"
+              + " it on those brokers",
+          topic);
+    }
+  }
+
+  private long add(DeviceTrouble.Kind kind, SessionKey subject, long delta, long rememberedMs) {
+    long nowMs = time.nowMs();
+    ProblemKey problemKey = new ProblemKey(kind, subject);
+    DeviceTrouble before = known.remove(problemKey);
+    long count =
+        delta + (before == null || nowMs - before.atMs() > rememberedMs ? 0 : before.count());
+    known.put(
+        problemKey, new DeviceTrouble(kind, subject.user(), subject.clientId(), count, nowMs));
+    if (known.size() > MAX_ENTRIES) {
+      known.pollFirstEntry();
+    }
+    return count;
+  }
+
+  /** Returns the problems that are still relevant, newest first. */
+  synchronized List<DeviceTrouble> current() {
+    long nowMs = time.nowMs();
+    return known.reversed().values().stream()
+        .filter(it -> isCurrent(it, nowMs - it.atMs()))
+        .toList();
+  }
+
+  /** Returns the number of current problems of a kind. */
+  long count(DeviceTrouble.Kind kind) {
+    return current().stream().filter(it -> it.kind() == kind).count();
+  }
+
+  private static boolean isCurrent(DeviceTrouble trouble, long ageMs) {
+    return switch (trouble.kind()) {
+      case CLIENT_ID_SHARED -> trouble.count() >= SUSPICIOUS_TAKE_OVERS && ageMs < SHARED_MS;
+      case MESSAGES_MISSED -> ageMs < MISSED_MS;
+      case TOPIC_ELSEWHERE -> ageMs < ELSEWHERE_MS;
+    };
+  }
+
+  synchronized long missedMessages() {
+    return missedMessages;
+  }
+}

@@ -1,0 +1,84 @@
+package io.escrowmq.device.topics;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Tracks the sessions that have pending work. A session appears at most once in each collection.
+ */
+final class ReadySessions {
+
+  /**
+   * The limit, across all sessions, for messages that wait for row writes. These messages are
+   * decompressed, and no connection accounts for them yet.
+   */
+  private static final int MAX_WAITING_BYTES = 16 << 20;
+
+  /** Sessions that may have room for more messages. */
+  final Set<ConnectedSession> woken = new LinkedHashSet<>();
+
+  /** Sessions that wait for a condition without a notification. They are woken at the next tick. */
+  final Set<ConnectedSession> polling = new LinkedHashSet<>();
+
+  /**
+   * Sessions that wait until the total size of the messages waiting for row writes is below the
+   * limit.
+   */
+  private final Set<ConnectedSession> waitingForMemory = new LinkedHashSet<>();
+
+  /** Sessions with a response or message that waits for the session row to be written. */
+  final Set<ConnectedSession> due = new LinkedHashSet<>();
+
+  /** Sessions whose rows may be stale. These rows are written before the reader offsets. */
+  final List<ConnectedSession> changed = new ArrayList<>();
+
+  /** Sessions that were sent messages since the last {@link #flush}. */
+  final Set<ConnectedSession> unflushed = new LinkedHashSet<>();
+
+  private long waitingBytes;
+
+  /**
+   * Returns whether more messages may wait for row writes. If not, the session is woken when memory
+   * is available again.
+   */
+  boolean hasRoomFor(ConnectedSession connectedSession) {
+    if (waitingBytes >= MAX_WAITING_BYTES) {
+      waitingForMemory.add(connectedSession);
+      return false;
+    }
+    return true;
+  }
+
+  /** Stops tracking a session whose connection has closed. */
+  void remove(ConnectedSession connectedSession) {
+    waitingForMemory.remove(connectedSession);
+  }
+
+  /** Adjusts the number of bytes that wait for row writes; the argument may be negative. */
+  void countWaiting(int bytes) {
+    waitingBytes += bytes;
+    if (waitingBytes < MAX_WAITING_BYTES && !waitingForMemory.isEmpty()) {
+      woken.addAll(waitingForMemory);
+      waitingForMemory.clear();
+    }
+  }
+
+  /**
+   * Flushes the connections that were sent messages. A socket write is the largest cost of a
+   * delivery, so messages are batched into one write.
+   */
+  void flush() {
+    unflushed.forEach(connectedSession -> connectedSession.deviceConnection.flush());
+    unflushed.clear();
+  }
+
+  static List<ConnectedSession> drainAttached(Collection<ConnectedSession> connectedSessions) {
+    List<ConnectedSession> taken =
+        connectedSessions.stream().filter(ConnectedSession::isAttached).toList();
+    connectedSessions.clear();
+    return taken;
+  }
+}

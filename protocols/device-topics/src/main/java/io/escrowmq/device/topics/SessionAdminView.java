@@ -1,0 +1,179 @@
+package io.escrowmq.device.topics;
+
+import io.escrowmq.device.topics.rows.SessionKey;
+import io.escrowmq.device.topics.rows.SessionRow;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.DevicePaths;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.devices.DeviceDesk;
+import io.escrowmq.spi.protocol.devices.DeviceLog;
+import io.escrowmq.spi.protocol.devices.DeviceSession;
+import io.escrowmq.spi.protocol.devices.DeviceSessions;
+import io.escrowmq.spi.protocol.devices.DeviceTrouble;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Exposes the sessions to operators. Thread-safe; most calls wait for the session event loop. */
+record SessionAdminView(SessionEventLoop sessionEventLoop) implements DeviceSessions {
+
+  @Override
+  public DeviceDesk.Page list(DeviceDesk.Query query) {
+    Optional<SessionKey> after = query.cursor().map(SessionAdminView::keyOf);
+    return callOnEventLoop(() -> {
+      List<SessionKey> keys =
+          sessionEventLoop
+              .sessionLifecycle
+              .sessionRegistry
+              .after(after)
+              .filter(it -> it.getKey().clientId().startsWith(query.clientId()))
+              .filter(it ->
+                  query.connected().stream()
+                      .allMatch(
+                          wanted -> wanted == it.getValue() instanceof SessionRegistry.Connected))
+              .limit(query.limit() + 1L)
+              .map(Map.Entry::getKey)
+              .toList();
+      List<SessionKey> shown = keys.subList(0, Math.min(keys.size(), query.limit()));
+      Map<QueueId, QueueBounds> bounds = new HashMap<>();
+      return new DeviceDesk.Page(
+          shown.stream().flatMap(key -> describe(key, bounds).stream()).toList(),
+          keys.size() > shown.size()
+              ? Optional.of(shown.getLast().bytes().toString())
+              : Optional.empty());
+    });
+  }
+
+  private static SessionKey keyOf(String cursor) {
+    try {
+      return SessionKey.of(Bytes.wrap(HexFormat.of().parseHex(cursor)));
+    } catch (IllegalArgumentException e) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "the session cursor is invalid",
+          "Use the cursor that was returned with the previous page.",
+          e);
+    }
+  }
+
+  @Override
+  public Optional<DeviceSession> find(String user, String clientId) {
+    return callOnEventLoop(() -> describe(new SessionKey(user, clientId), new HashMap<>()));
+  }
+
+  private <T> T callOnEventLoop(Supplier<T> query) {
+    return sessionEventLoop
+        .sessionContext
+        .sessionTaskQueue()
+        .await(future -> {
+          sessionEventLoop.requireReady();
+          future.complete(query.get());
+        });
+  }
+
+  private Optional<DeviceSession> describe(SessionKey key, Map<QueueId, QueueBounds> bounds) {
+    if (sessionEventLoop.sessionLifecycle.sessionRegistry.find(key)
+        instanceof SessionRegistry.Connected connected) {
+      ConnectedSession connectedSession = connected.connectedSession();
+      ConnectedSession.Identity identity = connectedSession.identity;
+      SessionRow row =
+          sessionEventLoop.deviceSubscriptions.rowOf(
+              connectedSession, identity.expirySeconds(), identity.sinceMs());
+      return Optional.of(
+          describe(key, row, true, connectedSession.inFlightMessages.size(), bounds));
+    }
+    return sessionEventLoop
+        .sessionLifecycle
+        .row(key)
+        .map(row -> describe(key, row, false, row.inFlight().size(), bounds));
+  }
+
+  private DeviceSession describe(
+      SessionKey key,
+      SessionRow row,
+      boolean connected,
+      int unfinished,
+      Map<QueueId, QueueBounds> bounds) {
+    DeviceLog log = sessionEventLoop.sessionContext.services().log();
+    SubscribedTopics subscribedTopics = SubscribedTopics.of(row);
+    long behind = 0;
+    for (String topic :
+        subscribedTopics
+            .among(subscribedTopics.all() ? log.topics() : subscribedTopics.topics())
+            .toList()) {
+      int queues = DevicePaths.levelOf(topic).isPresent() ? log.queues(topic) : 0;
+      for (int number = 0; number < queues; number++) {
+        QueueId queue = new QueueId(topic, number);
+        behind += bounds.computeIfAbsent(queue, log::bounds).sizeFrom(row.cursor(queue));
+      }
+    }
+    return new DeviceSession(
+        key.user(),
+        key.clientId(),
+        connected,
+        row.address(),
+        row.awaySinceMs(),
+        row.expirySeconds(),
+        row.filters().stream()
+            .map(it -> new DeviceSession.Filter(it.topicFilter().text(), it.topicFilter().qos()))
+            .toList(),
+        unfinished,
+        behind);
+  }
+
+  @Override
+  public boolean end(String user, String clientId, Mutation.Put record) {
+    return sessionEventLoop
+        .sessionContext
+        .sessionTaskQueue()
+        .<Boolean>await(future -> {
+          sessionEventLoop.requireReady();
+          SessionKey key = new SessionKey(user, clientId);
+          boolean found = sessionEventLoop.sessionLifecycle.sessionRegistry.find(key) != null;
+          if (found) {
+            // The audit record is written first, so that no session is removed without one.
+            sessionEventLoop.sessionContext.sessionWriter().put(record);
+            boolean _ =
+                sessionEventLoop.sessionLifecycle.end(
+                    key,
+                    DeviceConnection.DisconnectReason.BY_OPERATOR,
+                    "an operator ended the session");
+          }
+          sessionEventLoop.sessionContext.sessionWriter().whenDurable(() -> future.complete(found));
+        });
+  }
+
+  @Override
+  public List<DeviceTrouble> troubles() {
+    return sessionEventLoop.sessionContext.deviceProblemTracker().current();
+  }
+
+  @Override
+  public Map<QueueId, Long> readUntil(Set<QueueId> queues) {
+    DeviceLog log = sessionEventLoop.sessionContext.services().log();
+    // A wildcard does not match system topics.
+    Set<QueueId> readable =
+        queues.stream()
+            .filter(it -> log.queues(it.topic()) > 0 && DevicePaths.levelOf(it.topic()).isPresent())
+            .collect(Collectors.toSet());
+    if (readable.isEmpty()) {
+      return Map.of();
+    }
+    Map<QueueId, Long> read =
+        new HashMap<>(
+            new StoredCursors(sessionEventLoop.sessionContext.sessionWriter()).lowest(readable));
+    readable.stream()
+        .filter(it -> sessionEventLoop.queueFeedRegistry.isSubscribed(it.topic()))
+        .forEach(it -> read.putIfAbsent(it, Long.MAX_VALUE));
+    return read;
+  }
+}

@@ -1,0 +1,118 @@
+package io.escrowmq.device.topics;
+
+import io.escrowmq.device.topics.messages.DeviceMessage;
+import io.escrowmq.device.topics.messages.DeviceMessageCodec;
+import io.escrowmq.device.topics.rows.SessionWriter;
+import io.escrowmq.protocol.net.EventCounters;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.DeviceSend;
+import io.escrowmq.spi.protocol.DeviceServices;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendServices;
+import io.escrowmq.spi.protocol.access.PathRights;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.TimeSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
+
+/**
+ * The dependencies that all session components share. The {@link SessionWriter} and the {@link
+ * ReadySessions} are confined to the session event loop.
+ *
+ * @param blocking starts a virtual thread for each task
+ */
+record SessionContext(
+    DeviceServices services,
+    PathRights rights,
+    TimeSource time,
+    DeviceRandomness random,
+    SessionTaskQueue sessionTaskQueue,
+    Executor blocking,
+    SessionWriter sessionWriter,
+    ReadySessions readySessions,
+    DeviceProblemTracker deviceProblemTracker,
+    EventCounters<Event> eventCounters) {
+
+  /** The events that are counted. */
+  enum Event {
+    MESSAGES_STORED,
+    MESSAGES_DELIVERED,
+    MESSAGES_EXPIRED,
+    MESSAGES_TOO_LARGE,
+    SESSIONS_EXPIRED,
+    SESSIONS_TAKEN_OVER,
+    WILLS_SENT,
+    WILLS_REFUSED
+  }
+
+  static SessionContext of(DeviceServices services, TimeSource time, String protocol) {
+    SessionTaskQueue sessionTaskQueue = new SessionTaskQueue();
+    ThreadFactory threads = Thread.ofVirtual().name(protocol + "-devices-", 0).factory();
+    return new SessionContext(
+        services,
+        new PathRights(services.broker()),
+        time,
+        new DeviceRandomness(),
+        sessionTaskQueue,
+        task -> threads.newThread(task).start(),
+        new SessionWriter(services.rows(), sessionTaskQueue),
+        new ReadySessions(),
+        new DeviceProblemTracker(time),
+        new EventCounters<>(Event.class));
+  }
+
+  /**
+   * Returns the wall-clock time, but never less than the store's time, which determines the age of
+   * rows.
+   */
+  long storeMs() {
+    return Math.max(time.nowMs(), services.rows().reachedMs());
+  }
+
+  /** Returns the time of a monotonic clock. */
+  long steadyMs() {
+    return time.steadyMs();
+  }
+
+  /**
+   * Stores a message atomically with row changes; the result is false if a precondition failed.
+   * Thread-safe; never blocks.
+   */
+  CompletionStage<Boolean> publish(
+      ClientIdentity clientIdentity, long publisher, DeviceMessage message, List<Mutation> rows) {
+    SendRequest request;
+    try {
+      request =
+          DeviceMessageCodec.request(message, publisher, clientIdentity.address(), time.nowMs());
+    } catch (BrokerException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    return services
+        .publish(clientIdentity.caller(), new DeviceSend(request, message.retain(), rows))
+        .thenApply(stored -> {
+          if (stored) {
+            eventCounters.count(Event.MESSAGES_STORED);
+          }
+          return stored;
+        });
+  }
+
+  CompletionStage<SendServices.SentOnce> publishOnce(
+      ClientIdentity clientIdentity, DeviceMessage message, SendServices.SendKey key) {
+    return CompletableFuture.completedFuture(message)
+        .thenCompose(it ->
+            services.publishOnce(
+                clientIdentity.caller(),
+                DeviceMessageCodec.request(it, 0, clientIdentity.address(), time.nowMs()),
+                key))
+        .thenApply(sent -> {
+          if (sent instanceof SendServices.SentOnce.Stored stored && !stored.repeated()) {
+            eventCounters.count(Event.MESSAGES_STORED);
+          }
+          return sent;
+        });
+  }
+}

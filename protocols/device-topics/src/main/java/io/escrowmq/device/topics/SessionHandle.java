@@ -1,0 +1,243 @@
+package io.escrowmq.device.topics;
+
+import io.escrowmq.device.topics.messages.DeviceMessage;
+import io.escrowmq.device.topics.rows.DeviceTable;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/**
+ * A connection's handle on its session, valid until the connection closes or another connection
+ * takes the session over. Thread-safe; no method blocks. Stages fail with a {@link
+ * BrokerException}.
+ */
+public final class SessionHandle {
+
+  /**
+   * A client that respects its in-flight window never has this many tasks queued for the session
+   * event loop.
+   */
+  private static final int MAX_PENDING_TASKS = 10_000;
+
+  private static final Bytes RECEIVED = Bytes.of((byte) 1);
+
+  private final SessionEventLoop sessionEventLoop;
+  private final ConnectedSession connectedSession;
+  private final SubscriptionValidator subscriptionValidator;
+  private final boolean resumed;
+  private final AtomicInteger pendingTasks = new AtomicInteger();
+
+  /**
+   * The packet ids of QoS 2 messages that are stored but not yet released. Used only if the session
+   * is not persistent.
+   */
+  private final BitSet received = new BitSet(0);
+
+  private boolean fenced;
+
+  SessionHandle(
+      SessionEventLoop sessionEventLoop,
+      ConnectedSession connectedSession,
+      SubscriptionValidator subscriptionValidator,
+      boolean resumed) {
+    this.sessionEventLoop = sessionEventLoop;
+    this.connectedSession = connectedSession;
+    this.subscriptionValidator = subscriptionValidator;
+    this.resumed = resumed;
+  }
+
+  /** Returns whether the session existed before this connection. */
+  public boolean isResumed() {
+    return resumed;
+  }
+
+  /**
+   * Rejects all further writes of this connection, so that the next connection sees every write
+   * that this one made.
+   */
+  synchronized void fence() {
+    fenced = true;
+  }
+
+  /**
+   * Stores a message. A QoS 2 message is stored only once, however often the client sends it before
+   * {@link #release}.
+   *
+   * @return false if the message is such a duplicate
+   */
+  public synchronized CompletionStage<Boolean> publish(DeviceMessage message, int packetId) {
+    if (fenced) {
+      return sessionLost();
+    }
+    List<Mutation> rows = List.of();
+    if (message.qos() == 2 && connectedSession.identity.stored()) {
+      String table = DeviceTable.RECEIVED.table();
+      Bytes key = keyOf(packetId);
+      rows =
+          List.of(
+              new Mutation.Require(table, key, Mutation.Require.ABSENT),
+              new Mutation.Put(table, key, RECEIVED));
+    } else if (message.qos() == 2) {
+      if (received.get(packetId)) {
+        return CompletableFuture.completedFuture(false);
+      }
+      received.set(packetId);
+    }
+    return sessionEventLoop.sessionContext.publish(
+        connectedSession.identity.clientIdentity(),
+        connectedSession.identity.publisherId(),
+        message,
+        rows);
+  }
+
+  /**
+   * Releases the packet id of a QoS 2 message, so that the next message with this id is treated as
+   * new.
+   */
+  public synchronized CompletionStage<Boolean> release(int packetId) {
+    if (fenced) {
+      return sessionLost();
+    }
+    received.clear(packetId);
+    return connectedSession.identity.stored()
+        ? sessionEventLoop
+            .sessionContext
+            .services()
+            .rows()
+            .write(List.of(new Mutation.Delete(DeviceTable.RECEIVED.table(), keyOf(packetId))))
+        : CompletableFuture.completedFuture(true);
+  }
+
+  private Bytes keyOf(int packetId) {
+    ConnectedSession.Identity identity = connectedSession.identity;
+    return Bytes.wrap(identity.key().childKey(identity.incarnation()).int16(packetId).toArray());
+  }
+
+  private static <T> CompletionStage<T> sessionLost() {
+    return CompletableFuture.failedFuture(
+        BrokerFailures.notServing("this connection has lost its session"));
+  }
+
+  /**
+   * Resumes delivery, after the client has been sent the response to its connect or subscribe
+   * request.
+   */
+  public void resumeDelivery() {
+    submit(connectedSession::resumeDelivery);
+  }
+
+  /**
+   * Adds filters, which receive every message that is stored after the response. Delivery to the
+   * client is paused until {@link #resumeDelivery}.
+   *
+   * @return one result for each request
+   */
+  public CompletionStage<List<SubscribeRequest.Result>> subscribe(List<SubscribeRequest> requests) {
+    return subscriptionValidator
+        .validate(connectedSession.identity.clientIdentity(), requests)
+        .thenCompose(refusals ->
+            change(() ->
+                IntStream.range(0, requests.size())
+                    .mapToObj(i ->
+                        refusals
+                            .get(i)
+                            .map(SubscribeRequest.Result::refused)
+                            .orElseGet(() ->
+                                sessionEventLoop.deviceSubscriptions.subscribe(
+                                    connectedSession, requests.get(i))))
+                    .toList()));
+  }
+
+  /** Removes filters by their text, and returns for each filter whether it existed. */
+  public CompletionStage<List<Boolean>> unsubscribe(List<String> filters) {
+    return change(() ->
+        filters.stream()
+            .map(it -> sessionEventLoop.deviceSubscriptions.unsubscribe(connectedSession, it))
+            .toList());
+  }
+
+  private <T> CompletionStage<T> change(Supplier<T> change) {
+    return sessionEventLoop
+        .sessionContext
+        .sessionTaskQueue()
+        .submit(future -> {
+          if (!connectedSession.isAttached()) {
+            throw BrokerFailures.notServing("this connection has lost its session");
+          }
+          T result = change.get();
+          connectedSession.emitWhenDurable(
+              ConnectedSession.MIN_PACKET_BYTES, () -> future.complete(result));
+        });
+  }
+
+  /** Records that the client has acknowledged a QoS 1 message. */
+  public void acknowledged(int packetId) {
+    submit(() -> sessionEventLoop.sessionDispatcher.acknowledged(connectedSession, packetId, 1));
+  }
+
+  /**
+   * Records that the client has received a QoS 2 message.
+   *
+   * @param accepted false if the client rejects the message and expects no release
+   */
+  public void received(int packetId, boolean accepted) {
+    submit(() -> {
+      if (accepted) {
+        sessionEventLoop.sessionDispatcher.received(connectedSession, packetId);
+      } else {
+        sessionEventLoop.sessionDispatcher.acknowledged(connectedSession, packetId, 2);
+      }
+    });
+  }
+
+  /** Records that the client has released the packet id of a QoS 2 message. */
+  public void completed(int packetId) {
+    submit(() -> sessionEventLoop.sessionDispatcher.completed(connectedSession, packetId));
+  }
+
+  /**
+   * Signals that the connection can accept messages again. See {@link DeviceConnection#hasRoom}.
+   */
+  public void onWritable() {
+    submit(connectedSession::wake);
+  }
+
+  private void submit(Runnable task) {
+    if (pendingTasks.incrementAndGet() > MAX_PENDING_TASKS) {
+      connectedSession.deviceConnection.disconnect(
+          DeviceConnection.DisconnectReason.BEYOND_A_LIMIT,
+          "the client acknowledges more than it was sent");
+      return;
+    }
+    sessionEventLoop
+        .sessionContext
+        .sessionTaskQueue()
+        .execute(() -> {
+          pendingTasks.decrementAndGet();
+          if (connectedSession.isAttached()) {
+            task.run();
+          }
+        });
+  }
+
+  /**
+   * Detaches the session after its connection has closed.
+   *
+   * @param expirySeconds how long the session is kept
+   * @param publishWill whether the will is to be published
+   */
+  public void detach(long expirySeconds, boolean publishWill) {
+    sessionEventLoop
+        .sessionContext
+        .sessionTaskQueue()
+        .execute(() ->
+            sessionEventLoop.sessionLifecycle.detach(connectedSession, expirySeconds, publishWill));
+  }
+}

@@ -1,0 +1,180 @@
+package io.escrowmq.device.topics;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs two readers for each queue. The head reader matches each new message against all filters
+ * once. A session that has no room for a message, or was disconnected, lags and is served by the
+ * catch-up reader until it reaches the head.
+ */
+final class SessionQueueReaders {
+
+  private static final Logger LOG = LoggerFactory.getLogger(SessionQueueReaders.class);
+
+  /** A session that lags by more messages than this skips QoS 0 messages. */
+  private static final int MAX_QOS_0_LAG = 100_000;
+
+  private final SessionContext sessionContext;
+  private final QueueFeedRegistry queueFeedRegistry;
+  private final SessionDispatcher sessionDispatcher;
+  private final QueuePageCache queuePageCache;
+  private final Set<QueueFeed> catchingUp = new LinkedHashSet<>();
+  private final Set<QueueFeed> failed = new LinkedHashSet<>();
+
+  SessionQueueReaders(
+      SessionContext sessionContext,
+      QueueFeedRegistry queueFeedRegistry,
+      SessionDispatcher sessionDispatcher) {
+    this.sessionContext = sessionContext;
+    this.queueFeedRegistry = queueFeedRegistry;
+    this.sessionDispatcher = sessionDispatcher;
+    this.queuePageCache = new QueuePageCache(sessionContext.services().log());
+  }
+
+  /** Schedules catch-up reads for a lagging session, if it has room. */
+  void wake(ConnectedSession connectedSession) {
+    if (connectedSession.hasRoom()) {
+      catchingUp.addAll(connectedSession.catchUpCursors.keySet());
+    }
+  }
+
+  boolean isBusy() {
+    return !catchingUp.isEmpty() || !queueFeedRegistry.fresh.isEmpty();
+  }
+
+  /** Reads one page of each queue that has messages to deliver. */
+  void step() {
+    forEachFeed(catchingUp, this::catchUp);
+    forEachFeed(queueFeedRegistry.fresh, this::readHead);
+  }
+
+  /** Schedules the failed reads for a retry, and clears the page cache. */
+  void retryAndEvict() {
+    catchingUp.addAll(failed);
+    queueFeedRegistry.fresh.addAll(failed);
+    failed.clear();
+    queuePageCache.evictTo(0);
+  }
+
+  private void forEachFeed(Set<QueueFeed> due, Predicate<QueueFeed> hasMore) {
+    List<QueueFeed> now = due.stream().filter(it -> !it.dropped && !failed.contains(it)).toList();
+    due.clear();
+    for (QueueFeed queueFeed : now) {
+      try {
+        if (hasMore.test(queueFeed)) {
+          due.add(queueFeed);
+        }
+      } catch (RuntimeException e) {
+        if (!queueFeed.failing) {
+          LOG.warn(
+              "Delivery to devices is delayed, because queue {} cannot be read: {}",
+              queueFeed.queue,
+              BrokerFailures.of(e).describe());
+        }
+        queueFeed.failing = true;
+        failed.add(queueFeed);
+      }
+      sessionContext.readySessions().flush();
+    }
+  }
+
+  private boolean readHead(QueueFeed queueFeed) {
+    QueuePageCache.Page page = queuePageCache.read(queueFeed, queueFeed.head);
+    queueFeed.failing = false;
+    for (long offset = page.from(); offset < page.end(); offset++) {
+      QueuePageCache.Entry entry = page.at(offset);
+      SessionDispatcher.LazyMessage lazyMessage =
+          new SessionDispatcher.LazyMessage(entry.message(), entry.path());
+      queueFeed.head = offset + 1;
+      for (var wanted : queueFeedRegistry.tree.match(entry.path()).entrySet()) {
+        ConnectedSession connectedSession = wanted.getKey();
+        if (!connectedSession.catchUpCursors.containsKey(queueFeed)
+            && !sessionDispatcher.offer(connectedSession, lazyMessage, wanted.getValue(), false)) {
+          CatchUpCursor.begin(connectedSession, queueFeed, offset, offset);
+        }
+      }
+    }
+    queueFeed.head = page.end();
+    return page.more();
+  }
+
+  private boolean catchUp(QueueFeed queueFeed) {
+    long start =
+        queueFeed.nextStart(
+            queueFeed.lagging.stream()
+                .filter(catchUpCursor -> catchUpCursor.connectedSession.hasRoom())
+                .mapToLong(catchUpCursor -> catchUpCursor.cursor));
+    if (start < 0) {
+      return false;
+    }
+    if (!sessionContext.services().isReadable(queueFeed.queue.topic())) {
+      // Cached pages would bypass the check that the topic is readable.
+      failed.add(queueFeed);
+      return false;
+    }
+    QueuePageCache.Page page = queuePageCache.pageAt(queueFeed, start);
+    long first = Math.min(Math.max(start, page.from()), queueFeed.head);
+    long end = page.entries().isEmpty() ? queueFeed.head : Math.min(page.end(), queueFeed.head);
+    List<CatchUpCursor> participants = new ArrayList<>();
+    for (CatchUpCursor catchUpCursor : queueFeed.lagging) {
+      if (catchUpCursor.cursor >= start && catchUpCursor.cursor < end) {
+        catchUpCursor.inCurrentPage = true;
+        participants.add(catchUpCursor);
+      }
+    }
+    participants.stream()
+        .filter(catchUpCursor -> catchUpCursor.cursor < first)
+        .forEach(catchUpCursor -> recordMissed(catchUpCursor, first));
+    deliverPage(page, first, Math.min(end, page.end()), participants.size());
+    for (CatchUpCursor catchUpCursor : participants) {
+      if (catchUpCursor.inCurrentPage) {
+        catchUpCursor.inCurrentPage = false;
+        catchUpCursor.moveTo(end);
+      }
+    }
+    queueFeed.onPageRead(end);
+    return queueFeed.lagging.stream()
+        .anyMatch(catchUpCursor -> catchUpCursor.connectedSession.hasRoom());
+  }
+
+  private void recordMissed(CatchUpCursor catchUpCursor, long first) {
+    sessionContext
+        .deviceProblemTracker()
+        .missed(catchUpCursor.connectedSession.identity.key(), first - catchUpCursor.cursor);
+    catchUpCursor.cursor = first;
+  }
+
+  private void deliverPage(QueuePageCache.Page page, long first, long end, int participants) {
+    QueueFeed queueFeed = page.queueFeed();
+    int left = participants;
+    for (long offset = first; offset < end && left > 0; offset++) {
+      QueuePageCache.Entry entry = page.at(offset);
+      SessionDispatcher.LazyMessage lazyMessage =
+          new SessionDispatcher.LazyMessage(entry.message(), entry.path());
+      for (var wanted : queueFeedRegistry.tree.match(entry.path()).entrySet()) {
+        CatchUpCursor catchUpCursor = wanted.getKey().catchUpCursors.get(queueFeed);
+        if (catchUpCursor != null
+            && catchUpCursor.inCurrentPage
+            && catchUpCursor.cursor <= offset
+            && !sessionDispatcher.offer(
+                catchUpCursor.connectedSession,
+                lazyMessage,
+                wanted.getValue(),
+                isLate(catchUpCursor, offset))) {
+          catchUpCursor.stopAt(offset);
+          left--;
+        }
+      }
+    }
+  }
+
+  private static boolean isLate(CatchUpCursor catchUpCursor, long offset) {
+    return offset < Math.max(catchUpCursor.liveFrom, catchUpCursor.queueFeed.head - MAX_QOS_0_LAG);
+  }
+}

@@ -1,0 +1,86 @@
+package io.escrowmq.device.topics;
+
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The task queue of the session event loop. Its length is bounded by the submitters: each {@link
+ * SessionHandle} has a limit, and each message queue has at most one pending arrival notification.
+ * Thread-safe.
+ */
+final class SessionTaskQueue implements Executor {
+
+  private static final Logger LOG = LoggerFactory.getLogger(SessionTaskQueue.class);
+
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
+
+  private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+
+  @Override
+  public void execute(Runnable task) {
+    tasks.add(task);
+  }
+
+  /**
+   * Submits a task that completes the given future, immediately or later. An exception thrown by
+   * the task fails the future.
+   */
+  <T> CompletableFuture<T> submit(Consumer<CompletableFuture<T>> task) {
+    CompletableFuture<T> future = new CompletableFuture<>();
+    execute(() -> {
+      try {
+        task.accept(future);
+      } catch (RuntimeException e) {
+        future.completeExceptionally(BrokerFailures.of(e));
+      }
+    });
+    return future;
+  }
+
+  /** Submits a task like {@link #submit}, and waits for the result. */
+  <T> T await(Consumer<CompletableFuture<T>> task) {
+    try {
+      return submit(task).get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      throw BrokerFailures.of(e);
+    } catch (TimeoutException e) {
+      throw new BrokerException(
+          ErrorCode.NOT_SERVING,
+          "the device session loop did not respond within " + RESPONSE_TIMEOUT.toSeconds() + " s",
+          "Check that the store is healthy, and retry; a requested change may still take"
+              + " effect.",
+          e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw BrokerFailures.notServing("the server is shutting down");
+    }
+  }
+
+  /**
+   * Runs the queued tasks, waiting up to the given time for the first. All queued tasks must run:
+   * otherwise the readers would cause acknowledgements faster than they are processed, and new
+   * connections would queue behind them.
+   */
+  void runPending(long waitMs) throws InterruptedException {
+    Runnable task = tasks.poll(waitMs, TimeUnit.MILLISECONDS);
+    for (int left = tasks.size(); task != null; left--) {
+      try {
+        task.run();
+      } catch (RuntimeException e) {
+        LOG.error("A task of the device session loop failed; the remaining tasks continue", e);
+      }
+      task = left > 0 ? tasks.poll() : null;
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package io.escrowmq.device.topics;
+
+import io.escrowmq.device.topics.messages.TopicFilter;
+import io.escrowmq.device.topics.rows.SessionRow;
+import io.escrowmq.spi.protocol.DevicePaths;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The topics that a set of filters reads directly from the queues. Shared filters are excluded,
+ * because they consume through a group.
+ *
+ * @param all whether a filter begins with a wildcard
+ */
+record SubscribedTopics(Set<String> topics, boolean all) {
+
+  private static final String DOLLAR = DevicePaths.name("$");
+
+  static SubscribedTopics of(Stream<TopicFilter> topicFilters) {
+    Set<String> topics = new HashSet<>();
+    boolean all = false;
+    for (TopicFilter topicFilter : topicFilters.filter(it -> !it.isShared()).toList()) {
+      if (DevicePaths.isAboutAllTopics(topicFilter.text())) {
+        all = true;
+      } else {
+        topics.add(DevicePaths.topicOf(topicFilter.text()));
+      }
+    }
+    return new SubscribedTopics(topics, all);
+  }
+
+  static SubscribedTopics of(SessionRow row) {
+    return of(row.filters().stream().map(SessionRow.StoredSubscription::topicFilter));
+  }
+
+  /** Returns whether a leading wildcard matches the topic. */
+  static boolean matchesLeadingWildcard(String topic) {
+    return !topic.startsWith(DOLLAR);
+  }
+
+  boolean contains(String topic) {
+    return topics.contains(topic) || (all && matchesLeadingWildcard(topic));
+  }
+
+  /** Returns those of the given topics that are subscribed to. */
+  Stream<String> among(Collection<String> known) {
+    return all ? known.stream().filter(this::contains) : topics.stream().filter(known::contains);
+  }
+}

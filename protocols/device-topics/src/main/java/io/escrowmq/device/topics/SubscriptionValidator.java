@@ -1,0 +1,86 @@
+package io.escrowmq.device.topics;
+
+import io.escrowmq.device.topics.messages.TopicFilter;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.DevicePaths;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.devices.DeviceCluster;
+import io.escrowmq.spi.protocol.security.Caller;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/**
+ * Validates a client's filters before they reach the session event loop. Thread-safe.
+ *
+ * @param others present if the cluster has other brokers
+ */
+record SubscriptionValidator(SessionContext sessionContext, Optional<DeviceCluster> others) {
+
+  /** Returns for each request the reason for its rejection, if any. Never blocks. */
+  CompletionStage<List<Optional<BrokerException>>> validate(
+      ClientIdentity clientIdentity, List<SubscribeRequest> requests) {
+    Executor executor = others.isPresent() ? sessionContext.blocking() : Runnable::run;
+    return CompletableFuture.supplyAsync(
+        () ->
+            requests.stream()
+                .map(request -> validateFilter(clientIdentity, request.topicFilter()))
+                .toList(),
+        executor);
+  }
+
+  private Optional<BrokerException> validateFilter(
+      ClientIdentity clientIdentity, TopicFilter topicFilter) {
+    try {
+      topicFilter.check();
+      requirePermission(clientIdentity.caller(), topicFilter);
+      others.ifPresent(cluster -> requireSingleBroker(cluster, topicFilter.paths()));
+      return Optional.empty();
+    } catch (BrokerException e) {
+      if (!BrokerFailures.isPermanent(e)) {
+        throw e;
+      }
+      return Optional.of(e);
+    }
+  }
+
+  private void requirePermission(Caller caller, TopicFilter topicFilter) {
+    if (topicFilter.isShared()) {
+      sessionContext.rights().requireToShare(caller, topicFilter.paths(), topicFilter.group());
+    } else {
+      sessionContext.rights().requireToSubscribe(caller, topicFilter.text());
+    }
+  }
+
+  /**
+   * Rejects a filter whose topics are not all on this broker, because devices read from only one
+   * broker. Blocks.
+   */
+  private void requireSingleBroker(DeviceCluster cluster, String filter) {
+    if (DevicePaths.isAboutAllTopics(filter)) {
+      throw new BrokerException(
+          ErrorCode.ILLEGAL_OPERATION,
+          "the filter '" + filter + "' covers all topics, and other brokers have some of them",
+          "Name the first level, with one subscription for each.");
+    }
+    String topic = DevicePaths.topicOf(filter);
+    if (cluster.isElsewhere(topic)) {
+      throw new BrokerException(
+          ErrorCode.ILLEGAL_OPERATION,
+          "other brokers have topic " + topic + " too, and devices would miss that part of it",
+          "Create topics for devices on the first broker only.");
+    }
+    // Otherwise the first producer could create the topic on any broker.
+    sessionContext.services().log().createIfAllowed(topic);
+  }
+
+  /** Reports topics that appeared on other brokers after devices had subscribed. Blocks. */
+  void watch(List<String> topics) {
+    others.ifPresent(cluster ->
+        topics.stream()
+            .filter(cluster::isElsewhere)
+            .forEach(sessionContext.deviceProblemTracker()::elsewhere));
+  }
+}

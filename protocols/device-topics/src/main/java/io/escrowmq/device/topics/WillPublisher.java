@@ -1,0 +1,231 @@
+package io.escrowmq.device.topics;
+
+import io.escrowmq.device.topics.rows.DeviceTable;
+import io.escrowmq.device.topics.rows.SessionKey;
+import io.escrowmq.device.topics.rows.WillRow;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.security.Authority;
+import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.protocol.security.Principal;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Publishes the wills of clients that disconnect unexpectedly. A will's row is written before the
+ * connect is acknowledged, and deleted in the batch that stores the will message.
+ */
+final class WillPublisher {
+
+  /**
+   * After a crash all clients are disconnected; their wills are delayed by at least this long, so
+   * that the clients can reconnect.
+   */
+  static final Duration GRACE = Duration.ofSeconds(30);
+
+  private static final Logger LOG = LoggerFactory.getLogger(WillPublisher.class);
+  private static final long RETRY_BACKOFF_MS = 1_000;
+
+  private final SessionContext sessionContext;
+  private final Map<SessionKey, List<Pending>> bySession = new HashMap<>();
+
+  /** The wills whose clients are disconnected. */
+  private final Set<Pending> waiting = new LinkedHashSet<>();
+
+  private static final class Pending {
+    private final SessionKey session;
+    private final Bytes row;
+    private final long delaySeconds;
+    private long dueAtMs = Long.MAX_VALUE;
+
+    /** Whether the connection ended because the server stopped, rather than the client. */
+    private boolean orphan;
+
+    Pending(SessionKey session, Bytes row, long delaySeconds) {
+      this.session = session;
+      this.row = row;
+      this.delaySeconds = delaySeconds;
+    }
+  }
+
+  WillPublisher(SessionContext sessionContext) {
+    this.sessionContext = sessionContext;
+  }
+
+  void add(ConnectRequest request, ConnectRequest.Will will) {
+    SessionKey key = request.clientIdentity().key();
+    Bytes row = Bytes.wrap(key.childKey(sessionContext.random().number()).toArray());
+    long delaySeconds = Math.min(will.delaySeconds(), request.expirySeconds());
+    long login =
+        request
+            .clientIdentity()
+            .caller()
+            .user()
+            .map(it -> WillRow.credentialHashOf(it, row))
+            .orElse(0L);
+    WillRow value =
+        new WillRow(
+            request.clientIdentity().address().getAddress(), login, delaySeconds, will.message());
+    sessionContext.sessionWriter().put(DeviceTable.WILLS, row, value.value());
+    bySession
+        .computeIfAbsent(key, _ -> new ArrayList<>(1))
+        .add(new Pending(key, row, will.delaySeconds()));
+  }
+
+  /** Schedules a will that the previous server left. */
+  void recovered(Bytes row, long delaySeconds) {
+    Pending will = new Pending(SessionKey.of(row), row, delaySeconds);
+    will.orphan = true;
+    will.dueAtMs = sessionContext.time().nowMs() + Math.max(GRACE.toMillis(), delaySeconds * 1000);
+    bySession.computeIfAbsent(will.session, _ -> new ArrayList<>(1)).add(will);
+    waiting.add(will);
+  }
+
+  /**
+   * Schedules the wills of a connection that closed without cancelling them. A will is due no later
+   * than the given session expiry.
+   */
+  void onConnectionLost(SessionKey session, long expirySeconds) {
+    long nowMs = sessionContext.time().nowMs();
+    for (Pending will : List.copyOf(bySession.getOrDefault(session, List.of()))) {
+      will.dueAtMs = nowMs + Math.min(will.delaySeconds, expirySeconds) * 1000;
+      waiting.add(will);
+      if (will.dueAtMs <= nowMs) {
+        send(will);
+      }
+    }
+  }
+
+  /**
+   * Publishes or cancels the pending wills of a client that has reconnected.
+   *
+   * @param resumed whether the client resumes its session
+   */
+  void onReconnect(SessionKey session, boolean resumed) {
+    long nowMs = sessionContext.time().nowMs();
+    settle(session, will -> !will.orphan && (!resumed || will.dueAtMs <= nowMs));
+  }
+
+  void cancel(SessionKey session) {
+    settle(session, _ -> false);
+  }
+
+  void sendNow(SessionKey session) {
+    settle(session, _ -> true);
+  }
+
+  private void settle(SessionKey session, Predicate<Pending> isSent) {
+    for (Pending will : List.copyOf(bySession.getOrDefault(session, List.of()))) {
+      if (isSent.test(will)) {
+        send(will);
+      } else {
+        remove(will);
+        sessionContext.sessionWriter().delete(DeviceTable.WILLS, will.row);
+      }
+    }
+  }
+
+  boolean has(SessionKey session) {
+    return bySession.containsKey(session);
+  }
+
+  void sendDue() {
+    long nowMs = sessionContext.time().nowMs();
+    waiting.stream().filter(will -> will.dueAtMs <= nowMs).toList().forEach(this::send);
+  }
+
+  private void remove(Pending will) {
+    waiting.remove(will);
+    bySession.computeIfPresent(
+        will.session,
+        (_, wills) -> {
+          wills.remove(will);
+          return wills.isEmpty() ? null : wills;
+        });
+  }
+
+  private void send(Pending will) {
+    remove(will);
+    sessionContext.sessionWriter().whenDurable(() -> publish(will));
+  }
+
+  /** Publishes a will at most once despite retries: its row is the precondition of the write. */
+  private void publish(Pending will) {
+    String table = DeviceTable.WILLS.table();
+    try {
+      sessionContext
+          .services()
+          .rows()
+          .get(table, will.row)
+          .ifPresent(row -> {
+            WillRow stored = WillRow.of(row.value());
+            ClientIdentity clientIdentity =
+                new ClientIdentity(
+                    new Caller(user(will, stored), stored.from(), _ -> {}),
+                    will.session.clientId(),
+                    new InetSocketAddress(stored.from(), 0));
+            List<Mutation> once =
+                List.of(
+                    new Mutation.Require(table, will.row, row.version()),
+                    new Mutation.Delete(table, will.row));
+            var _ =
+                sessionContext
+                    .publish(clientIdentity, will.session.publisherId(), stored.message(), once)
+                    .whenCompleteAsync(
+                        (_, failure) -> published(will, failure),
+                        sessionContext.sessionTaskQueue());
+          });
+    } catch (BrokerException e) {
+      published(will, e);
+    }
+  }
+
+  /**
+   * Returns the user that registered the will, or empty if authentication is disabled.
+   *
+   * @throws BrokerException if the client's credentials are no longer valid
+   */
+  private Optional<Principal> user(Pending will, WillRow stored) {
+    Authority authority = sessionContext.services().broker().authority();
+    Optional<Principal> user =
+        authority
+            .principal(will.session.user())
+            .filter(it -> WillRow.credentialHashOf(it, will.row) == stored.credentialHash());
+    if (user.isEmpty() && authority.enforced()) {
+      throw new BrokerException(
+          ErrorCode.NO_PERMISSION,
+          "its user was deleted or disabled, or the user's secret has changed",
+          "The client registers a new will when it reconnects.");
+    }
+    return user;
+  }
+
+  private void published(Pending will, @Nullable Throwable failure) {
+    if (failure == null) {
+      sessionContext.eventCounters().count(SessionContext.Event.WILLS_SENT);
+      return;
+    }
+    BrokerException refusal = BrokerFailures.of(failure);
+    if (BrokerFailures.isPermanent(refusal)) {
+      LOG.warn("The will of client {} is not sent: {}", will.session, refusal.describe());
+      sessionContext.eventCounters().count(SessionContext.Event.WILLS_REFUSED);
+      sessionContext.sessionWriter().delete(DeviceTable.WILLS, will.row);
+    } else {
+      will.dueAtMs = sessionContext.time().nowMs() + RETRY_BACKOFF_MS;
+      waiting.add(will);
+    }
+  }
+}

@@ -1,0 +1,175 @@
+package io.escrowmq.device.topics.messages;
+
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.codec.Packing;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.DevicePaths;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendRequestBuilder;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageFormat;
+import io.escrowmq.spi.storage.MessageProperties;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Converts device messages to ordinary broker messages and back. Stateless. */
+public final class DeviceMessageCodec {
+
+  private static final String KEYS = "mq-keys";
+  private static final String ORDER = "mq-order";
+  private static final String DELIVER_AT = "mq-deliver-at";
+  private static final String PACKED = "mq-packed";
+
+  /**
+   * The user properties through which devices set and read values that are message fields in other
+   * protocols.
+   */
+  private static final Map<String, String> FIELDS =
+      Map.of(
+          KEYS, MessageProperties.KEYS,
+          ORDER, PropertyNames.ORDERING_KEY,
+          DELIVER_AT, MessageProperties.DELIVER_AT_MS);
+
+  private static final String PRODUCER_GROUP = "devices";
+
+  private DeviceMessageCodec() {}
+
+  /**
+   * Builds the send request for a device message.
+   *
+   * @param publisher as in {@link PublishedMessage}
+   * @throws BrokerException if the path or the delivery time is invalid
+   */
+  public static SendRequest request(
+      DeviceMessage message, long publisher, InetSocketAddress from, long nowMs) {
+    DevicePaths.checkPath(message.path());
+    Map<String, String> stored = new LinkedHashMap<>();
+    boolean plain = true;
+    for (PublishProperties.Property property : message.publishProperties().properties()) {
+      plain &= put(stored, property);
+    }
+    String tag = DevicePaths.tagOf(message.path());
+    if (!tag.isEmpty()) {
+      stored.put(MessageProperties.TAGS, tag);
+    }
+    PublishProperties publishProperties =
+        plain ? message.publishProperties().with(List.of()) : message.publishProperties();
+    byte[] envelope =
+        new DeviceEnvelope(message.qos(), message.retain(), publisher, publishProperties)
+            .write(new ByteWriter())
+            .toArray();
+    stored.put(PropertyNames.DEVICE, Base64.getEncoder().withoutPadding().encodeToString(envelope));
+    return new SendRequestBuilder(DevicePaths.topicOf(message.path()))
+        .sender(PRODUCER_GROUP, "", from, nowMs)
+        .contents(MessageProperties.format(stored), message.payload().duplicate())
+        .build();
+  }
+
+  /**
+   * Stores a user property as a message property, if possible. Returns false if the user property
+   * and its position cannot be reconstructed from the stored properties.
+   */
+  private static boolean put(Map<String, String> stored, PublishProperties.Property property) {
+    String name = property.name();
+    String value = property.value();
+    if (!(name + value).codePoints().allMatch(DevicePaths::isPrintable)) {
+      return false;
+    }
+    String field = FIELDS.get(name);
+    if (field != null) {
+      if (name.equals(DELIVER_AT) && !value.matches("\\d{1,18}")) {
+        throw new BrokerException(
+            ErrorCode.INVALID_PARAMETER,
+            "the property " + DELIVER_AT + " is not a valid time",
+            "Write milliseconds since 1970.");
+      }
+      stored.put(field, value);
+      return false;
+    }
+    return !name.isBlank() && !PropertyNames.isReserved(name) && stored.put(name, value) == null;
+  }
+
+  /**
+   * Converts a stored message of any protocol; the message's bytes must stay valid. Never fails.
+   */
+  public static PublishedMessage of(Message message, String path) {
+    Map<String, String> stored = MessageProperties.parse(message.propertiesText());
+    DeviceEnvelope deviceEnvelope = envelope(stored.get(PropertyNames.DEVICE));
+    List<PublishProperties.Property> properties =
+        new ArrayList<>(deviceEnvelope.publishProperties().properties());
+    if (properties.isEmpty()) {
+      addUserProperties(stored, properties);
+    }
+    ByteBuffer body = message.body();
+    if ((message.systemFlag() & MessageFormat.FLAG_COMPRESSED) != 0) {
+      body = decompress(body, properties);
+    }
+    DeviceMessage deviceMessage =
+        new DeviceMessage(
+            path,
+            body,
+            deviceEnvelope.qos(),
+            deviceEnvelope.retain(),
+            deviceEnvelope.publishProperties().with(properties));
+    // A delayed message gets its store time when it is due; a retained copy has no store time.
+    long sinceMs = message.storeTimeMs() > 0 ? message.storeTimeMs() : message.bornTimeMs();
+    return new PublishedMessage(deviceMessage, deviceEnvelope.publisher(), sinceMs);
+  }
+
+  private static DeviceEnvelope envelope(@Nullable String text) {
+    if (text == null) {
+      return DeviceEnvelope.FOREIGN;
+    }
+    try {
+      return DeviceEnvelope.read(new ByteReader(Base64.getDecoder().decode(text)));
+    } catch (IllegalArgumentException _) {
+      // No device wrote this envelope: the message is from another protocol, regardless of its
+      // property names.
+      return DeviceEnvelope.FOREIGN;
+    }
+  }
+
+  private static void addUserProperties(
+      Map<String, String> stored, List<PublishProperties.Property> properties) {
+    stored.forEach((name, value) -> {
+      if (!PropertyNames.isReserved(name)) {
+        properties.add(
+            new PublishProperties.Property(
+                DeviceEnvelope.printable(name), DeviceEnvelope.printable(value)));
+      }
+    });
+    for (String name : List.of(KEYS, ORDER, DELIVER_AT)) {
+      String value = stored.getOrDefault(FIELDS.get(name), "");
+      if (!value.isEmpty()) {
+        properties.add(new PublishProperties.Property(name, DeviceEnvelope.printable(value)));
+      }
+    }
+  }
+
+  /** Decompresses a body. RocketMQ producers compress large bodies, with zlib by default. */
+  private static ByteBuffer decompress(
+      ByteBuffer body, List<PublishProperties.Property> properties) {
+    String compression;
+    try {
+      long length = Packing.ZLIB.length(body, Packing.MAX_BODY_BYTES);
+      if (length <= Packing.MAX_BODY_BYTES) {
+        return ByteBuffer.wrap(Packing.ZLIB.unpack(body, (int) length));
+      }
+      compression = "zlib";
+    } catch (IOException _) {
+      compression = Packing.unsupportedFormat(body);
+    }
+    properties.add(new PublishProperties.Property(PACKED, compression));
+    return body;
+  }
+}

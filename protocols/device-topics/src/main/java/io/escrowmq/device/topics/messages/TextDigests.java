@@ -1,0 +1,21 @@
+package io.escrowmq.device.topics.messages;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/** Computes fixed-length digests of strings. Stateless. */
+public final class TextDigests {
+
+  private TextDigests() {}
+
+  /** Returns the SHA-256 digest of the string's UTF-8 encoding. */
+  public static byte[] of(String text) {
+    try {
+      return MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java runtime has SHA-256", e);
+    }
+  }
+}

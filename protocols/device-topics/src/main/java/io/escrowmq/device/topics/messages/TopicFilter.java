@@ -1,0 +1,90 @@
+package io.escrowmq.device.topics.messages;
+
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.DevicePaths;
+import io.escrowmq.spi.protocol.ErrorCode;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * A topic filter with its subscription options (source: OASIS MQTT 5.0, section 3.8).
+ *
+ * @param text a path filter, see {@link DevicePaths}, optionally preceded by {@code $share/NAME/}
+ * @param qos the maximum QoS of deliveries
+ * @param noLocal whether the subscriber's own messages are excluded
+ * @param retainAsPublished whether live deliveries keep the retain flag
+ * @param id the subscription identifier that deliveries carry; 0 for none
+ */
+public record TopicFilter(
+    String text, int qos, boolean noLocal, boolean retainAsPublished, int id) {
+
+  private static final String SHARE = "$share/";
+  private static final int HASH_BYTES = 6;
+
+  /**
+   * Returns whether this is a shared subscription, in which each message goes to only one
+   * subscriber.
+   */
+  public boolean isShared() {
+    return text.startsWith(SHARE);
+  }
+
+  /** Returns the path filter without the share prefix. */
+  public String paths() {
+    int end = isShared() ? text.indexOf('/', SHARE.length()) : -1;
+    return text.substring(end + 1);
+  }
+
+  /** Returns whether the filter matches every message of its topic. */
+  public boolean isWholeTopic() {
+    List<String> levels = DevicePaths.levels(paths());
+    return levels.size() == 2 && levels.getLast().equals(DevicePaths.ALL);
+  }
+
+  /**
+   * Returns the consumer group of a shared subscription. A group has one offset per queue, so each
+   * narrower filter gets a group of its own.
+   */
+  public String group() {
+    String name = DevicePaths.name(shareName());
+    return isWholeTopic()
+        ? name
+        : name + "-" + HexFormat.of().formatHex(TextDigests.of(paths()), 0, HASH_BYTES);
+  }
+
+  private String shareName() {
+    return text.substring(
+        SHARE.length(), Math.max(SHARE.length(), text.indexOf('/', SHARE.length())));
+  }
+
+  /** Returns a copy whose QoS is capped at the given value. */
+  public TopicFilter withMaxQos(int maxQos) {
+    return new TopicFilter(text, Math.min(qos, maxQos), noLocal, retainAsPublished, id);
+  }
+
+  /**
+   * Validates the filter.
+   *
+   * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER}
+   */
+  public void check() {
+    DevicePaths.checkFilter(text);
+    if (!isShared()) {
+      return;
+    }
+    String name = shareName();
+    if (name.isEmpty() || name.equals(DevicePaths.ONE) || paths().isEmpty()) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "the shared subscription '" + text + "' lacks its name or its filter",
+          "Write $share/NAME/FILTER.");
+    }
+    DevicePaths.checkFilter(paths());
+    if (DevicePaths.isAboutAllTopics(paths())) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "the shared subscription '" + text + "' covers all topics",
+          "Name the first level, with one subscription for each.");
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package io.escrowmq.device.topics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.spi.storage.QueueId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Which pages are read for sessions that are behind. */
+final class QueueFeedTest {
+
+  private static final int PAGE = 1_000;
+  private static final long HEAD = 100 * PAGE;
+
+  /** Where each page begins until all are level; who is on a page goes to its end. */
+  private static List<Long> starts(long... behind) {
+    QueueFeed queueFeed = new QueueFeed(new QueueId("a", 0), "a", HEAD);
+    List<Long> starts = new ArrayList<>();
+    long[] cursors = behind;
+    while (cursors.length > 0) {
+      long start = queueFeed.nextStart(LongStream.of(cursors));
+      long end = Math.min(HEAD, start + PAGE);
+      starts.add(start);
+      queueFeed.onPageRead(end);
+      cursors =
+          LongStream.of(cursors)
+              .map(it -> it >= start && it < end ? end : it)
+              .filter(it -> it < HEAD)
+              .toArray();
+    }
+    return starts;
+  }
+
+  @Test
+  void thoseFarBehindShareOnePass() {
+    int onePass = (int) HEAD / PAGE;
+
+    assertThat(starts(0, 10, 5 * PAGE, 30 * PAGE))
+        .hasSizeBetween(onePass, onePass + QueueFeed.NEAR_HEAD_MESSAGES / PAGE + 1);
+  }
+
+  @Test
+  void whoIsNearTheEndDoesNotWaitForThatPass() {
+    assertThat(starts(0, HEAD - 5)).startsWith(0L, HEAD - 5, (long) PAGE);
+  }
+}

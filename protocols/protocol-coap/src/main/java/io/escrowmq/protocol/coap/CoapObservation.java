@@ -1,0 +1,182 @@
+package io.escrowmq.protocol.coap;
+
+import io.escrowmq.device.topics.ClientIdentity;
+import io.escrowmq.device.topics.ConnectRequest;
+import io.escrowmq.device.topics.DeviceConnection;
+import io.escrowmq.device.topics.SessionHandle;
+import io.escrowmq.device.topics.SubscribeRequest;
+import io.escrowmq.device.topics.messages.OutboundPublish;
+import io.escrowmq.device.topics.messages.TopicFilter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.eclipse.californium.core.CoapResource;
+import org.eclipse.californium.core.coap.CoAP;
+import org.eclipse.californium.core.coap.MessageObserverAdapter;
+import org.eclipse.californium.core.coap.Response;
+import org.eclipse.californium.core.network.Exchange;
+import org.eclipse.californium.core.observe.ObserveRelation;
+
+/**
+ * One client's observation of one path, implemented as a session with one QoS 0 filter. An
+ * unconfirmed notification is replaced by a newer one, so the client eventually receives the latest
+ * message. Thread-safe.
+ */
+final class CoapObservation extends CoapResource implements DeviceConnection {
+
+  /**
+   * The lifetime is limited because a lost observer of an idle path cannot be detected otherwise.
+   */
+  private static final Duration MAX_LIFETIME = Duration.ofDays(1);
+
+  private static final int SEQUENCE_BITS = 0xFF_FFFF;
+
+  private final CoapContext node;
+  private final ClientIdentity clientIdentity;
+  private final String observed;
+  private final Exchange exchange;
+  private final AtomicInteger sequence;
+  private final long beganNanos;
+  private final CompletableFuture<SessionHandle> session = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+  /**
+   * Creates the observation without starting it.
+   *
+   * @param sequence shared by all observations, so that the sequence numbers continue when one
+   *     observation replaces another
+   */
+  CoapObservation(
+      CoapContext node,
+      ClientIdentity clientIdentity,
+      String path,
+      Exchange exchange,
+      AtomicInteger sequence) {
+    super("observation");
+    this.node = node;
+    this.clientIdentity = clientIdentity;
+    this.observed = path;
+    this.exchange = exchange;
+    this.sequence = sequence;
+    this.beganNanos = node.time().nanos();
+    setObservable(true);
+    setObserveType(CoAP.Type.CON);
+    var _ = session.thenAcceptBoth(ended, (sessionHandle, _) -> sessionHandle.detach(0, false));
+  }
+
+  CompletionStage<Boolean> ended() {
+    return ended;
+  }
+
+  /** Subscribes before reading the retained message, so that no message is missed in between. */
+  @Override
+  public void handleRequest(Exchange first) {
+    SubscribeRequest request =
+        new SubscribeRequest(
+            new TopicFilter(observed, 0, false, false, 0), SubscribeRequest.RetainHandling.NEVER);
+    var _ =
+        node.topics()
+            .attach(new ConnectRequest(clientIdentity, true, 0, 1, Optional.empty()), this)
+            .thenCompose(sessionHandle -> {
+              session.complete(sessionHandle);
+              return sessionHandle.subscribe(List.of(request));
+            })
+            .thenAcceptAsync(results -> sendInitialResponse(results.getFirst()), node.blocking())
+            .exceptionally(failure -> {
+              finish(node.errorResponse(clientIdentity, failure));
+              return null;
+            });
+  }
+
+  private void sendInitialResponse(SubscribeRequest.Result result) {
+    if (result.refusal().isPresent()) {
+      throw result.refusal().get();
+    }
+    notify(
+        node.topics()
+            .retained(clientIdentity.caller(), observed)
+            .filter(CoapResponses::fits)
+            .map(message -> CoapResponses.of(CoAP.ResponseCode.CONTENT, message))
+            .orElseGet(() -> new Response(CoAP.ResponseCode.CONTENT)));
+    session.join().resumeDelivery();
+  }
+
+  private void notify(Response response) {
+    if (!ended.isDone()) {
+      response.getOptions().setMaxAge(MAX_LIFETIME.toSeconds());
+      exchange.sendResponse(response);
+    }
+  }
+
+  /** Sends a final error response, which also ends the observation for the client. */
+  private void finish(Response last) {
+    if (ended.complete(true)) {
+      ObserveRelation relation = exchange.getRelation();
+      last.addMessageObserver(
+          new MessageObserverAdapter() {
+            @Override
+            public void onTransferComplete() {
+              relation.cancel();
+            }
+          });
+      exchange.sendResponse(last);
+    }
+  }
+
+  /**
+   * Ends the observation if it was cancelled or has reached its maximum lifetime. Called
+   * periodically.
+   */
+  void checkExpiry() {
+    ObserveRelation relation = exchange.getRelation();
+    if (relation != null && relation.isCanceled()) {
+      ended.complete(true);
+    } else if (node.time().nanos() - beganNanos > MAX_LIFETIME.toNanos()) {
+      disconnect(DisconnectReason.BEYOND_A_LIMIT, "an observation lasts a day");
+    }
+  }
+
+  @Override
+  public int getNotificationSequenceNumber() {
+    return sequence.incrementAndGet() & SEQUENCE_BITS;
+  }
+
+  @Override
+  public void removeObserveRelation(ObserveRelation relation) {
+    super.removeObserveRelation(relation);
+    ended.complete(true);
+  }
+
+  @Override
+  public boolean hasRoom() {
+    return true;
+  }
+
+  @Override
+  public boolean fits(OutboundPublish message) {
+    return CoapResponses.fits(message.deviceMessage());
+  }
+
+  @Override
+  public void send(OutboundPublish message) {
+    notify(CoapResponses.of(CoAP.ResponseCode.CONTENT, message.deviceMessage()));
+  }
+
+  @Override
+  public void release(int packetId) {
+    throw new IllegalStateException("an observation has no messages with QoS 2");
+  }
+
+  @Override
+  public void disconnect(DisconnectReason reason, String text) {
+    finish(
+        CoapResponses.text(
+            reason == DisconnectReason.NOT_AUTHORIZED
+                ? CoAP.ResponseCode.UNAUTHORIZED
+                : CoAP.ResponseCode.SERVICE_UNAVAILABLE,
+            text + ". Observe again."));
+  }
+}

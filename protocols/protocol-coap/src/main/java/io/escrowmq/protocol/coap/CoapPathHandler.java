@@ -1,0 +1,113 @@
+package io.escrowmq.protocol.coap;
+
+import io.escrowmq.device.topics.ClientIdentity;
+import io.escrowmq.device.topics.messages.DeviceMessage;
+import io.escrowmq.device.topics.messages.PublishProperties;
+import io.escrowmq.spi.protocol.DevicePaths;
+import io.escrowmq.spi.protocol.SendServices;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.eclipse.californium.core.coap.CoAP;
+import org.eclipse.californium.core.coap.MediaTypeRegistry;
+import org.eclipse.californium.core.coap.Request;
+import org.eclipse.californium.core.coap.Response;
+
+/**
+ * Handles the routes below {@code /t}, which publish to a path and access its retained message.
+ * Thread-safe.
+ */
+record CoapPathHandler(CoapContext node) {
+
+  private static final String KEY = "k";
+
+  /** Builds and validates the path from the segments after {@code /t}. */
+  static String of(List<String> levels) {
+    if (levels.stream().anyMatch(level -> level.contains("/"))) {
+      throw CoapResponses.invalid(
+          "a level of the path has a slash", "Send each level as an option of its own.");
+    }
+    String path = String.join("/", levels);
+    DevicePaths.checkPath(path);
+    return path;
+  }
+
+  CompletionStage<Response> handle(
+      Request request, ClientIdentity clientIdentity, List<String> levels) {
+    String path = of(levels);
+    return switch (request.getCode()) {
+      case POST -> post(request, clientIdentity, path);
+      case PUT ->
+          retain(request, clientIdentity, path, request.getPayload(), CoAP.ResponseCode.CHANGED);
+      case DELETE -> retain(request, clientIdentity, path, new byte[0], CoAP.ResponseCode.DELETED);
+      case GET -> {
+        CoapQuery _ = CoapQuery.of(request.getOptions().getUriQuery(), List.of());
+        yield CompletableFuture.supplyAsync(() -> retained(clientIdentity, path), node.blocking());
+      }
+      default ->
+          CompletableFuture.completedFuture(
+              CoapResponses.text(
+                  CoAP.ResponseCode.METHOD_NOT_ALLOWED,
+                  "A path supports GET, POST, PUT and DELETE."));
+    };
+  }
+
+  private CompletionStage<Response> post(
+      Request request, ClientIdentity clientIdentity, String path) {
+    CoapQuery coapQuery =
+        CoapQuery.of(request.getOptions().getUriQuery(), List.of(KEY, CoapQuery.PROPERTY));
+    DeviceMessage message = message(request, path, request.getPayload(), coapQuery, false);
+    String key = coapQuery.values().get(KEY);
+    CompletionStage<?> stored =
+        key == null
+            ? node.topics().publish(clientIdentity, message)
+            : node.topics()
+                .publishOnce(clientIdentity, message, SendServices.SendKey.of(key))
+                .thenApply(SendServices.SentOnce::receiptOrRefusal);
+    return stored.thenApply(_ -> new Response(CoAP.ResponseCode.CHANGED));
+  }
+
+  private CompletionStage<Response> retain(
+      Request request,
+      ClientIdentity clientIdentity,
+      String path,
+      byte[] payload,
+      CoAP.ResponseCode done) {
+    CoapQuery coapQuery =
+        CoapQuery.of(request.getOptions().getUriQuery(), List.of(CoapQuery.PROPERTY));
+    return node.topics()
+        .publish(clientIdentity, message(request, path, payload, coapQuery, true))
+        .thenApply(_ -> new Response(done));
+  }
+
+  /**
+   * Builds the message. A confirmable request, which the client retransmits until it is
+   * acknowledged, has QoS 1.
+   */
+  private static DeviceMessage message(
+      Request request, String path, byte[] payload, CoapQuery coapQuery, boolean retain) {
+    int format = request.getOptions().getContentFormat();
+    String type = MediaTypeRegistry.isKnown(format) ? MediaTypeRegistry.toString(format) : null;
+    return new DeviceMessage(
+        path,
+        ByteBuffer.wrap(payload),
+        request.isConfirmable() ? 1 : 0,
+        retain,
+        new PublishProperties(
+            PublishProperties.NO_EXPIRY, false, type, null, null, coapQuery.properties()));
+  }
+
+  private Response retained(ClientIdentity clientIdentity, String path) {
+    Response response =
+        node.topics()
+            .retained(clientIdentity.caller(), path)
+            .map(message -> CoapResponses.of(CoAP.ResponseCode.CONTENT, message))
+            .orElseGet(() ->
+                CoapResponses.text(
+                    CoAP.ResponseCode.NOT_FOUND, "The path has no retained message. PUT one."));
+    // Disables caching, because the retained message may be replaced at any time.
+    response.getOptions().setMaxAge(0);
+    return response;
+  }
+}

@@ -1,0 +1,106 @@
+package io.escrowmq.protocol.coap;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.device.topics.messages.DeviceMessage;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
+import org.eclipse.californium.core.coap.CoAP;
+import org.eclipse.californium.core.coap.MediaTypeRegistry;
+import org.eclipse.californium.core.coap.Response;
+
+/** Builds CoAP responses. Stateless. */
+final class CoapResponses {
+
+  private static final int MAX_TEXT_CHARS = 400;
+  private static final int RETRY_SECONDS = 2;
+
+  /**
+   * The maximum size of one option, and of all options that describe a message, so that a datagram
+   * still has room for a block.
+   */
+  private static final int OPTION_BYTES = 255;
+
+  private static final int DESCRIPTION_BYTES = 400;
+
+  private CoapResponses() {}
+
+  static Response text(CoAP.ResponseCode code, String text) {
+    Response response = new Response(code);
+    response.setPayload(text.substring(0, Math.min(text.length(), MAX_TEXT_CHARS)));
+    if (code == CoAP.ResponseCode.SERVICE_UNAVAILABLE
+        || code == CoAP.ResponseCode.TOO_MANY_REQUESTS) {
+      response.getOptions().setMaxAge(RETRY_SECONDS);
+    }
+    return response;
+  }
+
+  static Response of(BrokerException refusal) {
+    return text(codeOf(refusal.code()), refusal.describe());
+  }
+
+  static CoAP.ResponseCode codeOf(ErrorCode code) {
+    return switch (code) {
+      case NO_PERMISSION -> CoAP.ResponseCode.FORBIDDEN;
+      case TOPIC_NOT_FOUND, GROUP_NOT_FOUND, MESSAGE_NOT_FOUND -> CoAP.ResponseCode.NOT_FOUND;
+      case ILLEGAL_OPERATION -> CoAP.ResponseCode.CONFLICT;
+      case THROTTLED, OVERLOADED -> CoAP.ResponseCode.TOO_MANY_REQUESTS;
+      case STORE_FULL, STORE_UNAVAILABLE, NOT_SERVING -> CoAP.ResponseCode.SERVICE_UNAVAILABLE;
+      case INTERNAL -> CoAP.ResponseCode.INTERNAL_SERVER_ERROR;
+      default -> CoAP.ResponseCode.BAD_REQUEST;
+    };
+  }
+
+  static BrokerException invalid(String problem, String remedy) {
+    return new BrokerException(ErrorCode.INVALID_PARAMETER, problem, remedy);
+  }
+
+  static boolean fits(DeviceMessage message) {
+    return message.payload().remaining() <= CoapSettings.MAX_BODY_BYTES;
+  }
+
+  /** Returns a response with a message's payload and content format. */
+  static Response of(CoAP.ResponseCode code, DeviceMessage message) {
+    if (!fits(message)) {
+      return text(
+          CoAP.ResponseCode.NOT_IMPLEMENTED,
+          ("the message has %s bytes, and the limit for CoAP is %s. Read it with another"
+                  + " protocol.")
+              .formatted(message.payload().remaining(), CoapSettings.MAX_BODY_BYTES));
+    }
+    byte[] payload = new byte[message.payload().remaining()];
+    message.payload().duplicate().get(payload);
+    Response response = new Response(code);
+    response.setPayload(payload);
+    String type = message.publishProperties().contentType();
+    int format = type == null ? MediaTypeRegistry.UNDEFINED : MediaTypeRegistry.parse(type);
+    if (format != MediaTypeRegistry.UNDEFINED) {
+      response.getOptions().setContentFormat(format);
+    }
+    return response;
+  }
+
+  /**
+   * Adds a message's path and properties as options; {@code cut=1} indicates that some did not fit.
+   */
+  static void describe(DeviceMessage message, Response response) {
+    List<String> all = new ArrayList<>(List.of("path=" + message.path()));
+    message
+        .publishProperties()
+        .properties()
+        .forEach(it -> all.add(CoapQuery.PROPERTY + it.name() + "=" + it.value()));
+    int room = DESCRIPTION_BYTES;
+    for (String one : all) {
+      int bytes = one.getBytes(UTF_8).length;
+      if (bytes <= Math.min(room, OPTION_BYTES)) {
+        response.getOptions().addLocationQuery(one);
+        room -= bytes + 2;
+      }
+    }
+    if (response.getOptions().getLocationQuery().size() < all.size()) {
+      response.getOptions().addLocationQuery("cut=1");
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package io.escrowmq.protocol.grpc;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
+import io.escrowmq.codec.Packing;
+import io.escrowmq.protocol.grpc.v2.Code;
+import io.grpc.Codec;
+import io.grpc.Decompressor;
+import io.grpc.DecompressorRegistry;
+import io.grpc.KnownLength;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.Marshaller;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+
+/**
+ * A request in its wire form. It is decompressed and parsed on demand, on a thread that can afford
+ * the time, and within the memory of its call.
+ */
+final class RawGrpcRequest<Q extends Message> {
+
+  /**
+   * Leaves compressed requests compressed, because gRPC would otherwise decompress them before
+   * their size can be checked.
+   */
+  static final DecompressorRegistry ENCODINGS =
+      DecompressorRegistry.emptyInstance()
+          .with(Codec.Identity.NONE, false)
+          .with(new PassThroughDecompressor(), true);
+
+  private final Q prototype;
+  private final byte[] bytes;
+  private final boolean compressed;
+
+  /** Wraps the bytes of a request of the given type. */
+  RawGrpcRequest(Q prototype, byte[] bytes, boolean compressed) {
+    this.prototype = prototype;
+    this.bytes = bytes;
+    this.compressed = compressed;
+  }
+
+  private static final class PassThroughDecompressor implements Decompressor {
+    @Override
+    public String getMessageEncoding() {
+      return "gzip";
+    }
+
+    @Override
+    public InputStream decompress(InputStream compressed) {
+      return compressed;
+    }
+  }
+
+  /** Returns the method descriptor for a handler that parses its requests itself. */
+  static <Q extends Message, A> MethodDescriptor<RawGrpcRequest<Q>, A> withRawRequests(
+      MethodDescriptor<Q, A> method) {
+    Q prototype =
+        Objects.requireNonNull(
+            ((PrototypeMarshaller<Q>) method.getRequestMarshaller()).getMessagePrototype());
+    return method.toBuilder(new RawMarshaller<>(prototype), method.getResponseMarshaller()).build();
+  }
+
+  private record RawMarshaller<Q extends Message>(Q prototype)
+      implements Marshaller<RawGrpcRequest<Q>> {
+    @Override
+    public InputStream stream(RawGrpcRequest<Q> rawGrpcRequest) {
+      throw new UnsupportedOperationException("a server sends no requests");
+    }
+
+    @Override
+    public RawGrpcRequest<Q> parse(InputStream stream) {
+      try {
+        byte[] bytes = new byte[stream.available()];
+        int _ = stream.readNBytes(bytes, 0, bytes.length);
+        // gRPC exposes the length only for a message that it did not pass through a decompressor.
+        return new RawGrpcRequest<>(prototype, bytes, !(stream instanceof KnownLength));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  /**
+   * Returns whether the request is compressed, so that parsing it is too slow for an event loop.
+   */
+  boolean isCompressed() {
+    return compressed;
+  }
+
+  /**
+   * Parses the request.
+   *
+   * @throws CallException if the request is too large or malformed, or there is no memory
+   */
+  Q read(CallMemory memory) {
+    memory.requireNotRefused();
+    try {
+      return compressed ? memory.decompressExclusively(() -> parse(memory)) : parse(memory);
+    } catch (RequestSize.ExceededException e) {
+      throw CallMemory.tooLong("" + e.getMessage());
+    } catch (IOException e) {
+      throw new CallException(Code.BAD_REQUEST, "the request cannot be read: " + e.getMessage());
+    }
+  }
+
+  private Q parse(CallMemory memory) throws IOException {
+    RequestSize size = size(memory.maxBytes());
+    memory.reserve(size.objectBytes() + (compressed ? size.bytes() : 0));
+    byte[] plain = compressed ? Packing.GZIP.unpack(ByteBuffer.wrap(bytes), size.bytes()) : bytes;
+    CodedInputStream in = UnsafeByteOperations.unsafeWrap(plain).newCodedInput();
+    // Avoids copying message bodies.
+    in.enableAliasing(true);
+    @SuppressWarnings("unchecked") // a message's parser returns the same type
+    Q request = (Q) prototype.getParserForType().parseFrom(in);
+    return request;
+  }
+
+  private RequestSize size(int maxBytes) throws IOException {
+    Descriptor type = prototype.getDescriptorForType();
+    if (!compressed) {
+      return RequestSize.of(bytes, type);
+    }
+    try (InputStream plain = Packing.GZIP.open(ByteBuffer.wrap(bytes))) {
+      return RequestSize.of(plain, type, maxBytes);
+    }
+  }
+}

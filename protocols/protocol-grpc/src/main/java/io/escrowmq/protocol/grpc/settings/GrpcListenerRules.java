@@ -1,0 +1,53 @@
+package io.escrowmq.protocol.grpc.settings;
+
+import io.escrowmq.protocol.net.SecondaryListenerRules;
+import io.escrowmq.protocol.net.TlsMode;
+import io.escrowmq.spi.protocol.ListenerPlace;
+import io.escrowmq.spi.protocol.ListenerRules;
+import io.escrowmq.spi.protocol.ServerPlan;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Like {@link SecondaryListenerRules}, with a default TLS mode that is as strict as that of the
+ * server's other listeners.
+ */
+public final class GrpcListenerRules implements ListenerRules {
+
+  private static final String ID = GrpcOptions.ID;
+  private static final String REMOTING = "remoting";
+  private static final SecondaryListenerRules LATER = new SecondaryListenerRules(ID);
+
+  @Override
+  public Map<String, String> options(ListenerPlace place, ServerPlan plan) {
+    Map<String, String> options = LATER.options(place, plan);
+    options.put(GrpcOptions.TLS.key(), tls(plan));
+    return options;
+  }
+
+  /**
+   * Returns the TLS mode, which by default is as strict as that of the server's other listeners.
+   */
+  private static String tls(ServerPlan plan) {
+    boolean open = plan.isOn(REMOTING) && !TlsMode.isEnforced(plan.of(REMOTING));
+    return plan.of(ID)
+        .getOrDefault(GrpcOptions.TLS.key(), open || plan.local() ? "permissive" : "enforced");
+  }
+
+  @Override
+  public Optional<String> danger(ServerPlan plan) {
+    return plan.isOn(ID) && !tls(plan).equals("enforced")
+        ? Optional.of(
+            "gRPC clients may connect without TLS (escrowmq.grpc.tls=enforced refuses them)")
+        : Optional.empty();
+  }
+
+  @Override
+  public Optional<String> notice(ServerPlan plan) {
+    return LATER.lacksPort(plan)
+        ? Optional.of(
+            "gRPC is off: this server appears to its clients as several brokers; set"
+                + " escrowmq.grpc.port to serve gRPC clients too")
+        : Optional.empty();
+  }
+}

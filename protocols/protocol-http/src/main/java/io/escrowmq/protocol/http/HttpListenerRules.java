@@ -1,0 +1,35 @@
+package io.escrowmq.protocol.http;
+
+import io.escrowmq.protocol.net.PortSettings;
+import io.escrowmq.protocol.net.SecondaryListenerRules;
+import io.escrowmq.spi.protocol.ListenerPlace;
+import io.escrowmq.spi.protocol.ListenerRules;
+import io.escrowmq.spi.protocol.ServerPlan;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Like {@link SecondaryListenerRules}. By default, browsers may use the same host names as for the
+ * operator console.
+ */
+final class HttpListenerRules implements ListenerRules {
+
+  private static final SecondaryListenerRules LATER =
+      new SecondaryListenerRules(HttpProtocolProvider.ID);
+
+  @Override
+  public Map<String, String> options(ListenerPlace place, ServerPlan plan) {
+    Map<String, String> options = LATER.options(place, plan);
+    options.putIfAbsent(PortSettings.ALLOWED_HOSTS, String.join(",", plan.hostNames()));
+    return options;
+  }
+
+  @Override
+  public Optional<String> notice(ServerPlan plan) {
+    return LATER.lacksPort(plan)
+        ? Optional.of(
+            "HTTP is off: this server appears to its clients as several brokers; set"
+                + " escrowmq.http.port to serve applications over HTTP too")
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,52 @@
+package io.escrowmq.protocol.http;
+
+import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.spi.protocol.SendServices.SendKey;
+import io.netty.handler.codec.http.HttpHeaders;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Parses the header with which a client marks a request as a possible retry (source: IETF draft
+ * "The Idempotency-Key HTTP Header Field"). Stateless.
+ */
+final class IdempotencyKeyHeader {
+
+  private static final String HEADER = "Idempotency-Key";
+
+  private IdempotencyKeyHeader() {}
+
+  /**
+   * The key of a request, if it has one.
+   *
+   * @throws HttpProblemException if the key is none, or nobody would look at it
+   */
+  static Optional<SendKey> of(HttpHeaders headers, HttpRoute httpRoute) {
+    List<String> all = headers.getAll(HEADER);
+    if (all.isEmpty()) {
+      return Optional.empty();
+    }
+    if (!httpRoute.takesKey()) {
+      throw HttpProblemException.invalid(
+          "Only messages that are sent can have an " + HEADER + "; nothing was done",
+          "Leave it out: requests of transactions, receipts and decisions can be repeated without"
+              + " one.");
+    }
+    String text = all.getFirst().strip();
+    if (all.size() > 1 || !text.chars().allMatch(it -> it >= ' ' && it <= '~')) {
+      throw HttpProblemException.invalid(
+          "The " + HEADER + " is there more than once, or has characters that are not ASCII",
+          "Send one, for example a UUID.");
+    }
+    return Optional.of(SendKey.of(unquote(text)));
+  }
+
+  /**
+   * The draft requires a quoted string with backslash escapes, but most clients send the key
+   * unquoted.
+   */
+  private static String unquote(String text) {
+    boolean quoted = text.length() > 1 && text.startsWith("\"") && text.endsWith("\"");
+    return quoted ? text.substring(1, text.length() - 1).replaceAll("\\\\(.)", "$1") : text;
+  }
+}

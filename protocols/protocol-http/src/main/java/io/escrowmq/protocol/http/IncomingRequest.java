@@ -1,0 +1,147 @@
+package io.escrowmq.protocol.http;
+
+import io.escrowmq.protocol.net.FrameMemory;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpUtil;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a request from its first line to its response. The rest of a rejected request is
+ * read and discarded, up to a limit, so that the client receives the reason and can reuse its
+ * connection. Confined to the event loop.
+ */
+final class IncomingRequest {
+
+  /** A client that sends more than this after a rejection is disconnected. */
+  private static final int MAX_DROPPED_BYTES = 8 << 20;
+
+  private static final int INITIAL_BUFFER_BYTES = 256;
+
+  private final HttpRequest head;
+  private final FrameMemory.Reservation memory;
+  private final long maxBytes;
+  private ByteBuf body = Unpooled.EMPTY_BUFFER;
+  private @Nullable RoutedRequest routedRequest;
+  private @Nullable Throwable refusal;
+  private long droppedBytes;
+  private boolean complete;
+
+  IncomingRequest(HttpRequest head, FrameMemory.Reservation memory, long maxBytes) {
+    this.head = head;
+    this.memory = memory;
+    this.maxBytes = maxBytes;
+  }
+
+  /** Records that the request was routed. */
+  void accept(RoutedRequest accepted) {
+    this.routedRequest = accepted;
+  }
+
+  /** Records that the request is rejected for the given reason. */
+  void refuse(Throwable reason) {
+    refusal = reason;
+    free();
+  }
+
+  /** Appends a part of the body. */
+  void add(ByteBuf part, ByteBufAllocator allocator) {
+    int more = part.readableBytes();
+    if (refusal != null) {
+      droppedBytes += more;
+    } else if (body.readableBytes() + (long) more > maxBytes) {
+      refuse(RequestRouter.tooLong(maxBytes));
+    } else if (!memory.reserve(body.readableBytes() + (long) more)) {
+      refuse(
+          new HttpRequestException(
+                  429,
+                  "OVERLOADED",
+                  "There is no memory for the request: too many other requests are in flight",
+                  "Try again. If this persists, raise "
+                      + HttpSettings.PREFIX
+                      + ".max-unfinished-size and the server's memory.")
+              .with("Retry-After", "1"));
+    } else if (more > 0) {
+      if (body.capacity() == 0) {
+        body = allocator.buffer(Math.max(more, INITIAL_BUFFER_BYTES));
+      }
+      body.writeBytes(part);
+    }
+  }
+
+  /** Records that the whole request has arrived. */
+  void complete() {
+    complete = true;
+  }
+
+  boolean isComplete() {
+    return complete;
+  }
+
+  /**
+   * Returns whether a rejected request must be answered without waiting for the rest of its body.
+   */
+  boolean hasExceededDropLimit() {
+    return refusal != null && droppedBytes > MAX_DROPPED_BYTES;
+  }
+
+  /**
+   * Returns whether a client that expects 100 Continue is sent the rejection instead. Alibaba's
+   * Java SDK always expects it, and sometimes reports only the connection close that follows such a
+   * response, so that SDK may send a short body and receives the rejection afterwards.
+   */
+  boolean isRefusedAtOnce() {
+    return refusal != null
+        && (!AlibabaRoutes.isFor(head) || HttpUtil.getContentLength(head, 0L) > MAX_DROPPED_BYTES);
+  }
+
+  /** Returns the reason for the rejection, or null. */
+  @Nullable Throwable refusal() {
+    return refusal;
+  }
+
+  /** Returns the routed request; null if it was rejected before routing. */
+  @Nullable RoutedRequest routedRequest() {
+    return routedRequest;
+  }
+
+  /**
+   * Returns whether the request waits for messages, so that the response timeout does not apply.
+   */
+  boolean isLongPoll() {
+    return routedRequest != null && routedRequest.httpRoute().kind() == HttpRoute.Kind.WAITING;
+  }
+
+  /** Returns the body; the caller must release it. */
+  ByteBuf takeBody() {
+    ByteBuf taken = body;
+    body = Unpooled.EMPTY_BUFFER;
+    return taken;
+  }
+
+  HttpRequest head() {
+    return head;
+  }
+
+  /** Returns whether the response includes a body. */
+  boolean wantsBody() {
+    return !HttpMethod.HEAD.equals(head.method());
+  }
+
+  /**
+   * Returns whether the client wants to reuse the connection, and the start of the next request can
+   * be determined.
+   */
+  boolean keepsAlive() {
+    return HttpUtil.isKeepAlive(head) && RequestRouter.hasKnownLength(head);
+  }
+
+  /** Releases the request's memory. */
+  void free() {
+    takeBody().release();
+    memory.free();
+  }
+}

@@ -1,0 +1,91 @@
+package io.escrowmq.protocol.http;
+
+import io.escrowmq.spi.protocol.Delivery;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/**
+ * Tracks the credits of push consumers. Each pushed message costs one credit, which is returned
+ * when the message is settled or its lease expires. Thread-safe.
+ */
+final class PushCreditTracker {
+
+  private final TimeSource time;
+  private final Map<LeasedMessage, Lease> leasedMessage = new ConcurrentHashMap<>();
+
+  /** A push consumer. */
+  @FunctionalInterface
+  interface Consumer {
+
+    /** Returns one credit to the consumer. */
+    void credit();
+  }
+
+  /** A message that is leased to a consumer of a group. */
+  private record LeasedMessage(String group, Delivery delivery) {
+
+    /** Returns a key that is equal for all messages of a queue that were delivered together. */
+    LeasedMessage handover() {
+      return new LeasedMessage(
+          group, new Delivery(delivery.queue(), 0, delivery.popTimeMs(), delivery.generation()));
+    }
+  }
+
+  /** The consumer that holds a message, and the end of its lease. */
+  private record Lease(Consumer consumer, long endNanos) {}
+
+  PushCreditTracker(TimeSource time) {
+    this.time = time;
+  }
+
+  /** Records that a message is leased to the consumer for the given time. */
+  void spend(Consumer consumer, String group, Delivery delivery, Duration lease) {
+    leasedMessage.put(
+        new LeasedMessage(group, delivery), new Lease(consumer, time.nanos() + lease.toNanos()));
+  }
+
+  /** Returns the credits of messages that were settled, on any connection. */
+  void settled(String group, List<Delivery> deliveries) {
+    deliveries.forEach(delivery -> returnCredit(new LeasedMessage(group, delivery)));
+  }
+
+  /** Extends the leases of these messages, and of all messages that were delivered with them. */
+  void extended(String group, List<Delivery> deliveries, Duration lease) {
+    long end = time.nanos() + lease.toNanos();
+    Set<LeasedMessage> longer =
+        deliveries.stream()
+            .map(delivery -> new LeasedMessage(group, delivery).handover())
+            .collect(Collectors.toSet());
+    leasedMessage.replaceAll((message, before) ->
+        longer.contains(message.handover()) ? new Lease(before.consumer(), end) : before);
+  }
+
+  private void returnCredit(LeasedMessage message) {
+    Lease lease = leasedMessage.remove(message);
+    if (lease != null) {
+      lease.consumer().credit();
+    }
+  }
+
+  /** Returns the credits of messages whose leases have expired. Call periodically. */
+  void expireLeases() {
+    long now = time.nanos();
+    leasedMessage.forEach((message, lease) -> {
+      if (lease.endNanos() - now <= 0) {
+        returnCredit(message);
+      }
+    });
+  }
+
+  /**
+   * Stops tracking a disconnected consumer. Its messages are redelivered when their leases expire.
+   */
+  void remove(Consumer consumer) {
+    leasedMessage.values().removeIf(lease -> lease.consumer().equals(consumer));
+  }
+}

@@ -1,0 +1,173 @@
+package io.escrowmq.protocol.http;
+
+import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.PopRequest;
+import io.escrowmq.spi.protocol.QueueStride;
+import io.escrowmq.spi.protocol.messages.PushSubscription;
+import io.escrowmq.spi.protocol.messages.PushedMessage;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The routes that push messages to consumers, within each consumer's credits. Thread-safe. */
+final class PushRoutes {
+
+  static final int MAX_CREDITS = 1_000;
+  private static final int DEFAULT_CREDITS = 10;
+  private static final Set<String> PARAMETERS =
+      Set.of("topic", "credits", "leaseMs", "filter", "filterType", "ordered");
+
+  private final HttpListenerContext node;
+  private final PushCreditTracker pushCreditTracker;
+  private final ReceiptRoutes receiptRoutes;
+  private final WebSocketCommands webSocketCommands;
+  private final Set<PushStream> pushStreams = ConcurrentHashMap.newKeySet();
+
+  PushRoutes(HttpListenerContext node) {
+    this.node = node;
+    this.pushCreditTracker = new PushCreditTracker(node.context().time());
+    this.receiptRoutes = new ReceiptRoutes(pushCreditTracker);
+    this.webSocketCommands = new WebSocketCommands(receiptRoutes);
+  }
+
+  /** Returns the routes that settle messages, which also return credits to push consumers. */
+  ReceiptRoutes receiptRoutes() {
+    return receiptRoutes;
+  }
+
+  /** Pushes messages as server-sent events. */
+  CompletionStage<RouteResponse> events(RoutedRequest routedRequest, ByteBuffer body) {
+    return source(routedRequest).thenApply(RouteResponse::events);
+  }
+
+  /** Pushes messages as WebSocket frames, and accepts acknowledgements on the same connection. */
+  CompletionStage<RouteResponse> socket(RoutedRequest routedRequest, ByteBuffer body) {
+    return source(routedRequest).thenApply(RouteResponse::socket);
+  }
+
+  private CompletionStage<StreamingResponse.Source> source(RoutedRequest routedRequest) {
+    QueryParameters queryParameters = routedRequest.queryParameters();
+    queryParameters.refuseOthers(PARAMETERS, "");
+    String topic =
+        queryParameters.one("topic").orElseThrow(() -> HttpProblemException.missing("topic"));
+    int initialCredits = (int) queryParameters.number("credits", DEFAULT_CREDITS, 1, MAX_CREDITS);
+    PushSubscription.Wish spec =
+        new PushSubscription.Wish(
+            routedRequest.pathVariable("group"),
+            topic,
+            ReceiveRoutes.filter(
+                topic, queryParameters.one("filter"), queryParameters.one("filterType")),
+            queryParameters.flag("ordered"),
+            false,
+            Duration.ofMillis(
+                queryParameters.number(
+                    "leaseMs", ReceiveRoutes.DEFAULT_LEASE_MS, 1, ReceiveRoutes.MAX_LEASE_MS)));
+    // The status cannot change once the stream has started, so the subscription is validated first.
+    return routedRequest
+        .caller()
+        .services()
+        .consuming()
+        .popping()
+        .hasMessages(probeRequest(routedRequest.caller(), spec))
+        .thenApply(_ ->
+            streamingResponse ->
+                begin(new PushStream(routedRequest, streamingResponse, spec), initialCredits));
+  }
+
+  private StreamingResponse.Subscriber begin(PushStream pushStream, int initialCredits) {
+    pushStreams.add(pushStream);
+    pushStream.credit(initialCredits);
+    if (node.traffic().requests().isClosed()) {
+      pushStream.streamingResponse.end();
+    }
+    return pushStream;
+  }
+
+  private static PopRequest probeRequest(HttpCaller caller, PushSubscription.Wish spec) {
+    return new PopRequest(
+        caller,
+        spec.consumerGroup(),
+        spec.topic(),
+        PopRequest.ANY_QUEUE,
+        QueueStride.ALL,
+        1,
+        spec.lease().toMillis(),
+        0,
+        spec.fromEnd(),
+        spec.filter(),
+        spec.ordered(),
+        "");
+  }
+
+  /** Returns the credits of expired leases. Call periodically. */
+  void expireLeases() {
+    pushCreditTracker.expireLeases();
+  }
+
+  /** Ends all streams. */
+  void end() {
+    pushStreams.forEach(pushStream -> pushStream.streamingResponse.end());
+  }
+
+  /** The stream of one consumer. */
+  private final class PushStream
+      implements PushSubscription.Listener,
+          PushCreditTracker.Consumer,
+          StreamingResponse.Subscriber {
+
+    private final RoutedRequest routedRequest;
+    private final StreamingResponse streamingResponse;
+    private final PushSubscription.Wish spec;
+    private final String broker;
+    private final PushSubscription subscription;
+
+    PushStream(
+        RoutedRequest routedRequest,
+        StreamingResponse streamingResponse,
+        PushSubscription.Wish spec) {
+      HttpCaller caller = routedRequest.caller();
+      this.routedRequest = routedRequest;
+      this.streamingResponse = streamingResponse;
+      this.spec = spec;
+      this.broker = caller.services().identity().name();
+      this.subscription =
+          new PushSubscription(
+              caller.services().consuming().popping(), caller, spec, this, node.blocking());
+    }
+
+    @Override
+    public void credit() {
+      credit(1);
+    }
+
+    void credit(int more) {
+      subscription.request(more);
+    }
+
+    @Override
+    public void deliver(PushedMessage message) {
+      pushCreditTracker.spend(this, spec.consumerGroup(), message.delivery(), spec.lease());
+      streamingResponse.message(DeliveredMessageBody.of(message, broker));
+    }
+
+    @Override
+    public void failed(BrokerException reason) {
+      streamingResponse.fail(ProblemResponses.of(reason));
+    }
+
+    @Override
+    public void onCommand(byte[] json) {
+      streamingResponse.answer(webSocketCommands.execute(routedRequest, this::credit, json));
+    }
+
+    @Override
+    public void close() {
+      pushStreams.remove(this);
+      pushCreditTracker.remove(this);
+      subscription.close();
+    }
+  }
+}

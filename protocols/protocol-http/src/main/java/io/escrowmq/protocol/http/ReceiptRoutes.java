@@ -1,0 +1,212 @@
+package io.escrowmq.protocol.http;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.json.reader.JsonObject;
+import io.escrowmq.spi.protocol.Delivery;
+import io.escrowmq.spi.protocol.Delivery.Outcome;
+import io.escrowmq.spi.protocol.PopServices;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The routes with which consumers acknowledge, retry, extend or dead-letter leased messages. */
+final class ReceiptRoutes {
+
+  private static final int MAX_RECEIPTS = 1_000;
+  private static final int OK = 200;
+  private static final int MULTI_STATUS = 207;
+  private static final int CONFLICT = 409;
+
+  /**
+   * The result of a request.
+   *
+   * @param status absent if all receipts succeeded, as are the next three fields
+   * @param outcomes one for each receipt, in request order
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record Outcomes(
+      @Nullable Integer status,
+      @Nullable String code,
+      @Nullable String detail,
+      @Nullable String hint,
+      List<Outcome> outcomes) {}
+
+  /** The receipts of one request, for messages of one group. */
+  private record ReceiptBatch(PopServices popping, String group, List<Optional<Delivery>> parsed) {
+
+    /** Returns the deliveries of the receipts that could be parsed. */
+    List<Delivery> deliveries() {
+      return parsed.stream().flatMap(Optional::stream).toList();
+    }
+  }
+
+  private final PushCreditTracker pushCreditTracker;
+
+  ReceiptRoutes(PushCreditTracker pushCreditTracker) {
+    this.pushCreditTracker = pushCreditTracker;
+  }
+
+  CompletionStage<RouteResponse> acknowledge(RoutedRequest routedRequest, ByteBuffer body) {
+    JsonObject fields = HttpJson.readObject(body);
+    ReceiptBatch batch = batchOf(routedRequest, fields);
+    fields.rejectUnknownMembers();
+    return acknowledged(batch).thenApply(ReceiptRoutes::answer);
+  }
+
+  /**
+   * Acknowledges messages for a client that does not use JSON, and returns one outcome per receipt.
+   */
+  CompletionStage<List<Outcome>> acknowledge(
+      HttpCaller caller, String group, List<String> receipts) {
+    return acknowledged(batchOf(caller, group, receipts));
+  }
+
+  private CompletionStage<List<Outcome>> acknowledged(ReceiptBatch batch) {
+    return settled(
+        batch,
+        batch
+            .popping()
+            .ack(batch.group(), batch.deliveries())
+            .thenApply(it -> outcomes(batch, it)));
+  }
+
+  /** Extends the leases to the given time from now; the receipts stay valid. */
+  CompletionStage<RouteResponse> extend(RoutedRequest routedRequest, ByteBuffer body) {
+    JsonObject fields = HttpJson.readObject(body);
+    ReceiptBatch batch = batchOf(routedRequest, fields);
+    long leaseMs =
+        fields.number("leaseMs", ReceiveRoutes.DEFAULT_LEASE_MS, 1, ReceiveRoutes.MAX_LEASE_MS);
+    fields.rejectUnknownMembers();
+    return batch
+        .popping()
+        .leases()
+        .hold(batch.group(), batch.deliveries(), leaseMs)
+        .thenApply(it -> {
+          pushCreditTracker.extended(batch.group(), batch.deliveries(), Duration.ofMillis(leaseMs));
+          return answer(outcomes(batch, it));
+        });
+  }
+
+  /** Returns the messages to the group for another attempt. */
+  CompletionStage<RouteResponse> retry(RoutedRequest routedRequest, ByteBuffer body) {
+    JsonObject fields = HttpJson.readObject(body);
+    ReceiptBatch batch = batchOf(routedRequest, fields);
+    long delayMs = fields.number("delayMs", 0, 0, ReceiveRoutes.MAX_LEASE_MS);
+    fields.rejectUnknownMembers();
+    return each(
+        batch,
+        delivery ->
+            batch
+                .popping()
+                .changeInvisible(batch.group(), delivery, delayMs)
+                .thenApply(PopServices.Changed::outcome));
+  }
+
+  /** Makes the messages dead letters of the group. */
+  CompletionStage<RouteResponse> deadLetter(RoutedRequest routedRequest, ByteBuffer body) {
+    JsonObject fields = HttpJson.readObject(body);
+    ReceiptBatch batch = batchOf(routedRequest, fields);
+    fields.rejectUnknownMembers();
+    return each(batch, delivery -> batch.popping().leases().giveUp(batch.group(), delivery));
+  }
+
+  /** Returns the credits of the settled messages to their push consumer. */
+  private <T> CompletionStage<T> settled(ReceiptBatch batch, CompletionStage<T> answer) {
+    return answer.thenApply(it -> {
+      pushCreditTracker.settled(batch.group(), batch.deliveries());
+      return it;
+    });
+  }
+
+  private CompletionStage<RouteResponse> each(
+      ReceiptBatch batch, Function<Delivery, CompletionStage<Outcome>> action) {
+    List<CompletableFuture<Outcome>> outcomes =
+        batch.deliveries().stream()
+            .map(delivery -> action.apply(delivery).toCompletableFuture())
+            .toList();
+    return settled(
+        batch,
+        CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
+            .thenApply(_ ->
+                answer(outcomes(batch, outcomes.stream().map(CompletableFuture::join).toList()))));
+  }
+
+  private static ReceiptBatch batchOf(RoutedRequest routedRequest, JsonObject fields) {
+    return batchOf(
+        routedRequest.caller(), routedRequest.pathVariable("group"), fields.texts("receipts"));
+  }
+
+  private static ReceiptBatch batchOf(HttpCaller caller, String group, List<String> receipts) {
+    if (receipts.isEmpty() || receipts.size() > MAX_RECEIPTS) {
+      throw HttpProblemException.invalid(
+          "The request has "
+              + receipts.size()
+              + " 'receipts', and has to have 1 to "
+              + MAX_RECEIPTS,
+          "Send them as they came with the messages.");
+    }
+    String broker = caller.services().identity().name();
+    List<Optional<Delivery>> parsed = new ArrayList<>();
+    for (String text : receipts) {
+      Optional<HttpReceipt> httpReceipt = HttpReceipt.parse(text);
+      if (httpReceipt.isPresent() && !httpReceipt.get().broker().equals(broker)) {
+        throw new HttpRequestException(
+            421,
+            "OTHER_BROKER",
+            "The receipt "
+                + text
+                + " is of broker "
+                + httpReceipt.get().broker()
+                + ", and this is "
+                + broker
+                + "; nothing was done",
+            "Send it to where the message came from.");
+      }
+      // An invalid receipt must not prevent the others from being acknowledged.
+      parsed.add(httpReceipt.map(HttpReceipt::delivery));
+    }
+    return new ReceiptBatch(
+        caller.services().consuming().popping(), group, Collections.unmodifiableList(parsed));
+  }
+
+  /** Returns one outcome for each receipt, including the unparsable ones. */
+  private static List<Outcome> outcomes(ReceiptBatch batch, List<Outcome> ofDeliveries) {
+    Iterator<Outcome> next = ofDeliveries.iterator();
+    return batch.parsed().stream()
+        .map(it -> it.isPresent() ? next.next() : Outcome.UNKNOWN)
+        .toList();
+  }
+
+  private static RouteResponse answer(List<Outcome> outcomes) {
+    long done = outcomes.stream().filter(Outcome.DONE::equals).count();
+    if (done == outcomes.size()) {
+      return RouteResponse.json(OK, new Outcomes(null, null, null, null, outcomes));
+    }
+    int status = done == 0 ? CONFLICT : MULTI_STATUS;
+    Outcomes answer =
+        new Outcomes(
+            status,
+            "RECEIPT_NOT_VALID",
+            done
+                + " of "
+                + outcomes.size()
+                + " messages were this consumer's; nothing changed for"
+                + " the others",
+            "STALE: the lease has expired, and the message will be redelivered. UNKNOWN:"
+                + " the group never received a message with this receipt.",
+            outcomes);
+    return done == 0
+        ? RouteResponse.json(status, ProblemResponses.TYPE, answer, Map.of())
+        : RouteResponse.json(status, answer);
+  }
+}

@@ -1,0 +1,258 @@
+package io.escrowmq.protocol.http;
+
+import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.json.reader.JsonObject;
+import io.escrowmq.protocol.net.TrafficMetric;
+import io.escrowmq.spi.protocol.Delivery;
+import io.escrowmq.spi.protocol.PopAnswer;
+import io.escrowmq.spi.protocol.PopRequest;
+import io.escrowmq.spi.protocol.PopServices;
+import io.escrowmq.spi.protocol.QueueStride;
+import io.escrowmq.spi.protocol.Subscription;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The routes with which consumers poll for messages. A waiting long poll holds no thread.
+ * Thread-safe.
+ */
+final class ReceiveRoutes {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ReceiveRoutes.class);
+
+  private static final int OK = 200;
+  private static final int DEFAULT_MESSAGES = 32;
+  static final int MAX_MESSAGES = 256;
+  static final long MAX_WAIT_S = 60;
+  private static final long MAX_WAIT_MS = Duration.ofSeconds(MAX_WAIT_S).toMillis();
+  static final long DEFAULT_LEASE_MS = Duration.ofMinutes(1).toMillis();
+  static final long MAX_LEASE_MS = Duration.ofHours(12).toMillis();
+
+  private static final ResponseFormat JSON =
+      new ResponseFormat() {
+        @Override
+        public RouteResponse nothing() {
+          return RouteResponse.json(OK, new Received(List.of()));
+        }
+
+        @Override
+        public RouteResponse found(PopAnswer found, String broker) {
+          BodyDecompressor bodyDecompressor = new BodyDecompressor();
+          return RouteResponse.json(
+              OK,
+              HttpJson.write(
+                  new Received(
+                      found.messages().stream()
+                          .map(message ->
+                              DeliveredMessageBody.of(
+                                  message, found.lease(), broker, bodyDecompressor))
+                          .toList())));
+        }
+      };
+
+  private final HttpListenerContext node;
+  private final Set<Waiter> waiting = ConcurrentHashMap.newKeySet();
+
+  ReceiveRoutes(HttpListenerContext node) {
+    this.node = node;
+  }
+
+  /** The messages leased to the consumer; empty if none arrived. */
+  record Received(List<DeliveredMessageBody> messages) {}
+
+  /** Formats the result of a poll. */
+  interface ResponseFormat {
+
+    /** Returns the response for a poll that timed out without messages. */
+    RouteResponse nothing();
+
+    /**
+     * Returns the response with the leased messages, whose bytes are valid only during this call.
+     */
+    RouteResponse found(PopAnswer found, String broker);
+  }
+
+  CompletionStage<RouteResponse> receive(RoutedRequest routedRequest, ByteBuffer body) {
+    return receive(routedRequest, JSON, caller -> pop(routedRequest, caller, body));
+  }
+
+  /**
+   * Polls for messages and responds in the given format.
+   *
+   * @param params builds the POP request for the caller that is passed to it
+   */
+  CompletionStage<RouteResponse> receive(
+      RoutedRequest routedRequest,
+      ResponseFormat responseFormat,
+      Function<HttpCaller, PopRequest> params) {
+    CompletableFuture<RouteResponse> routeResponse = new CompletableFuture<>();
+    PopRequest pop = params.apply(routedRequest.caller().whileOpen(() -> !routeResponse.isDone()));
+    PopServices popping = routedRequest.caller().services().consuming().popping();
+    PendingPop from =
+        new PendingPop(
+            popping, pop, routedRequest.caller().services().identity().name(), responseFormat);
+    registerLongPoll(routeResponse, responseFormat);
+    try {
+      var _ =
+          popping
+              .pop(pop)
+              .whenCompleteAsync(
+                  (found, failure) -> answer(from, found, failure, routeResponse), node.blocking());
+    } catch (RuntimeException e) {
+      routeResponse.completeExceptionally(e);
+    }
+    return routeResponse;
+  }
+
+  /** Registers a long poll. If the server stops first, the poll completes without messages. */
+  void registerLongPoll(
+      CompletableFuture<RouteResponse> routeResponse, ResponseFormat responseFormat) {
+    if (node.traffic().value(TrafficMetric.ANSWERS_UNSENT_BYTES)
+        > node.settings().limits().unsentBytes()) {
+      throw new HttpRequestException(
+              429,
+              "OVERLOADED",
+              "Too many responses are waiting to be read by clients ("
+                  + HttpSettings.PREFIX
+                  + ".max-unsent-size)",
+              "Try again.")
+          .with("Retry-After", "1");
+    }
+    Waiter waiter = new Waiter(routeResponse, responseFormat);
+    waiting.add(waiter);
+    node.traffic().add(TrafficMetric.RECEIVES_WAITING, 1);
+    var _ =
+        routeResponse.whenComplete((_, _) -> {
+          waiting.remove(waiter);
+          node.traffic().add(TrafficMetric.RECEIVES_WAITING, -1);
+        });
+    if (node.traffic().requests().isClosed()) {
+      // The poll may have been registered after the other polls were ended.
+      routeResponse.complete(responseFormat.nothing());
+    }
+  }
+
+  private static PopRequest pop(RoutedRequest routedRequest, HttpCaller caller, ByteBuffer body) {
+    JsonObject params = HttpJson.readObject(body);
+    String topic = params.text("topic");
+    PopRequest pop =
+        new PopRequest(
+            caller,
+            routedRequest.pathVariable("group"),
+            topic,
+            PopRequest.ANY_QUEUE,
+            QueueStride.ALL,
+            (int) params.number("max", DEFAULT_MESSAGES, 1, MAX_MESSAGES),
+            params.number("leaseMs", DEFAULT_LEASE_MS, 1, MAX_LEASE_MS),
+            params.number("waitMs", 0, 0, MAX_WAIT_MS),
+            false,
+            filter(topic, params.optionalText("filter"), params.optionalText("filterType")),
+            params.flag("ordered"),
+            params.optionalText("attemptId").orElse(""));
+    params.rejectUnknownMembers();
+    return pop;
+  }
+
+  static Optional<Subscription> filter(
+      String topic, Optional<String> filter, Optional<String> filterType) {
+    String type = filterType.orElse(Subscription.TAG);
+    if (!type.equals(Subscription.TAG) && !type.equals(Subscription.SQL92)) {
+      throw HttpProblemException.invalid(
+          "'filterType' is '" + type + "'", "It is TAG or SQL92; TAG if you leave it out.");
+    }
+    return filter.map(text -> new Subscription(topic, type, text, 0));
+  }
+
+  /** The context of a POP request whose messages are to be delivered. */
+  private record PendingPop(
+      PopServices popping, PopRequest pop, String broker, ResponseFormat responseFormat) {
+
+    /** Makes messages that the consumer did not receive available to others immediately. Blocks. */
+    void releaseLeases(List<Delivery> deliveries) {
+      if (pop.ordered() && !pop.attemptId().isEmpty()) {
+        // The consumer retries with the same attempt id and gets the same messages; until then no
+        // other consumer may overtake it.
+        return;
+      }
+      var _ =
+          popping
+              .leases()
+              .hold(pop.consumerGroup(), deliveries, 0)
+              .whenComplete((_, failure) -> {
+                if (failure != null) {
+                  LOG.debug(
+                      "the messages will be redelivered when their leases expire: {}",
+                      failure.toString());
+                }
+              });
+    }
+  }
+
+  private void answer(
+      PendingPop from,
+      @Nullable PopAnswer found,
+      @Nullable Throwable failure,
+      CompletableFuture<RouteResponse> routeResponse) {
+    if (found == null) {
+      routeResponse.completeExceptionally(
+          failure == null ? new IllegalStateException("no answer") : failure);
+      return;
+    }
+    try (found) {
+      switch (found.status()) {
+        case NOTHING_NEW -> routeResponse.complete(from.responseFormat().nothing());
+        case TOO_MANY_WAITING ->
+            routeResponse.completeExceptionally(
+                new HttpRequestException(
+                        429,
+                        "OVERLOADED",
+                        "There is no message, and too many consumers are waiting",
+                        "Retry later, or without 'waitMs'.")
+                    .with("Retry-After", "1"));
+        case FOUND -> deliver(from, found, routeResponse);
+      }
+    } catch (RuntimeException e) {
+      // Top-level handler: the leased messages are redelivered when their leases expire.
+      routeResponse.completeExceptionally(e);
+    }
+  }
+
+  private void deliver(
+      PendingPop from, PopAnswer found, CompletableFuture<RouteResponse> routeResponse) {
+    List<Delivery> deliveries =
+        found.messages().stream().map(message -> Delivery.of(message, found.lease())).toList();
+    RouteResponse full =
+        from.responseFormat()
+            .found(found, from.broker())
+            .ifLost(() -> node.blocking().execute(() -> from.releaseLeases(deliveries)));
+    if (!routeResponse.complete(full)) {
+      from.releaseLeases(deliveries);
+    }
+  }
+
+  /** Completes all long polls without messages. */
+  void endWaiting() {
+    waiting.forEach(waiter -> waiter.routeResponse.complete(waiter.responseFormat.nothing()));
+  }
+
+  /** A long poll, compared by identity. */
+  private static final class Waiter {
+    private final CompletableFuture<RouteResponse> routeResponse;
+    private final ResponseFormat responseFormat;
+
+    private Waiter(CompletableFuture<RouteResponse> routeResponse, ResponseFormat responseFormat) {
+      this.routeResponse = routeResponse;
+      this.responseFormat = responseFormat;
+    }
+  }
+}

@@ -1,0 +1,247 @@
+package io.escrowmq.protocol.http;
+
+import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.protocol.http.alibaba.SignedLogin;
+import io.escrowmq.protocol.net.PeerFaultLog;
+import io.escrowmq.protocol.net.TrafficMetric;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.ClientSoftware;
+import io.escrowmq.spi.protocol.SendServices.SendKey;
+import io.escrowmq.spi.protocol.access.ForeignText;
+import io.escrowmq.spi.protocol.http.BasicLogin;
+import io.escrowmq.spi.protocol.http.LoginPace;
+import io.escrowmq.spi.protocol.http.PageRules;
+import io.escrowmq.spi.protocol.security.Authority;
+import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.protocol.security.Principal;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authenticates, routes and validates a request before its body is read. Never blocks. Thread-safe.
+ */
+final class RequestRouter {
+
+  private static final int MAX_NAME_CHARS = 64;
+
+  private final HttpListenerContext node;
+  private final RouteTable routes;
+  private final PageRules pages;
+  private final LoginPace pace;
+
+  RequestRouter(HttpListenerContext node, RouteTable routes) {
+    this.node = node;
+    this.routes = routes;
+    this.pages = node.settings().port().pages(node.context().services().authority().enforced());
+    this.pace = new LoginPace(node.context().time());
+  }
+
+  /**
+   * What the request is.
+   *
+   * @param open false once nobody waits for the answer any more
+   * @throws HttpProblemException if it is not answered
+   */
+  RoutedRequest receive(HttpRequest head, HttpConnection connection, BooleanSupplier open) {
+    if (node.traffic().requests().isClosed()) {
+      throw new HttpRequestException(
+              503, "NOT_SERVING", "The server is shutting down", "Retry when the server is back.")
+          .with("Retry-After", "5");
+    }
+    refuseMalformed(head);
+    refusePages(head);
+    HttpCaller caller = caller(head, connection, open);
+    RoutedRequest routedRequest = routes.find(head.method().name(), head.uri(), caller);
+    Optional<SendKey> key = IdempotencyKeyHeader.of(head.headers(), routedRequest.httpRoute());
+    refuseUnsupportedBody(head);
+    return routedRequest.with(key);
+  }
+
+  /** Rejects requests that HTTP forbids but the codec accepts (RFC 9112, sections 3.2 and 6.1). */
+  private static void refuseMalformed(HttpRequest head) {
+    List<String> hosts = head.headers().getAll(HttpHeaderNames.HOST);
+    boolean named = !hosts.isEmpty() || head.protocolVersion().equals(HttpVersion.HTTP_1_0);
+    if (!named || hosts.stream().distinct().count() > 1) {
+      throw new HttpRequestException(
+          400,
+          "INVALID_REQUEST",
+          "The request has " + hosts.size() + " headers 'Host', and has to have one",
+          "Send the name by which you call the server.");
+    }
+    if (!hasKnownLength(head)) {
+      throw new HttpRequestException(
+          501,
+          "ENCODING_NOT_SUPPORTED",
+          "The body is transferred as "
+              + String.join(", ", head.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING))
+              + ", which this server does not decode",
+          "Send it as it is, with its length or chunked.");
+    }
+  }
+
+  /**
+   * Returns whether the end of the body, and so the start of the next request, can be determined.
+   */
+  static boolean hasKnownLength(HttpRequest head) {
+    return head.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING).stream()
+        .allMatch(HttpHeaderValues.CHUNKED::contentEqualsIgnoreCase);
+  }
+
+  private void refusePages(HttpRequest head) {
+    BrowserRequest browserRequest = new BrowserRequest(head);
+    Optional<PageRules.Refusal> refusal =
+        pages.ofHost(browserRequest).or(() -> pages.ofPage(browserRequest));
+    if (refusal.isPresent()) {
+      PageRules.Refusal why = refusal.get();
+      throw new HttpRequestException(403, why.code(), why.detail(), why.hint());
+    }
+  }
+
+  private record BrowserRequest(HttpRequest head) implements PageRules.Asked {
+
+    @Override
+    public String method() {
+      return head.method().name();
+    }
+
+    @Override
+    public String host() {
+      return head.headers().get(HttpHeaderNames.HOST, "");
+    }
+
+    /**
+     * Hides the navigation header: this port serves no page that a link could lead to, so a
+     * navigation comes from a foreign site.
+     */
+    @Override
+    public @Nullable String header(String name) {
+      return name.equals("Sec-Fetch-Mode") ? null : head.headers().get(name);
+    }
+  }
+
+  private void refuseUnsupportedBody(HttpRequest head) {
+    HttpHeaders headers = head.headers();
+    String encoding = headers.get(HttpHeaderNames.CONTENT_ENCODING, "identity");
+    if (!encoding.equalsIgnoreCase("identity")) {
+      throw new HttpRequestException(
+          415,
+          "ENCODING_NOT_SUPPORTED",
+          "The body is compressed with " + encoding + ", which this server does not decompress",
+          "Send it as it is.");
+    }
+    long maxBytes = node.settings().limits().requestBytes();
+    if (HttpUtil.getContentLength(head, 0L) > maxBytes) {
+      throw tooLong(maxBytes);
+    }
+  }
+
+  static HttpRequestException tooLong(long maxBytes) {
+    return new HttpRequestException(
+        413,
+        "TOO_LONG",
+        "The request's body is longer than the "
+            + maxBytes
+            + " bytes that are allowed ("
+            + HttpSettings.PREFIX
+            + ".max-request-size)",
+        "Send less at once.");
+  }
+
+  private HttpCaller caller(HttpRequest head, HttpConnection connection, BooleanSupplier open) {
+    BrokerServices services = node.context().services();
+    InetSocketAddress from = connection.remoteAddress();
+    Optional<Caller> caller = Optional.empty();
+    if (services.authority().enforced()) {
+      Principal user = user(head, connection, services.authority());
+      Caller known = Caller.of(user, from.getAddress(), why -> report(from, why));
+      caller = Optional.of(known);
+      services = services.as(known);
+    }
+    return new HttpCaller(from, software(head.headers()), caller, services, open);
+  }
+
+  private Principal user(HttpRequest head, HttpConnection connection, Authority authority) {
+    Optional<SignedLogin> signed = AlibabaRoutes.login(head, node.context().time().nowMs());
+    if (signed.isPresent()) {
+      SignedLogin login = signed.get();
+      Principal user = login(login.name(), login.user(authority), connection.remoteAddress());
+      connection.loggedIn(SignedLogin.NO_HEADER, user);
+      return user;
+    }
+    String header = head.headers().get(HttpHeaderNames.AUTHORIZATION, "");
+    return connection
+        .cachedUser(header, authority)
+        .orElseGet(() -> {
+          BasicLogin login = BasicLogin.of(header);
+          Principal user = login(login.name(), login.user(authority), connection.remoteAddress());
+          connection.loggedIn(header, user);
+          return user;
+        });
+  }
+
+  /**
+   * The rate limit also applies to a correct secret; otherwise an immediate success would reveal
+   * that the secret is correct.
+   */
+  private Principal login(String name, Optional<Principal> user, InetSocketAddress from) {
+    Duration pause = name.isEmpty() ? Duration.ZERO : pace.pause(from.getAddress(), name);
+    if (pause.isPositive()) {
+      long seconds = pause.toSeconds() + 1;
+      throw new HttpRequestException(
+              429,
+              "TOO_MANY_LOGINS",
+              "Too many logins with this name have failed from this address",
+              "Correct the name and the secret, and try again in " + seconds + " s.")
+          .with("Retry-After", Long.toString(seconds));
+    }
+    if (user.isPresent()) {
+      pace.accepted(from.getAddress(), name);
+      return user.get();
+    }
+    if (!name.isEmpty()) {
+      pace.refused(from.getAddress(), name);
+    }
+    report(
+        from,
+        name.isEmpty()
+            ? "it sent no credentials"
+            : "user '"
+                + name.substring(0, Math.min(name.length(), MAX_NAME_CHARS))
+                + "' is unknown or has a different secret");
+    throw new HttpRequestException(
+            401,
+            "NOT_AUTHENTICATED",
+            "This server requires authentication: the name or the secret is missing or wrong",
+            "Send HTTP Basic authentication; curl does that with -u NAME:SECRET.")
+        .with("WWW-Authenticate", "Basic realm=\"EscrowMQ\", charset=\"UTF-8\"");
+  }
+
+  private void report(InetSocketAddress from, String refusal) {
+    node.traffic().count(TrafficMetric.ACCESS_DENIED_TOTAL);
+    node.faults().report(PeerFaultLog.Kind.ACCESS, from, ForeignText.inOneLine(refusal));
+  }
+
+  /** Describes the first product in the User-Agent header, such as {@code curl/8.5.0}. */
+  private static String software(HttpHeaders headers) {
+    String agent = headers.get(HttpHeaderNames.USER_AGENT, "");
+    int end = agent.indexOf(' ');
+    String product = ForeignText.inOneLine(end < 0 ? agent : agent.substring(0, end));
+    int slash = product.indexOf('/');
+    boolean named = slash > 0 && product.length() <= MAX_NAME_CHARS;
+    return new ClientSoftware(
+            "HTTP",
+            named ? product.substring(0, slash) : ClientSoftware.UNKNOWN,
+            named ? product.substring(slash + 1) : ClientSoftware.UNKNOWN)
+        .text();
+  }
+}

@@ -1,0 +1,171 @@
+package io.escrowmq.protocol.http;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.json.reader.JsonObject;
+import io.escrowmq.protocol.http.ProblemResponses.Problem;
+import io.escrowmq.spi.protocol.SendReceipt;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendServices;
+import io.escrowmq.spi.protocol.SendServices.SentOnce;
+import io.escrowmq.spi.protocol.messages.PlainMessage;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** The routes with which producers send messages. */
+final class SendRoutes {
+
+  /** The group of producers that specify none. */
+  static final String DEFAULT_GROUP = "EMQ_HTTP";
+
+  private static final int MAX_MESSAGES = 1_000;
+  private static final int CREATED = 201;
+  private static final int MULTI_STATUS = 207;
+
+  private final HttpListenerContext node;
+
+  SendRoutes(HttpListenerContext node) {
+    this.node = node;
+  }
+
+  /**
+   * An accepted message.
+   *
+   * @param offset absent for a delayed message
+   * @param repeated true if the message had been stored before; otherwise absent
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record Sent(
+      String topic,
+      int queue,
+      @Nullable Long offset,
+      String uniqueId,
+      @Nullable Boolean repeated) {}
+
+  /** Sends the request body as a message, with its attributes in query parameters. */
+  CompletionStage<RouteResponse> sendRaw(RoutedRequest routedRequest, ByteBuffer body) {
+    SendRequestBody message =
+        SendRequestBody.parse(routedRequest.queryParameters(), body, node.context().time().nowMs());
+    return send(message, routedRequest, 0).thenApply(sent -> RouteResponse.json(CREATED, sent));
+  }
+
+  /** Sends one JSON message, or an array of messages that succeed or fail independently. */
+  CompletionStage<RouteResponse> sendJson(RoutedRequest routedRequest, ByteBuffer body) {
+    Object value = HttpJson.read(body);
+    if (!(value instanceof List<?> batch)) {
+      return send(parse(value), routedRequest, 0)
+          .thenApply(sent -> RouteResponse.json(CREATED, sent));
+    }
+    if (batch.isEmpty() || batch.size() > MAX_MESSAGES) {
+      throw HttpProblemException.invalid(
+          "The request has " + batch.size() + " messages, and has to have 1 to " + MAX_MESSAGES,
+          "Send them with several requests.");
+    }
+    // All messages are parsed before the first is sent, so a malformed request sends nothing.
+    List<SendRequestBody> messages = new ArrayList<>();
+    batch.forEach(one -> messages.add(parse(one)));
+    List<CompletableFuture<Object>> results = new ArrayList<>();
+    for (SendRequestBody message : messages) {
+      results.add(result(message, routedRequest, results.size()));
+    }
+    return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
+        .thenApply(_ -> batchResponse(results.stream().map(CompletableFuture::join).toList()));
+  }
+
+  private SendRequestBody parse(@Nullable Object value) {
+    JsonObject fields = HttpJson.object(value);
+    SendRequestBody message = SendRequestBody.parse(fields, node.context().time().nowMs());
+    fields.rejectUnknownMembers();
+    return message;
+  }
+
+  /** Returns the result for one message of an array: {@link Sent}, or the error. */
+  private CompletableFuture<Object> result(
+      SendRequestBody message, RoutedRequest routedRequest, int number) {
+    return send(message, routedRequest, number)
+        .<Object>thenApply(sent -> sent)
+        .exceptionally(ProblemResponses::of)
+        .toCompletableFuture();
+  }
+
+  /**
+   * A partial failure gets a distinct status, so that a client that checks only the status does not
+   * mistake it for success.
+   */
+  private static RouteResponse batchResponse(List<Object> results) {
+    List<Problem> problems =
+        results.stream().filter(Problem.class::isInstance).map(Problem.class::cast).toList();
+    if (problems.isEmpty()) {
+      return RouteResponse.json(CREATED, results);
+    }
+    int status = problems.size() == results.size() ? problems.getFirst().status() : MULTI_STATUS;
+    return RouteResponse.json(status, results);
+  }
+
+  /**
+   * Sends a message.
+   *
+   * @param number the index of the message in the request, from which the message's own idempotency
+   *     key is derived
+   */
+  private CompletionStage<Sent> send(
+      SendRequestBody sendRequestBody, RoutedRequest routedRequest, int number) {
+    HttpCaller caller = routedRequest.caller();
+    PlainMessage message = sendRequestBody.message();
+    try {
+      SendServices sending = caller.services().sending();
+      SendRequest wanted =
+          message.request(
+              sendRequestBody.group(),
+              caller.identity(),
+              caller.remoteAddress(),
+              node.context().time().nowMs());
+      return routedRequest.key().isEmpty()
+          ? sending.send(wanted).thenApply(receipt -> sent(message.topic(), receipt))
+          : sending
+              .sendOnce(wanted, routedRequest.key().get().numbered(number))
+              .thenApply(once -> sent(message, once));
+    } catch (RuntimeException e) {
+      // The failure of one message must not prevent the results of the others from being reported.
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private static Sent sent(String topic, SendReceipt receipt) {
+    boolean visible = receipt.recallHandle().isEmpty();
+    return new Sent(
+        topic, receipt.queue(), visible ? receipt.queueOffset() : null, receipt.uniqueKey(), null);
+  }
+
+  private static Sent sent(PlainMessage message, SentOnce once) {
+    return switch (once) {
+      case SentOnce.Stored(SendReceipt receipt, boolean repeated) ->
+          new Sent(
+              message.topic(),
+              receipt.queue(),
+              message.deliverAtMs() > 0 ? null : receipt.queueOffset(),
+              receipt.uniqueKey(),
+              repeated ? true : null);
+      case SentOnce.OtherMessage other ->
+          throw new HttpRequestException(
+              422,
+              "IDEMPOTENCY_KEY_REUSED",
+              "Another message has this key, with the unique id "
+                  + other.uniqueKey()
+                  + "; this one was not stored",
+              "Send a new message with a new key, and an earlier one exactly as before.");
+      case SentOnce.Deleted _ ->
+          throw new HttpRequestException(
+              409,
+              "MESSAGE_DELETED",
+              "A message with this key was stored and has since been deleted, so it cannot"
+                  + " be compared with this one; nothing was stored",
+              "If this is a retry, the original request succeeded. Send a new message with"
+                  + " a new key.");
+    };
+  }
+}

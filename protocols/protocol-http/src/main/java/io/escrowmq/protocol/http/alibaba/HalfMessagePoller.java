@@ -1,0 +1,155 @@
+package io.escrowmq.protocol.http.alibaba;
+
+import io.escrowmq.spi.protocol.transactions.PullChecks;
+import io.escrowmq.spi.protocol.transactions.TransactionDesk;
+import io.escrowmq.spi.protocol.transactions.TransactionEntry;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Serves undecided half messages to producers that poll for them. A message is first returned when
+ * its first check-back is due, and then every 10 seconds until it is decided. The attempt counts
+ * are lost when the server stops. Thread-safe.
+ */
+public final class HalfMessagePoller {
+
+  /** How long a returned message is reserved for one producer. */
+  public static final Duration LEASE_DURATION = Duration.ofSeconds(10);
+
+  private static final long POLL_INTERVAL_MS = 1_000;
+  private static final int PAGE = 100;
+  private static final int MAX_TRACKED = 10_000;
+  private static final float LOAD_FACTOR = 0.75f;
+
+  private final TimeSource time;
+  private final Executor blocking;
+
+  /**
+   * The leases by handle. The least recently used is evicted first, and its message may then be
+   * returned too early.
+   */
+  private final Map<String, CheckLease> leases =
+      new LinkedHashMap<>(PAGE, LOAD_FACTOR, true) {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, CheckLease> eldest) {
+          return size() > MAX_TRACKED;
+        }
+      };
+
+  private record CheckLease(int times, long firstMs, long endNanos) {}
+
+  /**
+   * A half message that a producer must decide.
+   *
+   * @param times how often the message was returned, including this time
+   * @param firstMs when it was first returned, in milliseconds since the epoch
+   */
+  public record Half(String handle, Message message, int times, long firstMs) {}
+
+  /**
+   * A producer's poll.
+   *
+   * @param checks the check-back operations of a caller that may decide the transactions
+   * @param topic the topic of the half messages
+   * @param maxMessages the maximum number of messages
+   */
+  public record PollRequest(PullChecks checks, String topic, int maxMessages) {}
+
+  /**
+   * Creates a poller without leases.
+   *
+   * @param blocking starts a thread for each task
+   */
+  public HalfMessagePoller(TimeSource time, Executor blocking) {
+    this.time = time;
+    this.blocking = blocking;
+  }
+
+  /**
+   * Returns the half messages that are due, or none after the timeout. The first poll runs before
+   * this method returns, and blocks; waiting holds no thread.
+   *
+   * @param open false once the client no longer waits
+   */
+  public CompletionStage<List<Half>> await(
+      PollRequest pollRequest, Duration timeout, BooleanSupplier open) {
+    CompletableFuture<List<Half>> found = new CompletableFuture<>();
+    poll(pollRequest, time.nanos() + timeout.toNanos(), open, found);
+    return found;
+  }
+
+  /** Polls periodically, because there is no notification when a check-back becomes due. */
+  private void poll(
+      PollRequest pollRequest,
+      long endNanos,
+      BooleanSupplier open,
+      CompletableFuture<List<Half>> found) {
+    try {
+      List<Half> due = open.getAsBoolean() ? take(pollRequest) : List.of();
+      if (!due.isEmpty() || !open.getAsBoolean() || endNanos - time.nanos() <= 0) {
+        found.complete(due);
+      } else {
+        CompletableFuture.delayedExecutor(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS, blocking)
+            .execute(() -> poll(pollRequest, endNanos, open, found));
+      }
+    } catch (RuntimeException e) {
+      // Top-level handler: the failure is passed to the waiting request.
+      found.completeExceptionally(e);
+    }
+  }
+
+  private List<Half> take(PollRequest pollRequest) {
+    String group = AlibabaSendRequest.producerGroup(pollRequest.topic());
+    List<Half> taken = new ArrayList<>();
+    Optional<String> cursor = Optional.empty();
+    do {
+      TransactionDesk.Page page = pollRequest.checks().open(group, PAGE, cursor);
+      for (TransactionEntry entry : page.entries()) {
+        if (taken.size() < pollRequest.maxMessages()) {
+          take(pollRequest.checks(), group, entry).ifPresent(taken::add);
+        }
+      }
+      cursor = page.cursor();
+    } while (taken.isEmpty() && cursor.isPresent());
+    return taken;
+  }
+
+  private Optional<Half> take(PullChecks checks, String group, TransactionEntry entry) {
+    // No producer of the group is connected, so the time of the first check-back never advances.
+    boolean isDue = entry.open().filter(it -> it.nextCheckAtMs() <= time.nowMs()).isPresent();
+    Optional<CheckLease> checkLease = isDue ? next(entry.handle()) : Optional.empty();
+    return checkLease.flatMap(it ->
+        checks
+            .message(entry.handle(), group)
+            .map(message -> new Half(entry.handle(), message, it.times(), it.firstMs())));
+  }
+
+  /** Leases a message; empty if it is still leased. */
+  private synchronized Optional<CheckLease> next(String handle) {
+    CheckLease last = leases.get(handle);
+    long now = time.nanos();
+    if (last != null && last.endNanos() - now > 0) {
+      return Optional.empty();
+    }
+    CheckLease next =
+        new CheckLease(
+            last == null ? 1 : last.times() + 1,
+            last == null ? time.nowMs() : last.firstMs(),
+            now + LEASE_DURATION.toNanos());
+    leases.put(handle, next);
+    return Optional.of(next);
+  }
+}

@@ -1,0 +1,137 @@
+package io.escrowmq.protocol.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.escrowmq.protocol.http.ApiClient.Reply;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import tools.jackson.databind.JsonNode;
+
+/** Messages that the server pushes, as far as the consumer has room. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class ServerSentEventsTest {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private final HttpFixture fixture = HttpFixture.with(Map.of());
+  private final ApiClient client = fixture.client();
+
+  @AfterAll
+  void close() {
+    fixture.close();
+  }
+
+  /** A consumer that notes what comes, until it is closed. */
+  private static final class Listener implements AutoCloseable {
+
+    final List<JsonNode> messages = new CopyOnWriteArrayList<>();
+    private final Socket socket;
+    private final Thread thread;
+
+    Listener(HttpFixture fixture, String path) throws IOException {
+      socket = new Socket(fixture.address().getAddress(), fixture.address().getPort());
+      socket
+          .getOutputStream()
+          .write(("GET /api/v1/" + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n").getBytes(UTF_8));
+      BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+      assertThat(in.readLine()).isEqualTo("HTTP/1.1 200 OK");
+      assertThat(in.readLine()).isEqualTo("content-type: text/event-stream");
+      thread = Thread.ofVirtual().start(() -> read(in));
+    }
+
+    /** Each event is a chunk of its own, so that its lines are whole. */
+    private void read(BufferedReader in) {
+      try {
+        in.lines()
+            .filter(line -> line.startsWith("data: "))
+            .forEach(line -> messages.add(ApiClient.JSON.readTree(line.substring(6))));
+      } catch (UncheckedIOException e) {
+        // It was closed.
+        return;
+      }
+    }
+
+    boolean hasEnded() {
+      return !thread.isAlive();
+    }
+
+    @Override
+    public void close() throws IOException {
+      socket.close();
+    }
+  }
+
+  private void send(String topic, int count) throws Exception {
+    for (int i = 0; i < count; i++) {
+      assertThat(client.raw("messages?topic=" + topic, ("m" + i).getBytes(UTF_8)).status())
+          .isEqualTo(201);
+    }
+  }
+
+  private void word(String group, String word, JsonNode message) throws Exception {
+    Reply reply =
+        client.post(
+            "groups/" + group + "/" + word,
+            "{\"receipts\":[\"" + message.path("receipt").asString() + "\"]}");
+    assertThat(reply.status()).as("%s", reply).isEqualTo(200);
+  }
+
+  @Test
+  void aWordAboutAMessageMakesRoomForTheNext() throws Exception {
+    send("pushed", 5);
+    try (Listener listener = new Listener(fixture, "groups/g/events?topic=pushed&credits=2")) {
+      await().atMost(PATIENCE).until(() -> listener.messages.size() == 2);
+      word("g", "ack", listener.messages.get(0));
+      await().atMost(PATIENCE).until(() -> listener.messages.size() == 3);
+      word("g", "ack", listener.messages.get(1));
+      word("g", "ack", listener.messages.get(2));
+      await().atMost(PATIENCE).until(() -> listener.messages.size() == 5);
+      assertThat(listener.messages.stream().map(it -> it.path("body").asString()).distinct())
+          .hasSize(5);
+    }
+  }
+
+  @Test
+  void theEndOfItsTimeMakesRoomToo() throws Exception {
+    send("slow", 1);
+    String path = "groups/g/events?topic=slow&credits=1&leaseMs=1000";
+    try (Listener listener = new Listener(fixture, path)) {
+      await().atMost(PATIENCE).until(() -> listener.messages.size() >= 2);
+      assertThat(listener.messages.get(1).path("attempt").asInt()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void whatIsWrongIsSaidBeforeTheFirstEvent() throws Exception {
+    assertThat(client.get("groups/g/events?topic=nowhere").status()).isEqualTo(404);
+    assertThat(client.get("groups/g/events").status()).isEqualTo(400);
+    assertThat(client.get("groups/g/events?topic=t&ordered=yes").status()).isEqualTo(400);
+    send("known", 1);
+    assertThat(client.get("groups/g/events?topic=known&filterType=SQL92&filter=a+%3E").text("code"))
+        .isEqualTo("FILTER_INVALID");
+  }
+
+  @Test
+  void aServerThatStopsEndsTheStream() throws Exception {
+    try (HttpFixture stopping = HttpFixture.with(Map.of())) {
+      assertThat(stopping.client().raw("messages?topic=t", new byte[1]).status()).isEqualTo(201);
+      try (Listener listener = new Listener(stopping, "groups/g/events?topic=t")) {
+        await().atMost(PATIENCE).until(() -> listener.messages.size() == 1);
+        stopping.server.drain(PATIENCE);
+        await().atMost(PATIENCE).until(listener::hasEnded);
+      }
+    }
+  }
+}

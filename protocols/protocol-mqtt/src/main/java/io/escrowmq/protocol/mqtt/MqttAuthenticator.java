@@ -1,0 +1,87 @@
+package io.escrowmq.protocol.mqtt;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.device.topics.ClientIdentity;
+import io.escrowmq.device.topics.ConnectRequest;
+import io.escrowmq.device.topics.DeviceRandomness;
+import io.escrowmq.device.topics.DeviceTopics;
+import io.escrowmq.protocol.mqtt.wire.MqttException;
+import io.escrowmq.protocol.mqtt.wire.MqttPacket;
+import io.escrowmq.protocol.mqtt.wire.MqttVersion;
+import io.escrowmq.protocol.mqtt.wire.ReasonCode;
+import io.escrowmq.spi.protocol.http.LoginPace;
+import io.escrowmq.spi.protocol.security.Authority;
+import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.protocol.security.Principal;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.HexFormat;
+import java.util.Optional;
+
+/**
+ * Authenticates a client and applies the server's limits to its session parameters. Never blocks.
+ * Thread-safe.
+ *
+ * @param maxExpirySeconds the maximum session expiry
+ */
+record MqttAuthenticator(
+    Authority authority, LoginPace pace, DeviceRandomness random, long maxExpirySeconds) {
+
+  private static final int ASSIGNED_BYTES = 10;
+
+  /**
+   * Returns the parameters with which the client's session begins.
+   *
+   * @throws MqttException if the client is rejected
+   */
+  ConnectRequest admit(MqttPacket.Connect connect, InetSocketAddress from) {
+    Caller caller =
+        new Caller(authenticate(connect, from.getAddress()), from.getAddress(), _ -> {});
+    return new ConnectRequest(
+        new ClientIdentity(caller, clientId(connect), from),
+        connect.cleanStart(),
+        Math.min(connect.connectProperties().expirySeconds(), maxExpirySeconds),
+        Math.min(connect.connectProperties().receiveMaximum(), DeviceTopics.MAX_UNACKNOWLEDGED),
+        connect.will());
+  }
+
+  private Optional<Principal> authenticate(MqttPacket.Connect connect, InetAddress from) {
+    if (!authority.enforced()) {
+      return Optional.empty();
+    }
+    String name = connect.user();
+    if (name.isEmpty()) {
+      throw new MqttException(
+          ReasonCode.NOT_AUTHORIZED,
+          "this server requires authentication: send a user name and a password");
+    }
+    if (pace.pause(from, name).isPositive()) {
+      throw new MqttException(
+          ReasonCode.CONNECTION_RATE_EXCEEDED,
+          "too many logins of this user have failed; retry in a few seconds");
+    }
+    Optional<Principal> user = authority.principal(name).filter(it -> it.knows(connect.password()));
+    if (user.isEmpty()) {
+      pace.refused(from, name);
+      throw new MqttException(
+          ReasonCode.BAD_LOGIN, "the user does not exist, or the password is wrong");
+    }
+    pace.accepted(from, name);
+    return user;
+  }
+
+  private String clientId(MqttPacket.Connect connect) {
+    String id = connect.clientId();
+    if (id.getBytes(UTF_8).length > ClientIdentity.MAX_ID_BYTES) {
+      throw new MqttException(
+          ReasonCode.CLIENT_ID_INVALID,
+          "a client id has at most " + ClientIdentity.MAX_ID_BYTES + " bytes");
+    }
+    if (id.isEmpty() && connect.mqttVersion() == MqttVersion.V3_1_1 && !connect.cleanStart()) {
+      throw new MqttException(
+          ReasonCode.CLIENT_ID_INVALID, "a session that outlives its connection needs a client id");
+    }
+    return id.isEmpty() ? "emq" + HexFormat.of().formatHex(random.bytes(ASSIGNED_BYTES)) : id;
+  }
+}

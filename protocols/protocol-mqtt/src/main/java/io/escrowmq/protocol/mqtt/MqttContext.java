@@ -1,0 +1,15 @@
+package io.escrowmq.protocol.mqtt;
+
+import io.escrowmq.device.topics.DeviceTopics;
+import io.escrowmq.protocol.net.PeerFaultLog;
+import io.escrowmq.protocol.net.TrafficMetrics;
+import io.escrowmq.spi.storage.TimeSource;
+
+/** What all connections of a listener share. */
+record MqttContext(
+    MqttSettings settings,
+    TimeSource time,
+    DeviceTopics topics,
+    MqttAuthenticator mqttAuthenticator,
+    PeerFaultLog faults,
+    TrafficMetrics traffic) {}

@@ -1,0 +1,38 @@
+package io.escrowmq.protocol.mqtt;
+
+import io.escrowmq.protocol.net.PortSettings;
+import io.escrowmq.protocol.net.SecondaryListenerRules;
+import io.escrowmq.spi.protocol.ListenerPlace;
+import io.escrowmq.spi.protocol.ListenerRules;
+import io.escrowmq.spi.protocol.ServerPlan;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Like {@link SecondaryListenerRules}, but only the first broker has a listener, because that
+ * broker owns all sessions.
+ */
+final class MqttListenerRules implements ListenerRules {
+
+  private static final SecondaryListenerRules LATER =
+      new SecondaryListenerRules(MqttProtocolProvider.ID);
+
+  @Override
+  public Map<String, String> options(ListenerPlace place, ServerPlan plan) {
+    Map<String, String> options = LATER.options(place, plan);
+    options.putIfAbsent(PortSettings.ALLOWED_HOSTS, String.join(",", plan.hostNames()));
+    if (place.broker() > 0) {
+      options.put(ENABLED, "false");
+    }
+    return options;
+  }
+
+  @Override
+  public Optional<String> notice(ServerPlan plan) {
+    return LATER.lacksPort(plan)
+        ? Optional.of(
+            "MQTT is off: this server appears to its clients as several brokers; set"
+                + " escrowmq.mqtt.port to serve devices too")
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,161 @@
+package io.escrowmq.protocol.mqtt;
+
+import io.escrowmq.device.topics.BrokerFailures;
+import io.escrowmq.device.topics.SessionHandle;
+import io.escrowmq.device.topics.messages.DeviceMessage;
+import io.escrowmq.protocol.mqtt.wire.MqttException;
+import io.escrowmq.protocol.mqtt.wire.MqttPacket;
+import io.escrowmq.protocol.mqtt.wire.MqttVersion;
+import io.escrowmq.protocol.mqtt.wire.PacketWriter;
+import io.escrowmq.protocol.mqtt.wire.ReasonCode;
+import io.escrowmq.protocol.net.TrafficMetric;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.DevicePaths;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Stores the messages that one client publishes. Responses are sent in order, and a message is
+ * acknowledged as successful only after it is stored. Confined to the event loop.
+ */
+final class PublishHandler {
+
+  /** The maximum number of pending responses; beyond it, reading is suspended. */
+  static final int RECEIVE_MAXIMUM = 100;
+
+  /** The highest topic alias that a client may use. */
+  static final int TOPIC_ALIAS_MAXIMUM = 32;
+
+  private static final byte[] NO_RESPONSE = {};
+
+  private final MqttContext node;
+  private final MqttConnection mqttConnection;
+  private final MqttWriteQueue mqttWriteQueue;
+  private final SessionHandle session;
+  private final Deque<CompletableFuture<byte[]>> pendingResponses = new ArrayDeque<>(0);
+  private final Map<Integer, String> aliases = new HashMap<>(0);
+  private final AtomicBoolean scheduled = new AtomicBoolean();
+  private volatile boolean failed;
+
+  PublishHandler(
+      MqttContext node,
+      MqttConnection mqttConnection,
+      MqttWriteQueue mqttWriteQueue,
+      SessionHandle session) {
+    this.node = node;
+    this.mqttConnection = mqttConnection;
+    this.mqttWriteQueue = mqttWriteQueue;
+    this.session = session;
+  }
+
+  boolean hasRoom() {
+    return pendingResponses.size() < RECEIVE_MAXIMUM && !node.traffic().requests().isClosed();
+  }
+
+  /**
+   * Returns whether a publish has failed. If so, the connection closes as soon as the earlier
+   * messages are acknowledged.
+   */
+  boolean hasFailed() {
+    return failed;
+  }
+
+  void publish(MqttPacket.Publish packet) {
+    DeviceMessage message = resolveAlias(packet);
+    int id = packet.packetId();
+    await(
+        session
+            .publish(message, id)
+            .thenApply(
+                _ -> message.qos() == 0 ? NO_RESPONSE : PacketWriter.publishAck(message.qos(), id))
+            .exceptionallyCompose(failure ->
+                onRejected(message.path(), message.qos(), id, BrokerFailures.of(failure))));
+  }
+
+  private DeviceMessage resolveAlias(MqttPacket.Publish packet) {
+    DeviceMessage message = packet.message();
+    if (packet.alias() == 0) {
+      return message;
+    }
+    if (packet.alias() > TOPIC_ALIAS_MAXIMUM) {
+      throw new MqttException(
+          ReasonCode.ALIAS_INVALID, "the highest topic alias is " + TOPIC_ALIAS_MAXIMUM);
+    }
+    String path = message.path();
+    if (!path.isEmpty()) {
+      // A path that is truncated here is too long to be valid anyway.
+      aliases.put(
+          packet.alias(), path.substring(0, Math.min(path.length(), DevicePaths.MAX_BYTES + 1)));
+      return message;
+    }
+    String known = aliases.get(packet.alias());
+    if (known == null) {
+      throw MqttException.protocol("the topic alias " + packet.alias() + " has not been defined");
+    }
+    return new DeviceMessage(
+        known, message.payload(), message.qos(), message.retain(), message.publishProperties());
+  }
+
+  /**
+   * Handles a rejected message. A negative acknowledgement is final, so it is sent only for a
+   * message that can never be stored. Any other failure closes the connection, and the client
+   * resends the message. Thread-safe.
+   */
+  private CompletionStage<byte[]> onRejected(
+      String path, int qos, int id, BrokerException refusal) {
+    node.traffic().count(TrafficMetric.MESSAGES_REFUSED_TOTAL);
+    if (!BrokerFailures.isPermanent(refusal)) {
+      return CompletableFuture.failedFuture(refusal);
+    }
+    ReasonCode reasonCode = ReasonCodeMapper.ofMessage(refusal, path);
+    PacketWriter writer = mqttWriteQueue.writer();
+    if (qos == 0 || writer.mqttVersion() == MqttVersion.V3_1_1) {
+      return CompletableFuture.failedFuture(new MqttException(reasonCode, refusal.describe()));
+    }
+    mqttConnection.report(refusal);
+    byte[] response = writer.publishNack(qos, id, reasonCode, refusal.describe());
+    // The client treats the packet id as free after this response, even if an earlier copy of the
+    // message was stored.
+    return qos == 2
+        ? session.release(id).thenApply(_ -> response)
+        : CompletableFuture.completedFuture(response);
+  }
+
+  void release(int packetId) {
+    await(session.release(packetId).thenApply(_ -> PacketWriter.pubComp(packetId)));
+  }
+
+  private void await(CompletionStage<byte[]> response) {
+    CompletableFuture<byte[]> future = response.toCompletableFuture();
+    pendingResponses.add(future);
+    node.traffic().requests().began();
+    var _ =
+        future.whenComplete((_, failure) -> {
+          if (failure != null) {
+            failed = true;
+          }
+          if (!scheduled.getAndSet(true)) {
+            mqttConnection.runOnEventLoop(this::sendResponses);
+          }
+          node.traffic().requests().ended();
+        });
+  }
+
+  private void sendResponses() {
+    scheduled.set(false);
+    while (!pendingResponses.isEmpty() && pendingResponses.getFirst().isDone()) {
+      CompletableFuture<byte[]> next = pendingResponses.removeFirst();
+      if (next.isCompletedExceptionally()) {
+        mqttConnection.failed(next.exceptionNow());
+      } else if (next.resultNow().length > 0) {
+        mqttWriteQueue.respond(next.resultNow());
+      }
+    }
+    mqttConnection.processBacklog();
+  }
+}

@@ -1,0 +1,107 @@
+package io.escrowmq.protocol.mqtt.relay;
+
+import io.escrowmq.protocol.net.LingeringClose;
+import io.escrowmq.protocol.net.ListenerThreads;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.ReferenceCountUtil;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Forwards one direction of a relayed connection. Both channels share one event loop. */
+final class RelayPipe extends ChannelInboundHandlerAdapter {
+
+  private static final Logger LOG = LoggerFactory.getLogger(RelayPipe.class);
+
+  private final Channel source;
+
+  /**
+   * The bytes received before the target was connected. Reading is suspended until then, so bytes
+   * arrive only if the peer has closed.
+   */
+  private final List<Object> early = new ArrayList<>(0);
+
+  private @Nullable Channel target;
+  private boolean ended;
+
+  RelayPipe(Channel source) {
+    this.source = source;
+  }
+
+  void connectTo(Channel other) {
+    target = other;
+    for (Object bytes : early) {
+      var _ = other.write(bytes);
+    }
+    early.clear();
+    other.flush();
+    if (ended) {
+      end(other);
+    } else {
+      source.config().setAutoRead(true);
+    }
+  }
+
+  /** Drops the buffered bytes and closes the source, because no target will be connected. */
+  void abandon() {
+    early.forEach(ReferenceCountUtil::release);
+    early.clear();
+    var _ = source.close();
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object bytes) {
+    if (target == null) {
+      early.add(bytes);
+      return;
+    }
+    var _ = target.writeAndFlush(bytes);
+    if (target.isActive() && !target.isWritable()) {
+      source.config().setAutoRead(false);
+    }
+  }
+
+  /**
+   * The opposite direction writes to the source, and resumes reading when the source is writable
+   * again.
+   */
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    if (target != null && source.isWritable()) {
+      target.config().setAutoRead(true);
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    ended = true;
+    if (target != null) {
+      end(target);
+    }
+  }
+
+  private static void end(Channel other) {
+    if (other.isActive()) {
+      LingeringClose.begin(other);
+      Runnable close =
+          () -> {
+            var _ = other.close();
+          };
+      var _ =
+          other
+              .eventLoop()
+              .schedule(close, ListenerThreads.CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+    LOG.debug("A relayed connection of {} ends: {}", source.remoteAddress(), failure.toString());
+    var _ = context.close();
+  }
+}

@@ -1,9 +1,0 @@
-package io.escrowmq.protocol.mqtt.wire;
-
-/**
- * The MQTT version that a client uses.
- */
-public enum Version {
-  V3_1_1,
-  V5
-}

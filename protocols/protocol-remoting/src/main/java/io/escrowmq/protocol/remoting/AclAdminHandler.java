@@ -1,0 +1,171 @@
+package io.escrowmq.protocol.remoting;
+
+import io.escrowmq.json.reader.JsonObject;
+import io.escrowmq.protocol.remoting.request.RequestFields;
+import io.escrowmq.protocol.remoting.wire.RequestCodes;
+import io.escrowmq.protocol.remoting.wire.ResponseCodes;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.security.Acl;
+import io.escrowmq.spi.protocol.security.Acl.Policy;
+import io.escrowmq.spi.protocol.security.Acls;
+import io.escrowmq.spi.protocol.security.PolicyEntry;
+import io.escrowmq.spi.protocol.security.ResourcePattern;
+import io.escrowmq.spi.protocol.security.Role;
+import io.escrowmq.spi.protocol.security.Secret;
+import io.escrowmq.spi.protocol.security.User;
+import io.escrowmq.spi.protocol.security.Users;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Handles admin requests for users and access control lists (RocketMQ's ACL 2.0). Blocking. */
+final class AclAdminHandler {
+  private final BrokerServices services;
+
+  AclAdminHandler(BrokerServices services) {
+    this.services = services;
+  }
+
+  /** Returns the response, or null if this is not a user or ACL request. */
+  @Nullable RemotingResponse handle(RequestFields request) {
+    return switch (request.code()) {
+      case RequestCodes.AUTH_CREATE_USER -> {
+        users().create(AclJsonCodec.user(request.text("username"), request.body()));
+        yield RemotingResponse.success();
+      }
+      case RequestCodes.AUTH_UPDATE_USER -> updateUser(request.text("username"), request.body());
+      case RequestCodes.AUTH_DELETE_USER -> {
+        users().delete(request.text("username"));
+        yield RemotingResponse.success();
+      }
+      case RequestCodes.AUTH_GET_USER -> user(request.text("username"));
+      case RequestCodes.AUTH_LIST_USER -> users(request.textOr("filter", ""));
+      case RequestCodes.AUTH_CREATE_ACL, RequestCodes.AUTH_UPDATE_ACL ->
+          putAcl(AclJsonCodec.subject(request), AclJsonCodec.entries(request.body()));
+      case RequestCodes.AUTH_DELETE_ACL ->
+          deleteAcl(
+              AclJsonCodec.subject(request),
+              AclJsonCodec.policy(request.textOr("policyType", "")),
+              AclJsonCodec.patterns(request.textOr("resource", "")));
+      case RequestCodes.AUTH_GET_ACL ->
+          acls()
+              .find(AclJsonCodec.subject(request))
+              .map(acl -> RemotingResponse.json(AclJsonCodec.json(acl)))
+              .orElseGet(RemotingResponse::success);
+      case RequestCodes.AUTH_LIST_ACL ->
+          acls(request.textOr("subjectFilter", ""), request.textOr("resourceFilter", ""));
+      default -> null;
+    };
+  }
+
+  private Users users() {
+    return services.authority().users();
+  }
+
+  private Acls acls() {
+    return services.authority().acls();
+  }
+
+  /** Whether responses include secrets. Always false if authentication is disabled. */
+  private boolean showsSecrets() {
+    return services.authority().enforced() && users().secretsReadable();
+  }
+
+  private RemotingResponse user(String name) {
+    boolean secrets = showsSecrets();
+    return users()
+        .find(name)
+        .map(user -> RemotingResponse.json(AclJsonCodec.json(user, secrets)))
+        .orElseGet(RemotingResponse::success);
+  }
+
+  private RemotingResponse users(String filter) {
+    boolean secrets = showsSecrets();
+    return RemotingResponse.json(
+        users().list().stream()
+            .filter(user -> user.name().contains(filter))
+            .map(user -> AclJsonCodec.json(user, secrets))
+            .toList());
+  }
+
+  /** Updates a user's secret, type or status. Values that the request omits are unchanged. */
+  private RemotingResponse updateUser(String name, JsonObject update) {
+    String secret = update.textOr("password", "");
+    User.Type type = AclJsonCodec.type(update);
+    User.Status status = AclJsonCodec.status(update);
+    services.authority().requireRole(Role.ADMIN);
+    Optional<User> found = users().find(name);
+    if (found.isEmpty()) {
+      return noSuchUser(name);
+    }
+    User old = found.get();
+    users()
+        .change(
+            new User(
+                old.name(),
+                secret.isEmpty() ? old.secret() : new Secret(secret),
+                Objects.requireNonNullElse(type, old.type()),
+                Objects.requireNonNullElse(status, old.status()),
+                old.roles()));
+    return RemotingResponse.success();
+  }
+
+  private static RemotingResponse noSuchUser(String name) {
+    return RemotingResponse.error(
+        ResponseCodes.USER_NOT_EXIST,
+        "user "
+            + name
+            + " does not exist. Create the user first (mqadmin createUser), or check the name");
+  }
+
+  /** Adds entries to a user's ACL, replacing existing entries for the same resources. */
+  private RemotingResponse putAcl(String user, Map<Policy, List<PolicyEntry>> entries) {
+    services.authority().requireRole(Role.ADMIN);
+    if (users().find(user).isEmpty()) {
+      return noSuchUser(user);
+    }
+    Acl acl = acls().find(user).orElseGet(() -> new Acl(user, List.of(), List.of()));
+    for (Map.Entry<Policy, List<PolicyEntry>> policy : entries.entrySet()) {
+      acl = acl.with(policy.getKey(), policy.getValue());
+    }
+    acls().put(acl);
+    return RemotingResponse.success();
+  }
+
+  /**
+   * Deletes the entries for the given resources. If no resource is given, deletes all entries of
+   * both policies.
+   */
+  private RemotingResponse deleteAcl(String user, Policy policy, List<ResourcePattern> resources) {
+    services.authority().requireRole(Role.ADMIN);
+    Optional<Acl> found = acls().find(user);
+    if (found.isEmpty()) {
+      return RemotingResponse.error(
+          ResponseCodes.POLICY_NOT_EXIST,
+          "user " + user + " has no access control list; nothing was deleted");
+    }
+    Acl remaining = resources.isEmpty() ? new Acl(user, List.of(), List.of()) : found.get();
+    for (ResourcePattern resource : resources) {
+      remaining = remaining.without(policy, resource);
+    }
+    acls().put(remaining);
+    return RemotingResponse.success();
+  }
+
+  private RemotingResponse acls(String userFilter, String resourceFilter) {
+    return RemotingResponse.json(
+        acls().list().stream()
+            .filter(acl -> AclJsonCodec.subject(acl).contains(userFilter))
+            .filter(acl -> resourceFilter.isEmpty() || mentionsResource(acl, resourceFilter))
+            .map(AclJsonCodec::json)
+            .toList());
+  }
+
+  private static boolean mentionsResource(Acl acl, String part) {
+    return Stream.concat(acl.custom().stream(), acl.defaults().stream())
+        .anyMatch(entry -> entry.resources().text().contains(part));
+  }
+}

@@ -1,0 +1,48 @@
+package io.escrowmq.protocol.remoting;
+
+import io.escrowmq.protocol.remoting.settings.RemotingSettings;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Tracks the in-flight requests of one connection against its limits. Pulls are counted separately,
+ * because they wait for a long time and hold little memory. Thread-safe.
+ */
+final class ConnectionInFlightLimiter {
+  private final RemotingSettings.Limits limits;
+  private final AtomicInteger requests = new AtomicInteger();
+  private final AtomicLong bodyBytes = new AtomicLong();
+  private final AtomicInteger pulls = new AtomicInteger();
+
+  ConnectionInFlightLimiter(RemotingSettings.Limits limits) {
+    this.limits = limits;
+  }
+
+  /** Whether another pull may be accepted. */
+  boolean canAcceptPull() {
+    return pulls.get() < limits.waitingPulls();
+  }
+
+  /** Whether a limit is reached, so that reading should pause. */
+  boolean full() {
+    return requests.get() >= limits.inFlight() || bodyBytes.get() >= limits.inFlightBytes();
+  }
+
+  void pullBegan() {
+    pulls.incrementAndGet();
+  }
+
+  void pullEnded() {
+    pulls.decrementAndGet();
+  }
+
+  void requestBegan(int bytes) {
+    requests.incrementAndGet();
+    bodyBytes.addAndGet(bytes);
+  }
+
+  void requestEnded(int bytes) {
+    requests.decrementAndGet();
+    bodyBytes.addAndGet(-bytes);
+  }
+}

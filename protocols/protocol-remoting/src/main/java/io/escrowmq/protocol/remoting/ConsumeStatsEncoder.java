@@ -1,0 +1,108 @@
+package io.escrowmq.protocol.remoting;
+
+import static io.escrowmq.protocol.remoting.wire.JsonWriter.object;
+
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.Flow.Kind;
+import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.GroupDirectory;
+import io.escrowmq.spi.protocol.GroupProgress.Place;
+import io.escrowmq.spi.storage.QueueId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Converts the offsets and lag of consumer groups to the JSON that admin tools expect. */
+final class ConsumeStatsEncoder {
+  private final BrokerServices services;
+
+  ConsumeStatsEncoder(BrokerServices services) {
+    this.services = services;
+  }
+
+  /** Returns the response body for request 208, covering every queue of the given topics. */
+  Object of(String group, Set<String> topics) {
+    return json(group, topics, positions(group, topics));
+  }
+
+  /** Returns the response body for request 317: the offsets and lag of every group. */
+  Object all(GroupDirectory groups, boolean onlyOrdered) {
+    long total = 0;
+    Map<String, Map<QueueId, Long>> offsets = groups.progress().all();
+    List<Object> all = new ArrayList<>();
+    for (GroupConfig group : groups.list()) {
+      if (onlyOrdered && !group.ordered()) {
+        continue;
+      }
+      List<Object> byTopic = new ArrayList<>();
+      for (String topic : new TreeSet<>(topics(offsets.getOrDefault(group.name(), Map.of())))) {
+        Map<QueueId, Place> positions = positions(group.name(), Set.of(topic));
+        total += positions.values().stream().mapToLong(Place::behind).sum();
+        byTopic.add(json(group.name(), Set.of(topic), positions));
+      }
+      all.add(Map.of(group.name(), byTopic));
+    }
+    return object(
+        "brokerAddr",
+        TopicRouteHandler.address(services.identity().address()),
+        "consumeStatsList",
+        all,
+        "totalDiff",
+        total,
+        "totalInflightDiff",
+        0);
+  }
+
+  /** Returns the response body for request 43: offsets by {@code topic@group} and queue. */
+  Object allOffsets(GroupDirectory groups) {
+    Map<String, Map<String, Long>> table = new LinkedHashMap<>();
+    Map<String, Map<QueueId, Long>> offsets = groups.progress().all();
+    for (GroupConfig group : groups.list()) {
+      new TreeMap<>(offsets.getOrDefault(group.name(), Map.of()))
+          .forEach((queue, offset) ->
+              table
+                  .computeIfAbsent(queue.topic() + "@" + group.name(), _ -> new LinkedHashMap<>())
+                  .put(Integer.toString(queue.queue()), offset));
+    }
+    return object("offsetTable", table);
+  }
+
+  /** Returns the topics that have an offset for at least one queue. */
+  static Set<String> topics(Map<QueueId, Long> offsets) {
+    return offsets.keySet().stream()
+        .map(QueueId::topic)
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  /**
+   * Returns the group's position in every queue of the given topics. If the group has committed no
+   * offset for a queue, the whole queue counts as lag. Deleted topics and removed queues are
+   * omitted.
+   */
+  private Map<QueueId, Place> positions(String group, Set<String> topics) {
+    return services.operations().groups().progress().places(group, topics);
+  }
+
+  private Object json(String group, Set<String> topics, Map<QueueId, Place> positions) {
+    double perSecond =
+        topics.stream()
+            .mapToDouble(topic -> StatsAdminHandler.perSecond(services, Kind.PULLED, topic, group))
+            .sum();
+    Map<Object, Object> table = new LinkedHashMap<>();
+    positions.forEach((queue, place) ->
+        table.put(
+            QueueIdConverter.json(services, queue),
+            object(
+                "brokerOffset", place.maxOffset(),
+                "consumerOffset", place.offset(),
+                "lastTimestamp", place.consumedUntilMs(),
+                "pullOffset", place.offset())));
+    return object("consumeTps", perSecond, "offsetTable", table);
+  }
+}

@@ -1,0 +1,196 @@
+package io.escrowmq.protocol.remoting;
+
+import io.escrowmq.protocol.remoting.request.RequestFields;
+import io.escrowmq.protocol.remoting.wire.RequestCodes;
+import io.escrowmq.protocol.remoting.wire.ResponseCodes;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.OffsetServices;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageIndex;
+import io.escrowmq.spi.storage.QueueId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
+
+/** Handles requests for consumer offsets and queue bounds, and message lookups. Blocking. */
+final class OffsetRequestHandler {
+  private static final int MAX_QUERY_RESULTS = 1024;
+
+  /** The page size of a message query. Small, because every message may have the maximum size. */
+  private static final int QUERY_PAGE_SIZE = 64;
+
+  /**
+   * Official clients close the connection if a frame exceeds 16 MiB (source: {@code
+   * com.rocketmq.remoting.frameMaxLength}).
+   */
+  private static final long MAX_RESPONSE_BYTES = 12 * 1024 * 1024;
+
+  private final BrokerServices services;
+
+  OffsetRequestHandler(BrokerServices services) {
+    this.services = services;
+  }
+
+  CompletionStage<RemotingResponse> handle(RequestFields request, RemotingConnection from) {
+    return switch (request.code()) {
+      case RequestCodes.QUERY_CONSUMER_OFFSET -> committed(request, from);
+      case RequestCodes.UPDATE_CONSUMER_OFFSET -> from.runOrdered(() -> commit(request, from));
+      case RequestCodes.VIEW_MESSAGE_BY_ID ->
+          from.runConcurrently(() -> view(request.longNumber("offset")));
+      case RequestCodes.QUERY_MESSAGE -> from.runConcurrently(() -> query(request));
+      default -> from.runConcurrently(() -> handleQueueQuery(request));
+    };
+  }
+
+  private static QueueId queue(RequestFields request) {
+    return QueueIdConverter.of(request.text("topic"), request.number("queueId"));
+  }
+
+  /**
+   * A member that takes over a queue waits for the previous owner. Other requests on the connection
+   * are not delayed by this wait.
+   */
+  private CompletionStage<RemotingResponse> committed(
+      RequestFields request, RemotingConnection from) {
+    String group = request.text("consumerGroup");
+    QueueId queue = queue(request);
+    boolean zero = request.flag("setZeroIfNotFound", true);
+    return from.runOrdered(
+            () -> services.consuming().handover().turn(group, from.clientId(), queue))
+        .thenCompose(turn -> turn)
+        .thenCompose(_ -> from.runConcurrently(() -> committed(group, queue, zero)));
+  }
+
+  private RemotingResponse committed(String group, QueueId queue, boolean zeroIfNotFound) {
+    OptionalLong offset = services.offsets().committed(group, queue, zeroIfNotFound);
+    return offset.isPresent()
+        ? number("offset", offset.getAsLong())
+        : RemotingResponse.error(
+            ResponseCodes.QUERY_NOT_FOUND,
+            "the group %s has no offset for queue %s of %s yet"
+                .formatted(group, queue.queue(), queue.topic()));
+  }
+
+  private RemotingResponse commit(RequestFields request, RemotingConnection from) {
+    String group = request.text("consumerGroup");
+    QueueId queue = queue(request);
+    services.offsets().commit(group, queue, request.longNumber("commitOffset"));
+    services.consuming().handover().committed(group, from.clientId(), queue);
+    return RemotingResponse.success();
+  }
+
+  private RemotingResponse handleQueueQuery(RequestFields request) {
+    QueueId queue = queue(request);
+    OffsetServices offsets = services.offsets();
+    return switch (request.code()) {
+      case RequestCodes.SEARCH_OFFSET_BY_TIMESTAMP -> {
+        boolean upper = request.textOr("boundaryType", "LOWER").equalsIgnoreCase("UPPER");
+        yield number("offset", offsets.offsetAt(queue, request.longNumber("timestamp"), upper));
+      }
+      case RequestCodes.GET_MAX_OFFSET -> number("offset", offsets.bounds(queue).max());
+      case RequestCodes.GET_MIN_OFFSET -> number("offset", offsets.bounds(queue).min());
+      default -> {
+        long oldest = offsets.bounds(queue).min();
+        yield number("timestamp", TopicAdminHandler.storedAtMs(services, queue, oldest).orElse(-1));
+      }
+    };
+  }
+
+  private static RemotingResponse number(String name, long value) {
+    return RemotingResponse.success(Map.of(name, Long.toString(value)));
+  }
+
+  /**
+   * Also finds parked half messages, because admin tools view such a message before they resume its
+   * check-backs.
+   */
+  private RemotingResponse view(long position) {
+    return services
+        .offsets()
+        .at(position)
+        .or(() -> services.sending().transactions().parked(position))
+        .map(found -> messages(List.of(found), Map.of()))
+        .orElseGet(() ->
+            RemotingResponse.error(
+                ResponseCodes.SYSTEM_ERROR,
+                "can not find message by the offset, %s: it never existed,".formatted(position)
+                    + " is not visible, or has passed its retention"));
+  }
+
+  private RemotingResponse query(RequestFields request) {
+    boolean byId = request.flag("_UNIQUE_KEY_QUERY", false);
+    long beginMs = request.longNumber("beginTimestamp");
+    // Official clients derive the lower time bound from the id
+    // (MessageClientIDSetter.getNearlyTimeFromID). That gives a wrong time for ids that they did
+    // not generate, such as those of enqueued messages. An id identifies one message, so ignoring
+    // the bound cannot return unwanted older messages.
+    MessageIndex.Query query =
+        new MessageIndex.Query(
+            request.text("topic"),
+            byId ? MessageIndex.Field.UNIQUE_ID : MessageIndex.Field.KEY,
+            request.text("key"),
+            byId ? 0 : Math.max(0, beginMs),
+            Math.max(0, request.longNumber("endTimestamp")),
+            Math.clamp(request.number("maxNum"), 1, MAX_QUERY_RESULTS),
+            Optional.empty());
+    List<Message> found = find(query);
+    if (found.isEmpty()) {
+      return RemotingResponse.error(
+          ResponseCodes.QUERY_NOT_FOUND,
+          ("can not find message, maybe time range not correct: no visible message of %s"
+                  + " has this %s in the time asked for")
+              .formatted(query.topic(), byId ? "id" : "key"));
+    }
+    Message newest = found.getFirst();
+    return messages(
+        found,
+        Map.of(
+            "indexLastUpdateTimestamp",
+            Long.toString(newest.storeTimeMs()),
+            "indexLastUpdatePhyoffset",
+            Long.toString(newest.position())));
+  }
+
+  /** Returns the matching messages, newest first, up to the response size that a client accepts. */
+  private List<Message> find(MessageIndex.Query query) {
+    List<Message> found = new ArrayList<>();
+    long bytes = 0;
+    Optional<Bytes> continuation = Optional.empty();
+    do {
+      MessageIndex.Answer page =
+          services
+              .offsets()
+              .find(
+                  new MessageIndex.Query(
+                      query.topic(),
+                      query.field(),
+                      query.value(),
+                      query.fromMs(),
+                      query.toMs(),
+                      Math.min(query.limit() - found.size(), QUERY_PAGE_SIZE),
+                      continuation));
+      for (Message message : page.messages()) {
+        bytes += message.size();
+        if (!found.isEmpty() && bytes > MAX_RESPONSE_BYTES) {
+          return found;
+        }
+        found.add(message);
+      }
+      continuation = page.continuation();
+    } while (continuation.isPresent() && found.size() < query.limit());
+    return found;
+  }
+
+  private static RemotingResponse messages(List<Message> messages, Map<String, String> fields) {
+    return new RemotingResponse(
+        ResponseCodes.SUCCESS,
+        null,
+        fields,
+        messages.stream().map(Message::bytes).toList(),
+        RemotingResponse::noRelease);
+  }
+}

@@ -1,0 +1,174 @@
+package io.escrowmq.protocol.remoting;
+
+import static io.escrowmq.protocol.remoting.wire.JsonWriter.object;
+
+import io.escrowmq.json.reader.JsonObject;
+import io.escrowmq.protocol.remoting.request.RemotingRequest.QueueRef;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.RequestModes;
+import io.escrowmq.spi.protocol.RequestModes.Mode;
+import io.escrowmq.spi.protocol.Routes;
+import io.escrowmq.spi.protocol.Routes.Route;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Assigns queues to group members that use server-side rebalancing, and tells them whether to pop
+ * or pull (source of the rules: Apache RocketMQ 5.x, request 400). A response without a list tells
+ * the client to keep its current assignment. Blocking.
+ */
+final class QueueAssignmentHandler {
+
+  private static final String RETRY_PREFIX = "%RETRY%";
+  private static final String STRATEGY_AVERAGE = "AVG";
+  private static final String STRATEGY_ROUND_ROBIN = "AVG_BY_CIRCLE";
+  private static final int ANY_QUEUE = -1;
+
+  private final BrokerServices services;
+  private final Routes routes;
+
+  QueueAssignmentHandler(BrokerServices services, Routes routes) {
+    this.services = services;
+    this.routes = routes;
+  }
+
+  /** Handles request 401, which sets the request mode of a group for a topic. */
+  RemotingResponse setMode(JsonObject mode) {
+    modes()
+        .set(
+            new Mode(
+                mode.text("consumerGroup"),
+                mode.text("topic"),
+                mode.textOr("mode", "PULL").equals("POP"),
+                mode.intOr("popShareQueueNum", 0)));
+    return RemotingResponse.success();
+  }
+
+  /** Handles request 402, which lists all request modes. */
+  RemotingResponse listModes() {
+    Map<String, Map<String, Object>> byTopic = new LinkedHashMap<>();
+    for (Mode mode : modes().all()) {
+      byTopic
+          .computeIfAbsent(mode.topic(), _ -> new LinkedHashMap<>())
+          .put(
+              mode.consumerGroup(),
+              object(
+                  "consumerGroup", mode.consumerGroup(),
+                  "mode", nameOf(mode.pops()),
+                  "popShareQueueNum", mode.sharedQueues(),
+                  "topic", mode.topic()));
+    }
+    return RemotingResponse.json(object("messageRequestModeMap", byTopic));
+  }
+
+  /** Handles request 400, which queries the assignment of a member. */
+  RemotingResponse queryAssignment(JsonObject request) {
+    String group = request.text("consumerGroup");
+    String topic = request.text("topic");
+    Optional<Mode> mode =
+        topic.startsWith(RETRY_PREFIX) ? Optional.empty() : modes().find(group, topic);
+    boolean pops = mode.isPresent() && mode.get().pops();
+    List<QueueRef> assigned = queues(request, pops ? mode.get().sharedQueues() : 0, pops);
+    if (assigned == null) {
+      return RemotingResponse.json(Map.of());
+    }
+    Stream<Object> all =
+        assigned.stream().map(queue -> object("messageQueue", queue.json(), "mode", nameOf(pops)));
+    return RemotingResponse.json(object("messageQueueAssignments", all.toList()));
+  }
+
+  private @Nullable List<QueueRef> queues(JsonObject request, int shared, boolean pops) {
+    String topic = request.text("topic");
+    List<Route> found = routes.of(topic);
+    if (found.isEmpty()) {
+      return null;
+    }
+    List<QueueRef> all = allQueues(found, topic);
+    if (request.textOr("messageModel", "").equals("BROADCASTING")) {
+      return all;
+    }
+    String group = request.text("consumerGroup");
+    String clientId = request.textOr("clientId", "");
+    services.consuming().handover().shares(group, clientId);
+    List<String> members = services.groups().members(group);
+    String strategy = request.textOr("strategyName", STRATEGY_AVERAGE);
+    boolean roundRobin = strategy.equals(STRATEGY_ROUND_ROBIN);
+    if (members.isEmpty() || !(roundRobin || strategy.equals(STRATEGY_AVERAGE))) {
+      return null;
+    }
+    int self = members.indexOf(clientId);
+    if (!pops) {
+      return allocate(roundRobin, all, self, members.size());
+    }
+    return shared <= 0 || shared >= members.size() - 1
+        ? anyQueuePerBroker(found, topic)
+        : withNeighbours(roundRobin, all, self, members.size(), shared);
+  }
+
+  private static List<QueueRef> withNeighbours(
+      boolean roundRobin, List<QueueRef> all, int self, int members, int shared) {
+    if (self < 0) {
+      return List.of();
+    }
+    if (members > all.size()) {
+      return List.of(all.get(self % all.size()));
+    }
+    Set<QueueRef> several = new LinkedHashSet<>();
+    for (int i = 0; i <= shared; i++) {
+      several.addAll(allocate(roundRobin, all, (self + i) % members, members));
+    }
+    return List.copyOf(several);
+  }
+
+  private static List<QueueRef> allQueues(List<Route> found, String topic) {
+    List<QueueRef> all = new ArrayList<>();
+    for (Route route : found) {
+      int queues = route.topic().readable() ? route.topic().readQueues() : 0;
+      for (int queue = 0; queue < queues; queue++) {
+        all.add(new QueueRef(topic, route.broker().name(), queue));
+      }
+    }
+    return all;
+  }
+
+  private static List<QueueRef> anyQueuePerBroker(List<Route> found, String topic) {
+    return found.stream()
+        .filter(route -> route.topic().readable())
+        .map(route -> new QueueRef(topic, route.broker().name(), ANY_QUEUE))
+        .toList();
+  }
+
+  /** Allocates queues in the same way as the client's AVG and AVG_BY_CIRCLE strategies. */
+  private static List<QueueRef> allocate(
+      boolean roundRobin, List<QueueRef> all, int self, int members) {
+    if (self < 0) {
+      return List.of();
+    }
+    if (roundRobin) {
+      List<QueueRef> every = new ArrayList<>();
+      for (int i = self; i < all.size(); i += members) {
+        every.add(all.get(i));
+      }
+      return every;
+    }
+    int perMember = all.size() / members;
+    int remainder = all.size() % members;
+    int from = self * perMember + Math.min(self, remainder);
+    return all.subList(from, from + perMember + (self < remainder ? 1 : 0));
+  }
+
+  private RequestModes modes() {
+    return services.consuming().popping().modes();
+  }
+
+  private static String nameOf(boolean pops) {
+    return pops ? "POP" : "PULL";
+  }
+}

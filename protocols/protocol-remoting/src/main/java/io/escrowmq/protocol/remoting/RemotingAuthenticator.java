@@ -1,0 +1,93 @@
+package io.escrowmq.protocol.remoting;
+
+import io.escrowmq.protocol.net.PeerFaultLog;
+import io.escrowmq.protocol.net.TrafficMetric;
+import io.escrowmq.protocol.remoting.AclSignatureVerifier.Signer;
+import io.escrowmq.protocol.remoting.wire.RemotingCommand;
+import io.escrowmq.protocol.remoting.wire.ResponseCodes;
+import io.escrowmq.spi.protocol.access.ForeignText;
+import io.escrowmq.spi.protocol.security.Authority;
+import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.protocol.security.Principal;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authenticates the requests of one connection and provides a dispatcher that has the permissions
+ * of the authenticated user. Confined to the connection's event loop, except for {@link #caller}.
+ */
+final class RemotingAuthenticator {
+  private final RemotingNode node;
+  private final InetSocketAddress from;
+  private final boolean enforced;
+  private final AclSignatureVerifier aclSignatureVerifier;
+
+  /**
+   * The signer of the last authenticated request. Null before the first such request, and if
+   * authentication is disabled.
+   */
+  private volatile @Nullable Caller caller;
+
+  /** The dispatcher with the permissions of the current caller. */
+  private RequestDispatcher dispatcher;
+
+  RemotingAuthenticator(RemotingNode node, InetSocketAddress from) {
+    Authority authority = node.services().authority();
+    this.node = node;
+    this.from = from;
+    this.enforced = authority.enforced();
+    this.aclSignatureVerifier = new AclSignatureVerifier(authority);
+    this.dispatcher = node.dispatcher();
+  }
+
+  /**
+   * Verifies the signature of a request. Returns an error response unless a known user signed the
+   * request, or empty if processing may continue.
+   */
+  Optional<RemotingResponse> authenticate(RemotingCommand command, ByteBuffer body) {
+    if (!enforced) {
+      return Optional.empty();
+    }
+    return switch (aclSignatureVerifier.verify(command, body)) {
+      case Signer.Known known -> {
+        setCaller(known.principal());
+        yield Optional.empty();
+      }
+      case Signer.Unknown unknown -> {
+        String reason =
+            ForeignText.inOneLine("request " + command.code() + " refused: " + unknown.reason());
+        reportDenial(reason);
+        yield Optional.of(RemotingResponse.error(ResponseCodes.NO_PERMISSION, reason));
+      }
+    };
+  }
+
+  private void setCaller(Principal principal) {
+    Caller last = caller;
+    if (last == null || last.user().filter(known -> known == principal).isEmpty()) {
+      Caller current = Caller.of(principal, from.getAddress(), this::reportDenial);
+      dispatcher = node.dispatcher().as(current);
+      caller = current;
+    }
+  }
+
+  private void reportDenial(String refusal) {
+    node.traffic().count(TrafficMetric.ACCESS_DENIED_TOTAL);
+    node.faults().report(PeerFaultLog.Kind.ACCESS, from, refusal);
+  }
+
+  /** Returns the dispatcher for the last authenticated request. */
+  RequestDispatcher dispatcher() {
+    return dispatcher;
+  }
+
+  /**
+   * Returns the signer of the last authenticated request, or empty if authentication is disabled.
+   * May be called from any thread.
+   */
+  Optional<Caller> caller() {
+    return Optional.ofNullable(caller);
+  }
+}

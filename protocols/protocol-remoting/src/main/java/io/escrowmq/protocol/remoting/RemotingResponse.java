@@ -1,0 +1,83 @@
+package io.escrowmq.protocol.remoting;
+
+import io.escrowmq.protocol.remoting.wire.JsonWriter;
+import io.escrowmq.protocol.remoting.wire.ResponseCodes;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The response to a request, before the request's opaque number and header encoding are applied.
+ *
+ * @param code the response code
+ * @param remark the human-readable reason for a failure
+ * @param fields the header fields
+ * @param body the buffers that make up the body
+ * @param release releases the memory of the body; run exactly once, whether or not the response is
+ *     encoded
+ * @param closesConnection whether the connection is closed after this response
+ */
+record RemotingResponse(
+    int code,
+    @Nullable String remark,
+    Map<String, String> fields,
+    List<ByteBuffer> body,
+    Runnable release,
+    boolean closesConnection) {
+
+  RemotingResponse(
+      int code,
+      @Nullable String remark,
+      Map<String, String> fields,
+      List<ByteBuffer> body,
+      Runnable release) {
+    this(code, remark, fields, body, release, false);
+  }
+
+  /** Creates a response without a body. */
+  RemotingResponse(int code, @Nullable String remark, Map<String, String> fields) {
+    this(code, remark, fields, List.of(), RemotingResponse::noRelease);
+  }
+
+  static RemotingResponse success() {
+    return success(Map.of());
+  }
+
+  static RemotingResponse success(Map<String, String> fields) {
+    return new RemotingResponse(ResponseCodes.SUCCESS, null, fields);
+  }
+
+  static RemotingResponse success(Map<String, String> fields, byte[] body) {
+    return new RemotingResponse(
+        ResponseCodes.SUCCESS,
+        null,
+        fields,
+        List.of(ByteBuffer.wrap(body)),
+        RemotingResponse::noRelease);
+  }
+
+  /** Returns a success response whose body is the given value, serialized by {@link JsonWriter}. */
+  static RemotingResponse json(Object body) {
+    return json(Map.of(), body);
+  }
+
+  static RemotingResponse json(Map<String, String> fields, Object body) {
+    return success(fields, JsonWriter.bytes(body));
+  }
+
+  static RemotingResponse error(int code, @Nullable String remark) {
+    return new RemotingResponse(code, remark, Map.of());
+  }
+
+  /**
+   * Returns a copy that closes the connection once sent, so that the client sends its next request
+   * to another server.
+   */
+  RemotingResponse thenClose() {
+    return new RemotingResponse(code, remark, fields, body, release, true);
+  }
+
+  /** The release action for bodies that need no release. */
+  static void noRelease() {}
+}

@@ -1,0 +1,205 @@
+package io.escrowmq.protocol.remoting;
+
+import io.escrowmq.protocol.remoting.request.BatchBody;
+import io.escrowmq.protocol.remoting.request.RemotingRequest.Send;
+import io.escrowmq.protocol.remoting.request.RequestFields;
+import io.escrowmq.protocol.remoting.wire.ProtocolException;
+import io.escrowmq.protocol.remoting.wire.ProtocolException.Fault;
+import io.escrowmq.protocol.remoting.wire.RequestCodes;
+import io.escrowmq.protocol.remoting.wire.ResponseCodes;
+import io.escrowmq.spi.protocol.BatchSendRequest;
+import io.escrowmq.spi.protocol.BrokerIdentity;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.SendBackRequest;
+import io.escrowmq.spi.protocol.SendReceipt;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendRequestBuilder;
+import io.escrowmq.spi.protocol.SendServices;
+import io.escrowmq.spi.protocol.TransactionHandle;
+import io.escrowmq.spi.protocol.TransactionServices.Decision;
+import io.escrowmq.spi.protocol.TransactionServices.EndRequest;
+import io.escrowmq.spi.protocol.TransactionServices.Ended;
+import io.escrowmq.spi.protocol.messages.IdempotencyKey;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/** Handles send, end-transaction, recall and send-back requests. Never blocks. */
+final class SendRequestHandler {
+  private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
+
+  private final BrokerServices services;
+
+  SendRequestHandler(BrokerServices services) {
+    this.services = services;
+  }
+
+  CompletionStage<RemotingResponse> send(Send send, RemotingConnection from) {
+    if (send.attempt() != Send.Attempt.UNTOLD && send.kind() != Send.Kind.SINGLE) {
+      throw new ProtocolException(
+          Fault.BAD_FIELD,
+          "retries are deduplicated only for single messages: send a batch or a reply"
+              + " without the header field 'repeated'");
+    }
+    return switch (send.kind()) {
+      case SINGLE ->
+          sendSingle(request(send, send.properties(), send.body(), from), send.attempt());
+      case REPLY ->
+          services
+              .sending()
+              .reply(request(send, send.properties(), send.body(), from))
+              .thenApply(this::receipt);
+      case BATCH -> {
+        List<BatchSendRequest.Entry> entries =
+            BatchBody.decode(send.body()).stream()
+                .map(entry ->
+                    new BatchSendRequest.Entry(entry.flag(), entry.properties(), entry.body()))
+                .toList();
+        SendRequest envelope = request(send, send.properties(), EMPTY, from);
+        yield services
+            .sending()
+            .sendBatch(new BatchSendRequest(envelope, entries))
+            .thenApply(this::receipt);
+      }
+    };
+  }
+
+  private CompletionStage<RemotingResponse> sendSingle(SendRequest request, Send.Attempt attempt) {
+    SendServices sending = services.sending();
+    CompletionStage<SendReceipt> stored =
+        IdempotencyKey.sendOnce(sending, request)
+            .orElseGet(() ->
+                attempt == Send.Attempt.UNTOLD
+                    ? sending.send(request)
+                    : sending.repeatable().send(request, attempt == Send.Attempt.LATER));
+    CompletionStage<RemotingResponse> response = stored.thenApply(this::receipt);
+    return attempt == Send.Attempt.FIRST
+        ? response.exceptionallyCompose(RemotingErrorMapper::notStoredOrFail)
+        : response;
+  }
+
+  static SendRequest request(
+      Send send, String properties, ByteBuffer body, RemotingConnection from) {
+    return new SendRequestBuilder(send.topic())
+        .sender(send.producerGroup(), from.clientId(), from.remoteAddress(), send.bornTimeMs())
+        .newTopic(send.defaultTopic(), send.defaultTopicQueues())
+        .queue(send.queue())
+        .flags(send.flag(), send.systemFlag())
+        .contents(properties, body)
+        .reconsumed(send.reconsumeTimes(), limit(send.maxReconsumeTimes()))
+        .build();
+  }
+
+  private static OptionalInt limit(int maxReconsumeTimes) {
+    return maxReconsumeTimes < 0 ? OptionalInt.empty() : OptionalInt.of(maxReconsumeTimes);
+  }
+
+  private RemotingResponse receipt(SendReceipt receipt) {
+    BrokerIdentity self = services.identity();
+    Map<String, String> fields = HashMap.newHashMap(8);
+    fields.put("msgId", messageIds(self, receipt.positions()));
+    fields.put("queueId", Integer.toString(receipt.queue()));
+    fields.put("queueOffset", Long.toString(receipt.queueOffset()));
+    fields.put("transactionId", receipt.uniqueKey());
+    receipt.recallHandle().ifPresent(handle -> fields.put("recallHandle", handle));
+    // Clients read both fields without checking that they are present.
+    fields.put("MSG_REGION", self.region());
+    fields.put("TRACE_ON", "true");
+    return RemotingResponse.success(fields);
+  }
+
+  private static String messageIds(BrokerIdentity self, List<Long> positions) {
+    if (positions.size() == 1) {
+      return OffsetId.of(self.address(), positions.getFirst());
+    }
+    return positions.stream()
+        .map(position -> OffsetId.of(self.address(), position))
+        .collect(Collectors.joining(","));
+  }
+
+  /**
+   * Handles a request about a previously sent message: a transaction decision, a recall, or a
+   * consumer's send-back.
+   */
+  CompletionStage<RemotingResponse> handleFollowUp(RequestFields header, RemotingConnection from) {
+    return switch (header.code()) {
+      case RequestCodes.END_TRANSACTION -> endTransaction(header, from);
+      case RequestCodes.RECALL_MESSAGE ->
+          services
+              .sending()
+              .recall(header.text("topic"), header.text("recallHandle"))
+              .thenApply(uniqueKey -> RemotingResponse.success(Map.of("msgId", uniqueKey)));
+      default ->
+          services
+              .sending()
+              .sendBack(
+                  new SendBackRequest(
+                      header.text("group"),
+                      header.longNumber("offset"),
+                      header.textOr("originMsgId", ""),
+                      header.number("delayLevel"),
+                      limit(header.numberOr("maxReconsumeTimes", -1))))
+              .thenApply(_ -> RemotingResponse.success());
+    };
+  }
+
+  private CompletionStage<RemotingResponse> endTransaction(
+      RequestFields header, RemotingConnection from) {
+    int decision = header.number("commitOrRollback");
+    String group = header.text("producerGroup");
+    String messageId = header.textOr("msgId", "");
+    EndRequest request =
+        new EndRequest(
+            new TransactionHandle(
+                header.longNumber("tranStateTableOffset"), header.longNumber("commitLogOffset")),
+            group,
+            from.decider(),
+            header.textOr("transactionId", messageId),
+            switch (decision) {
+              case 0 -> Decision.UNKNOWN;
+              case 8 -> Decision.COMMIT;
+              case 12 -> Decision.ROLLBACK;
+              default ->
+                  throw new ProtocolException(
+                      Fault.BAD_FIELD,
+                      "request 37 refused: the header field 'commitOrRollback' is "
+                          + decision
+                          + ", but only 0 (unknown), 8 (commit) and 12 (rollback) exist");
+            },
+            header.flag("fromTransactionCheck", false),
+            !header.oneWay());
+    return services
+        .sending()
+        .transactions()
+        .end(request)
+        .thenApply(ended -> toResponse("transaction of message " + messageId, group, ended));
+  }
+
+  private static RemotingResponse toResponse(String transaction, String group, Ended ended) {
+    return switch (ended) {
+      case Ended.Decided decided -> RemotingResponse.success();
+      case Ended.StillOpen open -> RemotingResponse.success();
+      case Ended.Conflict conflict ->
+          RemotingResponse.error(
+              ResponseCodes.ILLEGAL_OPERATION,
+              "the %s was already decided as %s; a decision is final, nothing was changed"
+                  .formatted(transaction, conflict.recorded()));
+      case Ended.NotFound none ->
+          RemotingResponse.error(
+              ResponseCodes.SYSTEM_ERROR,
+              "there is no %s, or its decision is older than the time for which decisions"
+                      .formatted(transaction)
+                  + " are retained; nothing was changed");
+      case Ended.WrongGroup other ->
+          RemotingResponse.error(
+              ResponseCodes.SYSTEM_ERROR,
+              ("the %s was started by a producer group other than %s; nothing was changed."
+                      + " End the transaction from the group that sent the message")
+                  .formatted(transaction, group));
+    };
+  }
+}

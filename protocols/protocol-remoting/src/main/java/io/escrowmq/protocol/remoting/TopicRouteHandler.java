@@ -1,0 +1,136 @@
+package io.escrowmq.protocol.remoting;
+
+import static io.escrowmq.protocol.remoting.wire.JsonWriter.object;
+
+import io.escrowmq.protocol.remoting.request.RemotingRequest;
+import io.escrowmq.protocol.remoting.request.RemotingRequest.CreateTopic;
+import io.escrowmq.protocol.remoting.wire.ResponseCodes;
+import io.escrowmq.spi.protocol.AdvertisedAddress;
+import io.escrowmq.spi.protocol.BrokerIdentity;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.Routes;
+import io.escrowmq.spi.protocol.Routes.Route;
+import io.escrowmq.spi.protocol.TopicConfig;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Handles route lookups, which are the name server's role, and topic creation. */
+final class TopicRouteHandler {
+  private final BrokerServices services;
+  private final Routes routes;
+
+  TopicRouteHandler(BrokerServices services, Routes routes) {
+    this.services = services;
+    this.routes = routes;
+  }
+
+  /**
+   * Returns the route of a topic. May block. Official clients stay with a name server for as long
+   * as it responds, so a server that is partitioned from the others closes the connection to make
+   * the client switch to a server with current routes.
+   */
+  RemotingResponse route(RemotingRequest.Route request) {
+    RemotingResponse response = routeResponse(routes.of(request.topic()), request);
+    return routes.isCutOff() ? response.thenClose() : response;
+  }
+
+  private static RemotingResponse routeResponse(List<Route> found, RemotingRequest.Route request) {
+    return found.isEmpty()
+        ? RemotingResponse.error(
+            ResponseCodes.TOPIC_NOT_EXIST,
+            "No topic route info in name server for the topic: "
+                + request.topic()
+                + ". Create the topic, or check its name")
+        : RemotingResponse.json(json(found, request.quotedKeys()));
+  }
+
+  /** Converts the routes of a topic to the JSON that clients expect. */
+  static Object json(List<Route> routes, boolean quotedKeys) {
+    boolean ordered = routes.stream().anyMatch(route -> route.topic().ordered());
+    Stream<Route> withQueues = routes.stream().filter(TopicRouteHandler::hasQueues);
+    return object(
+        "brokerDatas", routes.stream().map(route -> json(route.broker(), quotedKeys)).toList(),
+        "filterServerTable", Map.of(),
+        "orderTopicConf", ordered ? order(routes) : null,
+        "queueDatas", withQueues.map(TopicRouteHandler::json).toList());
+  }
+
+  private static String order(List<Route> routes) {
+    return routes.stream()
+        .map(route -> route.broker().name() + ":" + route.topic().writeQueues())
+        .collect(Collectors.joining(";"));
+  }
+
+  /**
+   * False for a broker that is in the route only so that admin tools can query it, and has no
+   * queues.
+   */
+  private static boolean hasQueues(Route route) {
+    return route.topic().readQueues() > 0 || route.topic().writeQueues() > 0;
+  }
+
+  private static Object json(Route route) {
+    return object(
+        "brokerName", route.broker().name(),
+        "perm", route.topic().permission(),
+        "readQueueNums", route.topic().readQueues(),
+        "topicSysFlag", 0,
+        "writeQueueNums", route.topic().writeQueues());
+  }
+
+  /** Converts a broker's address to JSON. Old clients expect the broker id as an unquoted key. */
+  static Object json(BrokerIdentity broker, boolean quotedKeys) {
+    return object(
+        "brokerAddrs", object(quotedKeys ? "0" : 0, address(broker.address())),
+        "brokerName", broker.name(),
+        "cluster", broker.cluster(),
+        "enableActingMaster", false);
+  }
+
+  /** Formats an address. A host name is not resolved, because clients resolve it themselves. */
+  static String address(InetSocketAddress address) {
+    String host = AdvertisedAddress.hostOf(address);
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+  }
+
+  /** Creates or updates a topic. Blocking. */
+  RemotingResponse create(CreateTopic create) {
+    create(services, create);
+    return RemotingResponse.success();
+  }
+
+  /**
+   * Creates or updates a topic, applying the attribute changes to the existing attributes.
+   * Blocking.
+   */
+  static void create(BrokerServices services, CreateTopic create) {
+    Map<String, String> attributes =
+        new LinkedHashMap<>(
+            services.topics().route(create.topic()).map(TopicConfig::attributes).orElse(Map.of()));
+    create
+        .attributes()
+        .forEach((prefixedName, value) -> {
+          String name = prefixedName.substring(1);
+          if (prefixedName.charAt(0) == '-') {
+            attributes.remove(name);
+          } else {
+            attributes.put(name, value);
+          }
+        });
+    services
+        .topics()
+        .createOrUpdate(
+            new TopicConfig(
+                create.topic(),
+                create.readQueues(),
+                create.writeQueues(),
+                create.permission(),
+                0,
+                create.ordered(),
+                attributes));
+  }
+}

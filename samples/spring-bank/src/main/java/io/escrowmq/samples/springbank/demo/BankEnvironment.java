@@ -1,0 +1,107 @@
+package io.escrowmq.samples.springbank.demo;
+
+import io.escrowmq.samples.demo.DemoFailure;
+import io.escrowmq.samples.springbank.credit.CreditBank;
+import io.escrowmq.samples.springbank.debit.DebitBank;
+import io.escrowmq.server.process.ServerCommand;
+import io.escrowmq.server.process.ServerProcess;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+/**
+ * The processes of a run: a server, two databases and two banks.
+ *
+ * @param closing the marker file whose existence stops the payments
+ */
+record BankEnvironment(
+    ServerProcess server,
+    BankDatabases databases,
+    BankProcess debitBank,
+    BankProcess creditBank,
+    Path closing)
+    implements AutoCloseable {
+
+  /**
+   * Starts the server and the databases. Each bank starts at the first call of {@link
+   * BankProcess#supervise}.
+   */
+  static BankEnvironment start(DemoOptions options, Path folder) throws SQLException {
+    List<String> settings = new ArrayList<>(options.settings());
+    // The first check-back comes after 2 s instead of 6, to keep the demo short.
+    settings.add("--escrowmq.transactions.check-first=2s");
+    settings.add("--escrowmq.transactions.check-interval=3s");
+    Optional<String> postgres = options.postgres();
+    BankDatabases bankDatabases =
+        postgres.isPresent() ? BankDatabases.postgres(postgres.get()) : BankDatabases.h2(folder);
+    try {
+      if (postgres.isPresent()) {
+        makeIntake(options, bankDatabases);
+        settings.add("--escrowmq.intake.debit-bank.schema=" + BankDatabases.DEBIT_SCHEMA);
+      }
+      ServerProcess server = startServer(options, folder, settings);
+      Path closing = folder.resolve("closing");
+      List<String> servers = List.of("--escrowmq.client.servers=" + server.nameServer());
+      List<String> withCustomers = new ArrayList<>(servers);
+      withCustomers.add("--spring.main.sources=" + CustomerSimulator.class.getName());
+      withCustomers.add("--" + CustomerSimulator.CLOSED + "=" + closing);
+      return new BankEnvironment(
+          server,
+          bankDatabases,
+          new BankProcess(
+              DebitBank.class, options.java(), withCustomers, bankDatabases.debit(), folder),
+          new BankProcess(
+              CreditBank.class, options.java(), servers, bankDatabases.credit(), folder),
+          closing);
+    } catch (RuntimeException e) {
+      bankDatabases.close();
+      throw e;
+    }
+  }
+
+  private static ServerProcess startServer(
+      DemoOptions options, Path folder, List<String> settings) {
+    try {
+      return ServerProcess.startQuickly(options.serverJar(), folder.resolve("server"), settings);
+    } catch (IllegalStateException e) {
+      throw new DemoFailure(
+          "The server does not start: " + e.getMessage(),
+          "Read its last lines, above; check --storage and --set, and that Java is version 25.",
+          e);
+    }
+  }
+
+  /** Creates the function escrowmq_send, as an administrator does with {@code ./mq intake ddl}. */
+  private static void makeIntake(DemoOptions options, BankDatabases bankDatabases) {
+    String script;
+    try {
+      script =
+          ServerCommand.run(
+              options.serverJar(),
+              "intake",
+              "ddl",
+              "--vendor=postgresql",
+              "--schema=" + BankDatabases.DEBIT_SCHEMA);
+    } catch (IllegalStateException e) {
+      throw new DemoFailure(
+          "The script for escrowmq_send could not be generated: " + e.getMessage(),
+          "Read the command's output above.",
+          e);
+    }
+    try (SingleConnectionDataSource source = BankDatabases.connect(bankDatabases.debit())) {
+      JdbcClient.create(source).sql(script).update();
+    }
+  }
+
+  @Override
+  public void close() {
+    debitBank.close();
+    creditBank.close();
+    server.close();
+    databases.close();
+  }
+}

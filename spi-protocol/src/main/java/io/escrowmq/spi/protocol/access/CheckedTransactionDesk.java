@@ -1,0 +1,141 @@
+package io.escrowmq.spi.protocol.access;
+
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.JointServices;
+import io.escrowmq.spi.protocol.security.Need;
+import io.escrowmq.spi.protocol.security.Resource;
+import io.escrowmq.spi.protocol.security.Role;
+import io.escrowmq.spi.protocol.transactions.CheckRulesDesk;
+import io.escrowmq.spi.protocol.transactions.PullChecks;
+import io.escrowmq.spi.protocol.transactions.TransactionContents;
+import io.escrowmq.spi.protocol.transactions.TransactionContents.Part;
+import io.escrowmq.spi.protocol.transactions.TransactionDesk;
+import io.escrowmq.spi.protocol.transactions.TransactionEntry;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Checks one caller's permissions on transaction queries and manual decisions. These require an
+ * operator role and exclude denied topics.
+ */
+record CheckedTransactionDesk(
+    BrokerServices broker, TransactionDesk desk, PermissionChecker permissionChecker)
+    implements TransactionDesk {
+
+  private static final String JOINT = JointServices.TOPIC;
+
+  private void requireViewRole() {
+    permissionChecker.requireRole(Role.LOOK, "see the register of transactions");
+  }
+
+  /**
+   * A decision determines whether messages are published, so entries that deny reading or sending
+   * to their topics also apply.
+   */
+  private void requireToSettle(String handle) {
+    permissionChecker.requireRole(Role.SETTLE, "decide transactions by hand");
+    if (permissionChecker.isDeniedTopics()) {
+      List<String> topics = topics().of(handle);
+      permissionChecker.throwIfRejected(
+          permissionChecker.messages(PermissionChecker.READ).denial(JOINT, topics));
+      permissionChecker.throwIfRejected(
+          permissionChecker.messages(PermissionChecker.PUB).denial(JOINT, topics));
+    }
+  }
+
+  private TransactionTopicResolver topics() {
+    return new TransactionTopicResolver(broker);
+  }
+
+  /** Returns the elements whose topics are not denied. */
+  private <T> List<T> allowed(List<T> all, Function<T, List<String>> topics) {
+    if (!permissionChecker.isDeniedTopics()) {
+      return all;
+    }
+    MessagePermissions rights = permissionChecker.messages(PermissionChecker.READ);
+    return permissionChecker.filterAllowed(all, it -> rights.denial(JOINT, topics.apply(it)));
+  }
+
+  @Override
+  public Page list(Query query) {
+    requireViewRole();
+    Page page = desk.list(query);
+    return new Page(allowed(page.entries(), topics()::of), page.cursor());
+  }
+
+  @Override
+  public Optional<Details> find(String handle) {
+    requireViewRole();
+    Optional<Details> found = desk.find(handle);
+    if (found.isPresent() && permissionChecker.isDeniedTopics()) {
+      List<String> topics = topics().of(found.get().entry());
+      permissionChecker.throwIfRejected(
+          permissionChecker.messages(PermissionChecker.READ).denial(JOINT, topics));
+    }
+    return found;
+  }
+
+  @Override
+  public Trail trail(TrailQuery query) {
+    requireViewRole();
+    Trail trail = desk.trail(query);
+    return new Trail(allowed(trail.events(), topics()::of), trail.complete(), trail.cursor());
+  }
+
+  @Override
+  public Verdict decide(
+      String handle, TransactionEntry.Decision decision, String operator, String reason) {
+    requireToSettle(handle);
+    return desk.decide(handle, decision, operator, reason);
+  }
+
+  @Override
+  public boolean rearm(String handle, String operator, String reason) {
+    requireToSettle(handle);
+    return desk.rearm(handle, operator, reason);
+  }
+
+  @Override
+  public boolean withdraw(String handle, String operator, String reason) {
+    requireToSettle(handle);
+    return desk.withdraw(handle, operator, reason);
+  }
+
+  @Override
+  public TransactionContents contents() {
+    TransactionContents contents = desk.contents();
+    return (handle, from, limit) -> {
+      requireViewRole();
+      return contents.of(handle, from, limit).stream().map(this::asReadable).toList();
+    };
+  }
+
+  /**
+   * Removes the message from the part if the caller could not read the message once it is visible.
+   */
+  private Part asReadable(Part part) {
+    boolean readable =
+        permissionChecker.allows(
+            new Need(Resource.topic(part.queue().topic()), PermissionChecker.READ));
+    return readable
+        ? part
+        : new Part(part.sequence(), part.queue(), part.deliverAtMs(), Optional.empty(), true);
+  }
+
+  @Override
+  public PullChecks pullChecks() {
+    return new CheckedPullChecks(desk, permissionChecker);
+  }
+
+  @Override
+  public CheckRulesDesk rules() {
+    return new CheckedRules(desk.rules(), permissionChecker);
+  }
+
+  @Override
+  public List<Proposal> proposals() {
+    requireViewRole();
+    return allowed(desk.proposals(), proposal -> topics().of(proposal.handle()));
+  }
+}

@@ -1,0 +1,71 @@
+package io.escrowmq.spi.protocol.access;
+
+import io.escrowmq.spi.protocol.PopAnswer;
+import io.escrowmq.spi.protocol.PopRequest;
+import io.escrowmq.spi.protocol.PopServices;
+import io.escrowmq.spi.storage.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Pops from retry and dead-letter topics. The messages come from other topics, so they are peeked
+ * and checked before they are leased: a message that is leased and then rejected would use up an
+ * attempt.
+ */
+record FailedMessagePopper(PopServices popping, PermissionChecker permissionChecker) {
+
+  CompletionStage<PopAnswer> pop(PopRequest request) {
+    return popping
+        .hasMessages(request)
+        .thenComposeAsync(_ -> popping.peek(request), CheckedSending.BLOCKING_EXECUTOR)
+        .thenComposeAsync(
+            seen -> popping.pop(withoutWait(request, countAllowed(seen))),
+            CheckedSending.BLOCKING_EXECUTOR)
+        .thenApply(this::allowed);
+  }
+
+  private int countAllowed(PopAnswer seen) {
+    try (PopAnswer allowed = allowed(seen)) {
+      return allowed.messages().size();
+    }
+  }
+
+  /**
+   * Truncates the response before the first message that the caller may not consume, and throws if
+   * that is the first message. Omitted messages that were leased are redelivered automatically.
+   */
+  PopAnswer allowed(PopAnswer answer) {
+    MessagePermissions rights = permissionChecker.messages(PermissionChecker.SUB);
+    List<Message> allowed = new ArrayList<>();
+    for (Message message : answer.messages()) {
+      Optional<String> refusal = rights.refusal(message);
+      if (refusal.isPresent() && allowed.isEmpty()) {
+        answer.close();
+        throw permissionChecker.rejection(RetryOffsetGuard.blockedReason(message, refusal.get()));
+      }
+      if (refusal.isPresent()) {
+        break;
+      }
+      allowed.add(message);
+    }
+    return new PopAnswer(answer.status(), allowed, answer.lease(), answer.rest(), answer.sources());
+  }
+
+  private static PopRequest withoutWait(PopRequest request, int messages) {
+    return new PopRequest(
+        request.connection(),
+        request.consumerGroup(),
+        request.topic(),
+        request.queue(),
+        request.stride(),
+        Math.max(1, messages),
+        request.invisibleMs(),
+        0,
+        request.fromEnd(),
+        request.subscription(),
+        request.ordered(),
+        request.attemptId());
+  }
+}

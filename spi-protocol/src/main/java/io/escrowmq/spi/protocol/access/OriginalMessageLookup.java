@@ -1,0 +1,97 @@
+package io.escrowmq.spi.protocol.access;
+
+import io.escrowmq.spi.protocol.OffsetServices;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageFormat;
+import io.escrowmq.spi.storage.MessageIndex;
+import io.escrowmq.spi.storage.MessageProperties;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds the stored original of a message that a consumer sends directly to its retry topic (source:
+ * Apache RocketMQ 4.x/5.x, {@code sendMessageBack} of the push consumer). Official clients do this
+ * when the send-back request has failed, and after the last attempt of an ordered message. Blocks.
+ *
+ * @param sent the request as the consumer sent it
+ * @param topic the origin topic that the consumer claims
+ */
+record OriginalMessageLookup(OffsetServices offsets, SendRequest sent, String topic) {
+
+  private static final int MAX_MATCHES_PER_ID = 32;
+  private static final int POSITION_DIGITS = 16;
+
+  /** The only properties taken from the consumer: those that describe the attempts. */
+  private static final List<String> CONSUMER_PROPERTIES =
+      List.of(
+          MessageProperties.DELAY_LEVEL,
+          MessageProperties.ORIGIN_MESSAGE_ID,
+          "RECONSUME_TIME",
+          "MAX_RECONSUME_TIMES");
+
+  /** Returns the stored message, or empty if there is none. */
+  Optional<Message> find() {
+    return property(MessageProperties.UNIQUE_KEY)
+        .flatMap(this::byId)
+        .or(() -> property(MessageProperties.ORIGIN_MESSAGE_ID).flatMap(this::byId))
+        .or(() -> property(MessageProperties.ORIGIN_MESSAGE_ID).flatMap(this::byAddress));
+  }
+
+  private Optional<String> property(String name) {
+    return MessageProperties.find(sent.propertiesText(), name);
+  }
+
+  /** Clients may give several messages the same id; the body then selects the message. */
+  private Optional<Message> byId(String id) {
+    List<Message> found =
+        offsets
+            .find(
+                new MessageIndex.Query(
+                    topic,
+                    MessageIndex.Field.UNIQUE_ID,
+                    id,
+                    0,
+                    Long.MAX_VALUE,
+                    MAX_MATCHES_PER_ID,
+                    Optional.empty()))
+            .messages();
+    return found.size() == 1
+        ? Optional.of(found.getFirst())
+        : found.stream().filter(message -> message.body().equals(sent.body())).findFirst();
+  }
+
+  private Optional<Message> byAddress(String id) {
+    try {
+      int from = Math.max(0, id.length() - POSITION_DIGITS);
+      return offsets
+          .at(Long.parseUnsignedLong(id.substring(from), 16))
+          .filter(message -> message.topic().equals(topic));
+    } catch (NumberFormatException _) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Returns the request with the contents of the stored message, which is authoritative for the
+   * origin.
+   */
+  SendRequest withContentsOf(Message original) {
+    String text = original.propertiesText();
+    for (String name : CONSUMER_PROPERTIES) {
+      Optional<String> value = property(name);
+      text =
+          value.isPresent()
+              ? MessageProperties.set(text, name, value.get())
+              : MessageProperties.remove(text, name);
+    }
+    String origin = MessageOrigin.of(original).orElse(original.topic());
+    text = MessageProperties.set(text, MessageProperties.RETRY_TOPIC, origin);
+    return sent.toBuilder()
+        .sender(sent.producerGroup(), sent.clientId(), original.bornHost(), original.bornTimeMs())
+        .flags(original.flag(), original.systemFlag() & ~MessageFormat.FLAG_TRANSACTION_MASK)
+        .contents(text, original.body())
+        .build();
+  }
+}

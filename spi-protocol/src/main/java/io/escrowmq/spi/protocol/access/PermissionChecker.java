@@ -1,0 +1,319 @@
+package io.escrowmq.spi.protocol.access;
+
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.ProducerRights;
+import io.escrowmq.spi.protocol.audit.Author;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.protocol.security.Action;
+import io.escrowmq.spi.protocol.security.Authority;
+import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.protocol.security.Need;
+import io.escrowmq.spi.protocol.security.PolicyEntry;
+import io.escrowmq.spi.protocol.security.Principal;
+import io.escrowmq.spi.protocol.security.Resource;
+import io.escrowmq.spi.protocol.security.Role;
+import io.escrowmq.spi.storage.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Checks the permissions of one caller. Users and ACLs can change while a caller is connected, so
+ * every check uses the current state. Thread-safe; served from memory.
+ */
+record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
+
+  /**
+   * The actions that allow viewing a resource's state, which include consuming and updating the
+   * resource.
+   */
+  static final Set<Action> DESCRIBE = Set.of(Action.SUB, Action.GET, Action.UPDATE);
+
+  /** The actions that allow reading messages. */
+  static final Set<Action> READ = Set.of(Action.SUB, Action.GET);
+
+  static final Set<Action> PUB = Set.of(Action.PUB);
+  static final Set<Action> SUB = Set.of(Action.SUB);
+  static final Set<Action> GET = Set.of(Action.GET);
+  static final Set<Action> UPDATE = Set.of(Action.UPDATE);
+  static final Set<Action> DELETE = Set.of(Action.DELETE);
+  static final Set<Action> LIST = Set.of(Action.LIST, Action.GET);
+  static final Set<Action> SUB_OR_UPDATE = Set.of(Action.SUB, Action.UPDATE);
+  static final Set<Action> CREATE = Set.of(Action.CREATE);
+  static final Set<Action> CREATE_OR_UPDATE = Set.of(Action.CREATE, Action.UPDATE);
+
+  /** Returns a checker for another caller. */
+  PermissionChecker forCaller(Caller other) {
+    return new PermissionChecker(authority, other, cluster);
+  }
+
+  /**
+   * Returns the caller's current principal. Throws if the caller is unauthenticated or the login is
+   * no longer valid.
+   */
+  Principal user() {
+    return caller
+        .now(authority)
+        .orElseThrow(() ->
+            rejection(
+                caller
+                    .user()
+                    .map(user ->
+                        ("user %s is not known here: it was deleted or disabled, or has"
+                                + " another secret")
+                            .formatted(user.name()))
+                    .orElse("this operation requires an authenticated user")));
+  }
+
+  /** Throws unless the caller has at least one of these permissions on the resource. */
+  void require(Resource resource, Set<Action> anyOf) {
+    require(new Need(resource, anyOf));
+  }
+
+  void require(Need need) {
+    Optional<String> refusal = user().refusal(need, caller.address());
+    if (refusal.isPresent()) {
+      throw rejection(refusal.get());
+    }
+  }
+
+  void requireTopic(String topic, Set<Action> anyOf) {
+    require(Resource.topic(topic), anyOf);
+    if (topic.equals(SagaDesk.TOPIC) && anyOf.equals(SUB)) {
+      requireMessages(topic, anyOf); // saga messages belong to other topics
+    }
+  }
+
+  void requireGroup(String group, Set<Action> anyOf) {
+    require(Resource.group(group), anyOf);
+  }
+
+  void requireCluster(Set<Action> anyOf) {
+    require(cluster, anyOf);
+  }
+
+  /** Throws unless the caller may view the resource or the whole cluster. */
+  void requireDescribe(Resource resource) {
+    if (!allows(new Need(cluster, LIST))) {
+      require(resource, DESCRIBE);
+    }
+  }
+
+  /**
+   * Checks a permission on a message without revealing the message's topics, which the caller did
+   * not name.
+   *
+   * @param operation the operation, for example "look at the message at this address"
+   */
+  void requireWithoutNamingTopic(Message message, Set<Action> anyOf, String operation) {
+    MessagePermissions rights = messages(anyOf);
+    if (rights.refusal(message).isPresent()) {
+      throw rejection(
+          "user "
+              + user().name()
+              + " may not "
+              + operation
+              + ": "
+              + denyingEntry(message, anyOf)
+                  .map(entry -> "its entry for " + entry.resources().text() + " denies it")
+                  .orElse("it has no right to do so with messages of its topic"));
+    }
+  }
+
+  private Optional<PolicyEntry> denyingEntry(Message message, Set<Action> anyOf) {
+    return Stream.concat(Stream.of(message.topic()), MessageOrigin.all(message).stream())
+        .map(topic -> new Need(Resource.topic(topic), anyOf))
+        .flatMap(need -> user().denial(need, caller.address()).stream())
+        .findFirst();
+  }
+
+  void requireSuperUser(String operation) {
+    Principal user = user();
+    if (!user.superUser()) {
+      throw rejection("user " + user.name() + " may not " + operation + ": only super users may");
+    }
+  }
+
+  /** Throws unless the caller has the role. Super users have all roles. */
+  void requireRole(Role role, String operation) {
+    Principal user = user();
+    if (!user.has(role)) {
+      throw rejection(
+          "user %s may not %s: only super users and those with the role %s may"
+              .formatted(user.name(), operation, role));
+    }
+  }
+
+  /**
+   * Whether the caller's role grants an operation that otherwise requires a permission. The role
+   * applies only if no ACL entry matches.
+   */
+  boolean allowsByRole(Role role, Need need) {
+    return user().allowedBy(role, need, caller.address());
+  }
+
+  /** Throws if the caller is barred from producing transactions regardless of permissions. */
+  void requireProducer() {
+    Principal user = user();
+    if (ProducerRights.barred(authority, user)) {
+      BrokerException refusal = ProducerRights.refusal(user);
+      caller.refusals().accept(refusal.describe());
+      throw refusal;
+    }
+  }
+
+  /** Returns the caller's current permissions on stored messages. */
+  MessagePermissions messages(Set<Action> anyOf) {
+    return new MessagePermissions(user(), caller.address(), anyOf);
+  }
+
+  /**
+   * Throws unless the caller may do this to messages of the topic. A denying entry overrides a
+   * role.
+   */
+  void requireMessages(String topic, Set<Action> anyOf) {
+    throwIfRejected(messages(anyOf).refusal(topic, List.of()));
+  }
+
+  /**
+   * Throws unless the caller may do this to the message. The error may name the topic, because the
+   * caller has named the message.
+   */
+  void requireMessage(Message message, Set<Action> anyOf) {
+    throwIfRejected(messages(anyOf).refusal(message));
+  }
+
+  void throwIfRejected(Optional<String> refusal) {
+    if (refusal.isPresent()) {
+      throw rejection(refusal.get());
+    }
+  }
+
+  /**
+   * Returns the reason if an ACL entry denies the operation, regardless of the caller's roles and
+   * other permissions.
+   */
+  Optional<String> denial(Resource resource, Set<Action> anyOf) {
+    Principal user = user();
+    Need need = new Need(resource, anyOf);
+    return user.denial(need, caller.address()).map(entry -> denialMessage(user, need, entry));
+  }
+
+  /**
+   * Throws if an ACL entry denies the operation, regardless of the caller's roles and other
+   * permissions.
+   */
+  void requireNotDenied(Resource resource, Set<Action> anyOf) {
+    throwIfRejected(denial(resource, anyOf));
+  }
+
+  /**
+   * Whether any ACL entry of the caller denies a topic. If not, per-topic denial checks can be
+   * skipped.
+   */
+  boolean isDeniedTopics() {
+    return user().isDeniedTopics();
+  }
+
+  /**
+   * Runs a call with the caller as the audit author, unless the protocol has already set an author.
+   */
+  <T> T asAuthor(Supplier<T> call) {
+    if (!Author.current().user().isEmpty()) {
+      return call.get();
+    }
+    String from = "client@" + caller.address().getHostAddress();
+    try {
+      return Author.of(user().name(), from).call(call::get);
+    } catch (RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new IllegalStateException("a supplier threw a checked exception", e);
+    }
+  }
+
+  /**
+   * Throws if an ACL entry denies the caller reading the message or sending to its origin topics.
+   */
+  void requireNotDeniedToSend(Message message) {
+    List<String> origins = MessageOrigin.all(message);
+    throwIfRejected(messages(READ).denial(message.topic(), origins));
+    throwIfRejected(messages(PUB).denial(message.topic(), origins));
+  }
+
+  /**
+   * Returns the elements that the caller may see, and reports to the caller's protocol if any are
+   * omitted.
+   */
+  <T> List<T> filterAllowed(List<T> all, Function<T, Optional<String>> refusal) {
+    List<T> allowed = new ArrayList<>();
+    Optional<String> reason = Optional.empty();
+    for (T one : all) {
+      Optional<String> why = refusal.apply(one);
+      if (why.isEmpty()) {
+        allowed.add(one);
+      }
+      reason = reason.or(() -> why);
+    }
+    reason.ifPresent(this::reportOmission);
+    return allowed;
+  }
+
+  /** Reports to the caller's protocol that a response omits data. */
+  void reportOmission(String reason) {
+    caller.refusals().accept(ForeignText.inOneLine(reason));
+  }
+
+  static String denialMessage(Principal user, Need need, PolicyEntry entry) {
+    String actions =
+        need.anyOf().stream().map(Action::label).sorted().collect(Collectors.joining(" or "));
+    return "user %s may not %s %s: its entry for %s denies it"
+        .formatted(user.name(), actions, need.resource().text(), entry.resources().text());
+  }
+
+  boolean allows(Need need) {
+    return user().refusal(need, caller.address()).isEmpty();
+  }
+
+  /** Reports a rejection to the caller's protocol and returns the exception to throw. */
+  BrokerException rejection(String reason) {
+    String why = ForeignText.inOneLine(reason);
+    caller.refusals().accept(why);
+    return new BrokerException(ErrorCode.NO_PERMISSION, why, "");
+  }
+
+  /**
+   * Runs the checks on a completed response, and releases the response's resources if a check
+   * fails.
+   */
+  static void checkOrClose(Runnable checks, Runnable close) {
+    boolean allowed = false;
+    try {
+      checks.run();
+      allowed = true;
+    } finally {
+      if (!allowed) {
+        close.run();
+      }
+    }
+  }
+
+  /** Runs the checks and then a non-blocking call. A failed check is returned as a failed stage. */
+  static <T> CompletionStage<T> checkThenCall(Runnable checks, Supplier<CompletionStage<T>> call) {
+    try {
+      checks.run();
+    } catch (BrokerException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    return call.get();
+  }
+}

@@ -1,0 +1,54 @@
+package io.escrowmq.spi.protocol.access;
+
+import io.escrowmq.spi.protocol.OffsetServices;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.QueueId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Guards changes to a group's offset in its retry topic, which affect messages of other topics.
+ * Skipping a message loses it for the group, so the caller needs permission on that message.
+ * Blocks.
+ *
+ * @param offsets the broker's unchecked offset services
+ */
+record RetryOffsetGuard(OffsetServices offsets, PermissionChecker permissionChecker) {
+
+  private static final int PAGE_SIZE = 256;
+
+  /**
+   * Rejects an offset change if the caller lacks permission on any message between the old and the
+   * new offset.
+   */
+  void require(String group, QueueId queue, long to) {
+    if (!MessageOrigin.isRetry(queue.topic())) {
+      return;
+    }
+    long at = offsets.committed(group, queue, true).orElse(0);
+    if (at == to) {
+      return;
+    }
+    long end = Math.max(at, to);
+    long next = Math.max(Math.min(at, to), offsets.bounds(queue).min());
+    MessagePermissions rights = permissionChecker.messages(PermissionChecker.SUB_OR_UPDATE);
+    while (next < end) {
+      List<Message> page = offsets.look(queue, next, PAGE_SIZE);
+      for (Message message : page) {
+        Optional<String> refusal =
+            message.queueOffset() < end ? rights.refusal(message) : Optional.empty();
+        if (refusal.isPresent()) {
+          throw permissionChecker.rejection(blockedReason(message, refusal.get()));
+        }
+      }
+      next = page.isEmpty() ? end : page.getLast().queueOffset() + 1;
+    }
+  }
+
+  /** Explains why a group cannot advance past a message. */
+  static String blockedReason(Message message, String refusal) {
+    return "message %s of %s came from another topic, and %s"
+        .formatted(message.queueOffset(), message.queueId(), refusal);
+  }
+}

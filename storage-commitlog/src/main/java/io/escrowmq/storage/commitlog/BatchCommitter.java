@@ -1,0 +1,195 @@
+package io.escrowmq.storage.commitlog;
+
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.engine.AppendListeners;
+import io.escrowmq.storage.commitlog.log.LogOutput;
+import io.escrowmq.storage.commitlog.views.LogViews;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Applies sequenced batches to the views and completes their receipts, in log order, as soon as the
+ * batches have the requested durability. Confined to the engine thread.
+ */
+final class BatchCommitter {
+
+  private static final int MAX_BATCHES_PER_ROUND = 2048;
+
+  private final LogOutput output;
+  private final LogViews logViews;
+  private final MutationRules rules;
+  private final AppendListeners listeners;
+  private final ArrayDeque<PendingBatch> waiting = new ArrayDeque<>();
+  private final AtomicLong batches = new AtomicLong();
+  private volatile long applied;
+  private volatile LogViews.AppliedEntry appliedEntry;
+
+  BatchCommitter(
+      LogOutput output,
+      LogViews logViews,
+      MutationRules rules,
+      AppendListeners listeners,
+      long applied) {
+    this.output = output;
+    this.logViews = logViews;
+    this.rules = rules;
+    this.listeners = listeners;
+    this.applied = applied;
+    this.appliedEntry = logViews.lastCheckpoint().appliedEntry();
+  }
+
+  /** Returns the output whose progress this committer waits for. */
+  LogOutput output() {
+    return output;
+  }
+
+  void add(PendingBatch pendingBatch) {
+    waiting.add(pendingBatch);
+  }
+
+  /** Returns the log position up to which the views are up to date. */
+  long applied() {
+    return applied;
+  }
+
+  /** Returns the last replicated entry that the views reflect, in a replicated store. */
+  LogViews.AppliedEntry appliedEntry() {
+    return appliedEntry;
+  }
+
+  /** Records that the views reflect all entries up to this one. */
+  void noteAgreed(LogViews.AppliedEntry entry) {
+    appliedEntry = entry;
+  }
+
+  /** Records that frames from another member were applied to the views. No batch may be pending. */
+  void replayed(long end, Map<QueueId, Long> grown) {
+    applied = end;
+    if (!grown.isEmpty()) {
+      listeners.announce(grown);
+    }
+  }
+
+  /**
+   * Fails and removes the pending batches that end after the log position; they will never take
+   * effect.
+   */
+  void dropAfter(long position, StorageException cause) {
+    PendingBatch last = waiting.peekLast();
+    while (last != null && last.end() > position) {
+      waiting.removeLast().fail(cause);
+      last = waiting.peekLast();
+    }
+  }
+
+  /** Fails the receipts of all pending batches, although the batches may still take effect. */
+  void failWithUnknownOutcome(StorageException cause) {
+    waiting.forEach(pendingBatch -> pendingBatch.fail(cause));
+  }
+
+  /** Returns the number of batches completed so far. */
+  long batches() {
+    return batches.get();
+  }
+
+  boolean isIdle() {
+    return waiting.isEmpty();
+  }
+
+  /** Returns whether a pending batch can be completed. */
+  boolean hasWork() {
+    PendingBatch first = waiting.peek();
+    return first != null && (isSafe(first) || output.failure().isPresent());
+  }
+
+  /**
+   * Applies and completes the batches that have the requested durability. Returns false if there
+   * was nothing to do.
+   */
+  boolean commitReady() {
+    Optional<StorageException> failure = output.failure();
+    List<PendingBatch> ready = new ArrayList<>();
+    PendingBatch next = waiting.peek();
+    while (next != null && ready.size() < MAX_BATCHES_PER_ROUND && isSafe(next)) {
+      ready.add(waiting.remove());
+      next = waiting.peek();
+    }
+    if (!ready.isEmpty()) {
+      apply(ready);
+      return true;
+    }
+    if (failure.isPresent() && next != null) {
+      waiting.forEach(lost -> lost.fail(failure.get()));
+      waiting.clear();
+      return true;
+    }
+    return false;
+  }
+
+  /** Fails all pending batches without accessing the views. */
+  boolean failAll() {
+    boolean worked = !waiting.isEmpty();
+    StorageException cause = output.failure().orElseGet(StorageException.Closed::new);
+    waiting.forEach(lost -> lost.fail(cause));
+    waiting.clear();
+    return worked;
+  }
+
+  /**
+   * If the views fail, the batches are put back, so that they are failed with all other pending
+   * batches.
+   */
+  private void apply(List<PendingBatch> ready) {
+    boolean done = false;
+    try {
+      ready.forEach(pendingBatch -> pendingBatch.viewEffects().forEach(logViews::stage));
+      complete(ready);
+      done = true;
+    } finally {
+      if (!done) {
+        ready.reversed().forEach(waiting::addFirst);
+      }
+    }
+  }
+
+  private void complete(List<PendingBatch> ready) {
+    var grown = logViews.publish();
+    PendingBatch last = ready.getLast();
+    applied = last.end();
+    for (PendingBatch pendingBatch : ready) {
+      if (pendingBatch.number() > 0) {
+        rules.applied(pendingBatch.number());
+      }
+      complete(pendingBatch);
+    }
+    batches.addAndGet(ready.size());
+    if (!grown.isEmpty()) {
+      listeners.announce(grown);
+    }
+  }
+
+  /**
+   * A batch without effects was decided from the views alone, so it succeeds only if the views are
+   * known to have been current after the read. For all other batches, the successful log write
+   * proves that.
+   */
+  private void complete(PendingBatch pendingBatch) {
+    if (pendingBatch.viewEffects().isEmpty()) {
+      Optional<StorageException> staleness = output.staleness();
+      if (staleness.isPresent()) {
+        pendingBatch.fail(staleness.get());
+        return;
+      }
+    }
+    pendingBatch.complete();
+  }
+
+  private boolean isSafe(PendingBatch pendingBatch) {
+    return pendingBatch.end() <= output.written() && pendingBatch.required() <= output.durable();
+  }
+}

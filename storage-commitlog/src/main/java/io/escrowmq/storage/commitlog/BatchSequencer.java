@@ -1,0 +1,300 @@
+package io.escrowmq.storage.commitlog;
+
+import io.escrowmq.spi.storage.Outcome;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.engine.Preconditions;
+import io.escrowmq.storage.commitlog.log.FrameRingBuffer;
+import io.escrowmq.storage.commitlog.log.FrameSealer;
+import io.escrowmq.storage.commitlog.log.LogDevice;
+import io.escrowmq.storage.commitlog.log.LogOp;
+import io.escrowmq.storage.commitlog.log.LogOutput;
+import io.escrowmq.storage.commitlog.log.LogTail;
+import io.escrowmq.storage.commitlog.views.ViewEffect;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Takes batches from the ring in claim order, decides and stamps them, and passes their frames to
+ * the writer. Confined to the engine thread.
+ */
+final class BatchSequencer {
+
+  /** The writer is woken after each round, so a long round would leave the device idle. */
+  private static final int MAX_BATCHES_PER_ROUND = 128;
+
+  /**
+   * The segment size divided by this number is reserved for batches without messages while no next
+   * segment can be created.
+   */
+  private static final int RESERVE_DIVISOR = 32;
+
+  private final FrameRingBuffer<SubmittedBatch> frameRingBuffer;
+  private LogTail tail;
+  private final LogOutput output;
+  private final MutationRules rules;
+  private final BatchCommitter batchCommitter;
+  private final StoreClock clock;
+  private FrameSealer ringSealer;
+  private final WriteAdmissionControl admission;
+  private final SyncScheduler feed;
+  private long end;
+  private long required;
+
+  /**
+   * Creates a sequencer that continues where recovery ended; the next frame is placed at the tail.
+   */
+  BatchSequencer(
+      RecoveredLog files,
+      FrameRingBuffer<SubmittedBatch> frameRingBuffer,
+      LogTail tail,
+      BatchCommitter batchCommitter,
+      WriteAdmissionControl admission,
+      TimeSource time) {
+    this.frameRingBuffer = frameRingBuffer;
+    this.tail = tail;
+    this.output = batchCommitter.output();
+    this.rules = files.rules();
+    this.batchCommitter = batchCommitter;
+    this.admission = admission;
+    this.clock = new StoreClock(frameRingBuffer, time, files.end().storeTimeMs());
+    this.ringSealer = new FrameSealer(frameRingBuffer.view(), files.logSegments().storeId());
+    this.feed = new SyncScheduler(frameRingBuffer, output);
+    this.end = output.written();
+  }
+
+  BatchCommitter batchCommitter() {
+    return batchCommitter;
+  }
+
+  /** Returns the store time of the last frame, in milliseconds since the epoch. */
+  long storeTimeMs() {
+    return clock.nowMs();
+  }
+
+  /** Advances the clock to the store time of frames that another member wrote. */
+  void noteStoreTime(long timeMs) {
+    clock.notBefore(timeMs);
+  }
+
+  /**
+   * Discards the decisions that are not in the views; none of their batches may be pending.
+   *
+   * @param appliedTail a tail at the applied position
+   * @param storeId the current store id, since an empty store may have adopted that of another
+   *     member
+   */
+  void resetToApplied(LogTail appliedTail, long storeId) {
+    rules.resetToApplied();
+    tail = appliedTail;
+    ringSealer = new FrameSealer(frameRingBuffer.view(), storeId);
+    end = output.written();
+    required = end;
+  }
+
+  /** Returns whether a batch is ready and can be taken. */
+  boolean hasWork() {
+    return frameRingBuffer.peek() != null && !admission.isWaitingForSpace();
+  }
+
+  boolean isDrained() {
+    return frameRingBuffer.isDrained();
+  }
+
+  /** Takes the batches that are ready. Returns false if there was none. */
+  boolean takeReady() {
+    noteRoom();
+    int taken = 0;
+    SubmittedBatch next = frameRingBuffer.peek();
+    while (next != null && taken < MAX_BATCHES_PER_ROUND && take(next)) {
+      taken++;
+      next = frameRingBuffer.peek();
+    }
+    feed.endRound(tail, taken > 0);
+    return taken > 0;
+  }
+
+  /** Returns how long the engine thread may sleep if no batch arrives. */
+  long idleNanos() {
+    return feed.idleNanos();
+  }
+
+  /** Called when no batch has arrived for {@link #idleNanos()}. */
+  void onIdle() {
+    feed.syncDeferred(tail);
+  }
+
+  /**
+   * Checks the segment supply, because a small batch that still fits does not prove that the log
+   * can grow again.
+   */
+  private void noteRoom() {
+    if (admission.isImpeded() && tail.failure().isEmpty()) {
+      admission.onSpaceAvailable();
+    }
+  }
+
+  /** Returns false if the log has no space for the batch yet. */
+  private boolean take(SubmittedBatch next) {
+    clock.take();
+    Optional<StorageException> refusal = output.refusal(next.epoch());
+    if (refusal.isPresent()) {
+      // Fails immediately, because the pending batches before this one may never complete.
+      frameRingBuffer.advance(next.claimBytes());
+      next.receipt().completeExceptionally(refusal.get());
+      return true;
+    }
+    if (next.isEmpty()) {
+      frameRingBuffer.advance(next.claimBytes());
+      return true;
+    }
+    try {
+      if (!hasRoom(next) && !roll(next.frameBytes())) {
+        return noRoom(next);
+      }
+      noteRoom();
+      decide(next);
+    } catch (StorageException.Fenced fenced) {
+      drop(next, fenced);
+    } catch (RuntimeException | Error e) {
+      // This failure stops the engine. The sender is notified here, whether or not the batch is
+      // still in the ring.
+      next.receipt().completeExceptionally(LogDevice.failureOf(e));
+      throw e;
+    }
+    return true;
+  }
+
+  /**
+   * If no next segment can be created, the end of the active segment is reserved for decisions and
+   * offsets.
+   */
+  private boolean hasRoom(SubmittedBatch next) {
+    long reserve = (tail.active().end() - tail.active().base()) / RESERVE_DIVISOR;
+    return tail.hasRoom(next.frameBytes() + reserve)
+        || tail.hasRoom(next.frameBytes())
+            && (tail.failure().isEmpty()
+                || next.mutations().isEmpty()
+                || !new WriteBatch(next.mutations(), Optional.empty()).carriesMessages());
+  }
+
+  private boolean roll(int frameBytes) {
+    try {
+      return tail.roll(
+          frameBytes,
+          clock.nowMs(),
+          (logSegment, position, frame) ->
+              feed.submit(logSegment, position, frame, 0, frame.capacity(), true));
+    } catch (IOException e) {
+      throw StorageException.retriable(
+          "cannot replace a segment: " + e.getMessage(),
+          "Check the device that holds the data directory.",
+          e);
+    }
+  }
+
+  private boolean noRoom(SubmittedBatch next) {
+    Optional<StorageException> reason = tail.failure();
+    admission.onOutOfSpace(reason);
+    reason.ifPresent(cause -> drop(next, cause));
+    return reason.isPresent();
+  }
+
+  private void drop(SubmittedBatch dropped, StorageException cause) {
+    frameRingBuffer.advance(dropped.claimBytes());
+    batchCommitter.add(PendingBatch.failed(dropped.receipt(), cause, end, required));
+  }
+
+  private void decide(SubmittedBatch batch) {
+    long position = tail.position();
+    long number = rules.begin(clock.nowMs(), position);
+    Optional<List<Outcome>> rejected = Preconditions.judge(batch.mutations(), rules);
+    if (rejected.isPresent()) {
+      frameRingBuffer.advance(batch.claimBytes());
+      feed.onBatchWithoutEffect(batch);
+      WriteReceipt receipt = new WriteReceipt(false, clock.nowMs(), rejected.get());
+      batchCommitter.add(
+          PendingBatch.done(batch.receipt(), receipt, List.of(), number).at(end, required));
+      return;
+    }
+    ByteBuffer external = batch.external();
+    int frameAt = external == null ? frameRingBuffer.offset(frameRingBuffer.head()) : 0;
+    FrameSealer sealer = external == null ? ringSealer : ringSealer.over(external.duplicate());
+    List<ViewEffect> viewEffects = new ArrayList<>(batch.logOps().size());
+    List<Outcome> outcomes = decideOps(batch, sealer, frameAt, viewEffects);
+    boolean stored = !viewEffects.isEmpty();
+    frameRingBuffer.advance(batch.claimBytes());
+    if (stored) {
+      sealer.seal(
+          frameAt, batch.logOps().size(), position, frameTimeMs(batch), output.provenDurable());
+      feed.submit(
+          tail.active(), position, external, frameAt, batch.frameBytes(), feed.wantsSync(batch));
+      tail.advance(batch.frameBytes());
+      end = tail.position();
+      required = batch.sync() ? end : required;
+    } else {
+      feed.onBatchWithoutEffect(batch);
+    }
+    WriteReceipt receipt = new WriteReceipt(true, clock.nowMs(), outcomes);
+    batchCommitter.add(
+        PendingBatch.done(batch.receipt(), receipt, viewEffects, number).at(end, required));
+  }
+
+  /**
+   * Returns the time for the frame header. A frame that contains only restored messages takes their
+   * time, so that retention expires its segment by the age of the messages.
+   */
+  private long frameTimeMs(SubmittedBatch batch) {
+    return isRestored(batch.logOps().getFirst())
+            && batch.logOps().stream().allMatch(BatchSequencer::isRestored)
+            && batch.logOps().getLast() instanceof LogOp.Append last
+        ? last.storeTimeMs()
+        : clock.nowMs();
+  }
+
+  private static boolean isRestored(LogOp logOp) {
+    return logOp instanceof LogOp.Append append && append.isRestored();
+  }
+
+  /** Decides the records in order, and returns one outcome per mutation. */
+  private List<Outcome> decideOps(
+      SubmittedBatch batch, FrameSealer sealer, int frameAt, List<ViewEffect> viewEffects) {
+    List<Outcome> outcomes = new ArrayList<>(Math.max(batch.mutations().size(), 1));
+    List<LogOp> logOps = batch.logOps();
+    int mutation = 0;
+    for (int i = 0; i < logOps.size(); i++) {
+      mutation = OutcomeCodes.skipPreconditions(batch.mutations(), mutation, outcomes);
+      MutationRules.Step step = rules.decide(logOps.get(i));
+      outcomes.add(step.outcome());
+      mutation++;
+      long offset = Math.max(step.outcome().queueOffset(), 0);
+      int code = step.viewEffect().isPresent() ? OutcomeCodes.APPLIED : OutcomeCodes.NO_EFFECT;
+      sealer.decide(frameAt, i, code, offset);
+      stamp(sealer, frameAt, logOps.get(i), step);
+      step.viewEffect().ifPresent(viewEffects::add);
+    }
+    OutcomeCodes.skipPreconditions(batch.mutations(), mutation, outcomes);
+    return outcomes;
+  }
+
+  private void stamp(FrameSealer sealer, int frameAt, LogOp logOp, MutationRules.Step step) {
+    if (logOp instanceof LogOp.Append append) {
+      sealer.stampAppend(
+          frameAt + logOp.recordAt(),
+          step.outcome().queueOffset(),
+          step.outcome().position(),
+          append.isRestored() ? append.storeTimeMs() : clock.nowMs());
+    } else if (logOp instanceof LogOp.Release) {
+      long uid =
+          step.viewEffect().orElse(null) instanceof ViewEffect.Released released
+              ? released.visible().queue().uid()
+              : 0;
+      sealer.stampRelease(frameAt + logOp.recordAt(), uid, step.outcome().queueOffset());
+    }
+  }
+}

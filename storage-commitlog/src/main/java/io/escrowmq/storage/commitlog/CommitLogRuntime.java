@@ -1,0 +1,175 @@
+package io.escrowmq.storage.commitlog;
+
+import io.escrowmq.rocksdb.files.BackgroundScheduler;
+import io.escrowmq.spi.storage.Durability;
+import io.escrowmq.spi.storage.RetentionClock;
+import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.engine.AppendListeners;
+import io.escrowmq.spi.storage.engine.AssembledStorage;
+import io.escrowmq.spi.storage.engine.Signal;
+import io.escrowmq.storage.commitlog.log.FrameRingBuffer;
+import io.escrowmq.storage.commitlog.log.LogDevice;
+import io.escrowmq.storage.commitlog.log.LogKind;
+import io.escrowmq.storage.commitlog.log.LogOutput;
+import io.escrowmq.storage.commitlog.log.LogTail;
+import io.escrowmq.storage.commitlog.log.LogWriter;
+import io.escrowmq.storage.commitlog.log.RecordReader;
+import io.escrowmq.storage.commitlog.views.LogViews;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Assembles the components of an open store, and closes them in the right order. */
+final class CommitLogRuntime implements AutoCloseable {
+
+  private final CloseableStack opened = new CloseableStack();
+  private final AtomicBoolean closed = new AtomicBoolean();
+  private final RecoveredLog files;
+  private final RecordReader records;
+  private final FrameRingBuffer<SubmittedBatch> frameRingBuffer;
+  private final WriteAdmissionControl admission;
+  private final EngineThread thread;
+  private final BatchSubmitter batchSubmitter;
+  private final CommitLogReader log;
+  private final CommitLogMaintenance maintenance;
+  private final CommitLogSnapshots snapshots;
+  private final BackgroundScheduler chores = new BackgroundScheduler("commitlog", 2);
+
+  /**
+   * Distinguishes the engine of a single node from that of a replica: the kind of log, and the
+   * output that receives the frames.
+   */
+  record Kind(LogKind log, OutputFactory outputs) {
+
+    /** A single node, which writes its own log. */
+    static final Kind SINGLE =
+        new Kind(
+            LogKind.SINGLE,
+            (frameRingBuffer, device, groupBytes, wake) -> {
+              LogWriter writer = new LogWriter(frameRingBuffer, device, groupBytes, wake);
+              writer.start();
+              return writer;
+            });
+
+    Durability durability(StorageSettings settings) {
+      return log == LogKind.REPLICATED ? Durability.REPLICATED : settings.durability();
+    }
+  }
+
+  private CommitLogRuntime(StorageSettings settings, StorageContext context, Kind kind)
+      throws IOException {
+    Signal signal = new Signal();
+    try {
+      files = RecoveredLog.open(settings, context, kind, signal, opened);
+      CommitLogOptions options = files.options();
+      records = new RecordReader(files.logSegments());
+      frameRingBuffer = new FrameRingBuffer<>(options.ringBytes(), SubmittedBatch.PADDING);
+      LogDevice device = new LogDevice(files.mark(), files.end().end(), signal::raise);
+      LogOutput output =
+          opened.add(
+              kind.outputs().open(frameRingBuffer, device, options.groupBytes(), signal::raise));
+      AppendListeners listeners = new AppendListeners();
+      admission = new WriteAdmissionControl(files.pressure(), output);
+      BatchSequencer batchSequencer = sequencer(context.time(), output, listeners);
+      thread = new EngineThread(files, batchSequencer, device, admission, context.time(), signal);
+      batchSubmitter =
+          new BatchSubmitter(frameRingBuffer, signal, output, admission, kind.durability(settings));
+      log = new CommitLogReader(files.logViews().queuesView(), records, listeners, admission);
+      SegmentRetention segmentRetention = retention(settings, context, output);
+      maintenance =
+          new CommitLogMaintenance(files, thread, frameRingBuffer, admission, segmentRetention);
+      snapshots = new CommitLogSnapshots(files, thread, maintenance);
+      thread.start();
+      chores.repeat(
+          "watching the disk",
+          DiskMonitor.POLL_INTERVAL_MS,
+          new DiskMonitor(device, files.pressure(), files.logViews()));
+      chores.repeat("the retention", options.retentionIntervalMs(), maintenance::retainQuietly);
+    } catch (IOException | RuntimeException | Error e) {
+      opened.close();
+      throw e;
+    }
+  }
+
+  static CommitLogRuntime open(StorageSettings settings, StorageContext context, Kind kind) {
+    try {
+      return new CommitLogRuntime(settings, context, kind);
+    } catch (IOException e) {
+      throw StorageException.fatal(
+          "cannot open the store in " + settings.directory() + ": " + e,
+          "Check that the directory exists, is writable and has room.",
+          e);
+    }
+  }
+
+  RecoveredLog files() {
+    return files;
+  }
+
+  EngineThread thread() {
+    return thread;
+  }
+
+  WriteAdmissionControl admission() {
+    return admission;
+  }
+
+  BatchSubmitter batchSubmitter() {
+    return batchSubmitter;
+  }
+
+  AssembledStorage.Parts parts() {
+    LogViews logViews = files.logViews();
+    return new AssembledStorage.Parts(
+        log,
+        new CommitLogEscrow(logViews.holdsView(), records, admission),
+        logViews.tables(),
+        new CommitLogIndex(logViews.keys(), log, records),
+        maintenance,
+        snapshots);
+  }
+
+  CommitLogSnapshots snapshots() {
+    return snapshots;
+  }
+
+  @Override
+  public void close() {
+    if (!closed.compareAndSet(false, true)) {
+      return;
+    }
+    chores.close();
+    frameRingBuffer.stopClaims();
+    thread.close();
+    admission.close();
+    opened.close();
+  }
+
+  private BatchSequencer sequencer(TimeSource time, LogOutput output, AppendListeners listeners) {
+    long end = files.end().end();
+    return new BatchSequencer(
+        files,
+        frameRingBuffer,
+        new LogTail(files.logSegments(), files.supply(), end, files.options().segmentBytes()),
+        new BatchCommitter(output, files.logViews(), files.rules(), listeners, end),
+        admission,
+        time);
+  }
+
+  private SegmentRetention retention(
+      StorageSettings settings, StorageContext context, LogOutput output) {
+    LogViews logViews = files.logViews();
+    LocalLogCleaner local = new LocalLogCleaner(files.logSegments(), logViews.viewExpiry(), thread);
+    LogCleaner logCleaner =
+        files.logSegments().kind() == LogKind.REPLICATED
+            ? new ReplicatedLogCleaner(logViews, thread, batchSubmitter, output, local)
+            : local;
+    RetentionClock clock =
+        new RetentionClock(
+            context.time(), files.end().storeTimeMs(), logViews.tables(), batchSubmitter::write);
+    return new SegmentRetention(
+        files, thread.batchCommitter(), batchSubmitter, clock, logCleaner, settings);
+  }
+}

@@ -1,0 +1,63 @@
+package io.escrowmq.storage.commitlog;
+
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.storage.commitlog.log.LogSegment;
+import io.escrowmq.storage.commitlog.log.LogSegments;
+import io.escrowmq.storage.commitlog.views.ViewExpiry;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The cleaner of a single node. It raises the minimum offsets of the queues, and deletes the files
+ * only after a checkpoint has recorded that.
+ */
+record LocalLogCleaner(LogSegments logSegments, ViewExpiry viewExpiry, EngineThread thread)
+    implements LogCleaner {
+
+  private static final int DECISIONS_PER_STEP = 1000;
+
+  @Override
+  public boolean isDecidedHere() {
+    return true;
+  }
+
+  @Override
+  public void deleteDecisionsBefore(long beforeMs) {
+    Optional<Bytes> next = Optional.of(Bytes.EMPTY);
+    while (next.isPresent()) {
+      Bytes from = next.get();
+      next = thread.call(() -> viewExpiry.deleteDecisions(beforeMs, DECISIONS_PER_STEP, from));
+    }
+  }
+
+  @Override
+  public int deleteLogBefore(long boundary, long firstTimeMs) throws IOException {
+    Map<QueueId, Long> minimums = viewExpiry.minimums(boundary);
+    boolean safe =
+        thread.call(() -> {
+          viewExpiry.apply(minimums, boundary, firstTimeMs);
+          return thread.checkpointNow(true);
+        });
+    return safe ? delete(boundary) : 0;
+  }
+
+  @Override
+  public void followLeader() {
+    // A single node has no leader to follow.
+  }
+
+  /** Deletes the segments before the boundary, which the last checkpoint must not need. */
+  int delete(long boundary) throws IOException {
+    int deleted = 0;
+    for (LogSegment logSegment : List.copyOf(logSegments.all())) {
+      if (logSegment.end() <= boundary) {
+        logSegments.delete(logSegment);
+        deleted++;
+      }
+    }
+    return deleted;
+  }
+}

@@ -1,0 +1,24 @@
+package io.escrowmq.storage.commitlog;
+
+import java.io.IOException;
+
+/** Deletes the data that a retention run has found to be expired. One call at a time. */
+interface LogCleaner {
+
+  /**
+   * Returns false if another node decides the expiry, in which case retention does not search for
+   * expired data.
+   */
+  boolean isDecidedHere();
+
+  void deleteDecisionsBefore(long beforeMs) throws IOException;
+
+  /**
+   * Deletes the log before the boundary, which must no longer be needed. The time is the store time
+   * of the first remaining frame. Returns the number of deleted segments.
+   */
+  int deleteLogBefore(long boundary, long firstTimeMs) throws IOException;
+
+  /** Applies the expiry that another node has decided. */
+  void followLeader() throws IOException;
+}

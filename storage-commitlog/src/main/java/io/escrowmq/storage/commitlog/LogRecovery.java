@@ -1,0 +1,117 @@
+package io.escrowmq.storage.commitlog;
+
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.storage.commitlog.log.LogFrame;
+import io.escrowmq.storage.commitlog.log.LogScanner;
+import io.escrowmq.storage.commitlog.log.LogSegments;
+import io.escrowmq.storage.commitlog.views.LogViews;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Recovers the views to the end of the log by replaying every frame after the last checkpoint
+ * through the same rules as live traffic. Truncates a torn tail, and refuses to open a store whose
+ * acknowledged data is damaged.
+ */
+final class LogRecovery {
+
+  private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
+  private static final long APPLY_BYTES = 4L << 20;
+
+  private final LogSegments logSegments;
+  private final LogViews logViews;
+  private final long durableMark;
+  private final FrameReplayer frameReplayer;
+  private long appliedTo;
+
+  LogRecovery(LogSegments logSegments, LogViews logViews, MutationRules rules, long durableMark) {
+    this.logSegments = logSegments;
+    this.logViews = logViews;
+    this.durableMark = durableMark;
+    this.frameReplayer =
+        new FrameReplayer(logViews, rules, logViews.lastCheckpoint().storeTimeMs());
+  }
+
+  /**
+   * The position of the next frame, the store time of the last frame, and the number of replayed
+   * frames.
+   */
+  record Recovered(long end, long storeTimeMs, long frames) {
+
+    /**
+     * Returns the result with the end position as replicas count it, without the header of an empty
+     * segment.
+     */
+    Recovered endBefore(LogSegments logSegments) {
+      return new Recovered(logSegments.endBefore(end), storeTimeMs, frames);
+    }
+  }
+
+  /** Replays the log; throws {@code Corrupt} if acknowledged data is damaged or missing. */
+  Recovered run() throws IOException {
+    LogViews.Checkpoint checkpoint = logViews.lastCheckpoint();
+    long from = start(checkpoint);
+    appliedTo = from;
+    LogScanner scanner = new LogScanner(logSegments, from);
+    scanner.scan(Long.MAX_VALUE, this::replay);
+    var _ = frameReplayer.publish();
+    long end = scanner.position();
+    long durable = Math.max(checkpoint.position(), durableMark);
+    if (end < durable) {
+      throw scanner.damage();
+    }
+    if (end != checkpoint.position() || durableMark != end) {
+      truncateAndSync(scanner, durable);
+    }
+    if (frameReplayer.frames() > 0) {
+      LOG.info("replayed {} frames, {} bytes of log", frameReplayer.frames(), end - from);
+    }
+    return new Recovered(end, frameReplayer.storeTimeMs(), frameReplayer.frames());
+  }
+
+  /** Returns whether an intact frame was inconsistent with the state in the views. */
+  boolean isInconsistent() {
+    return frameReplayer.isInconsistent();
+  }
+
+  /** Truncates a torn tail, and ensures that the replayed frames are durable. */
+  private static void truncateAndSync(LogScanner scanner, long durable) throws IOException {
+    LogScanner.Remainder rest = scanner.remainder();
+    if (scanner.position() < rest.provenDurable()) {
+      throw scanner.damage();
+    }
+    scanner.rewrite(durable);
+    if (rest.damaged()) {
+      LOG.warn("truncated an incomplete write after log position {}", scanner.position());
+      scanner.truncate();
+    }
+  }
+
+  private long start(LogViews.Checkpoint checkpoint) {
+    if (checkpoint.storeId() == 0) {
+      if (logSegments.first().base() != 0) {
+        throw new StorageException.Corrupt(
+            "the views are missing, and the log no longer begins at its start");
+      }
+      return logSegments.first().firstFrame();
+    }
+    if (checkpoint.storeId() != logSegments.storeId()) {
+      throw new StorageException.Corrupt("the views and the log belong to different stores");
+    }
+    if (checkpoint.position() > logSegments.last().end()) {
+      throw new StorageException.Corrupt(
+          "the log ends at %s, the last checkpoint was at %s"
+              .formatted(logSegments.last().end(), checkpoint.position()));
+    }
+    return checkpoint.position();
+  }
+
+  private void replay(LogFrame logFrame) {
+    frameReplayer.frame(logFrame);
+    if (logFrame.end() - appliedTo >= APPLY_BYTES) {
+      var _ = frameReplayer.publish();
+      appliedTo = logFrame.end();
+    }
+  }
+}

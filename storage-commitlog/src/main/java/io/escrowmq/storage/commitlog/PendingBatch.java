@@ -1,0 +1,58 @@
+package io.escrowmq.storage.commitlog;
+
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.storage.commitlog.views.ViewEffect;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A sequenced batch that waits for its requested durability.
+ *
+ * @param result the value of the receipt, or null if the batch fails
+ * @param failure the cause of the failure, or null
+ * @param viewEffects the changes to the views
+ * @param number the sequence number from the rules; 0 if the batch was not decided
+ * @param end the position that must be written
+ * @param required the position that must be durable
+ */
+record PendingBatch(
+    CompletableFuture<WriteReceipt> receipt,
+    @Nullable WriteReceipt result,
+    @Nullable StorageException failure,
+    List<ViewEffect> viewEffects,
+    long number,
+    long end,
+    long required) {
+
+  static PendingBatch done(
+      CompletableFuture<WriteReceipt> receipt,
+      WriteReceipt result,
+      List<ViewEffect> viewEffects,
+      long number) {
+    return new PendingBatch(receipt, result, null, viewEffects, number, 0, 0);
+  }
+
+  static PendingBatch failed(
+      CompletableFuture<WriteReceipt> receipt, StorageException cause, long end, long required) {
+    return new PendingBatch(receipt, null, cause, List.of(), 0, end, required);
+  }
+
+  PendingBatch at(long newEnd, long newRequired) {
+    return new PendingBatch(receipt, result, failure, viewEffects, number, newEnd, newRequired);
+  }
+
+  void complete() {
+    if (failure != null) {
+      receipt.completeExceptionally(failure);
+    } else {
+      receipt.complete(result);
+    }
+  }
+
+  /** Fails the batch with the given cause, unless it has a failure of its own. */
+  void fail(StorageException cause) {
+    receipt.completeExceptionally(failure == null ? cause : failure);
+  }
+}

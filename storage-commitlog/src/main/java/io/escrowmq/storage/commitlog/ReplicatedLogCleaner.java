@@ -1,0 +1,105 @@
+package io.escrowmq.storage.commitlog;
+
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.storage.commitlog.log.LogOutput;
+import io.escrowmq.storage.commitlog.views.LogViews;
+import io.escrowmq.storage.commitlog.views.ViewEffect;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The cleaner of a replicated store. The leader writes the expiry to the log, as queue trims and
+ * one expiry record; every member then deletes its own files.
+ */
+final class ReplicatedLogCleaner implements LogCleaner {
+
+  private static final int TRIMS_PER_BATCH = 500;
+
+  private final LogViews logViews;
+  private final EngineThread thread;
+  private final BatchSubmitter batchSubmitter;
+  private final LogOutput output;
+  private final LocalLogCleaner local;
+  private long decisionsDeletedBeforeMs;
+
+  ReplicatedLogCleaner(
+      LogViews logViews,
+      EngineThread thread,
+      BatchSubmitter batchSubmitter,
+      LogOutput output,
+      LocalLogCleaner local) {
+    this.logViews = logViews;
+    this.thread = thread;
+    this.batchSubmitter = batchSubmitter;
+    this.output = output;
+    this.local = local;
+  }
+
+  @Override
+  public boolean isDecidedHere() {
+    return output.refusal().isEmpty();
+  }
+
+  @Override
+  public void deleteDecisionsBefore(long beforeMs) {
+    if (logViews.viewExpiry().hasDecisionsBefore(beforeMs)) {
+      replicate(new ViewEffect.Expired(0, 0, beforeMs));
+    }
+    followDecisions();
+  }
+
+  @Override
+  public int deleteLogBefore(long boundary, long firstTimeMs) throws IOException {
+    List<Mutation> trims = new ArrayList<>();
+    for (Map.Entry<QueueId, Long> queue : logViews.viewExpiry().minimums(boundary).entrySet()) {
+      trims.add(new Mutation.Trim(queue.getKey(), queue.getValue()));
+      if (trims.size() == TRIMS_PER_BATCH) {
+        write(trims);
+        trims = new ArrayList<>();
+      }
+    }
+    if (!trims.isEmpty()) {
+      write(trims);
+    }
+    replicate(new ViewEffect.Expired(boundary, firstTimeMs, 0));
+    return followLog();
+  }
+
+  @Override
+  public void followLeader() throws IOException {
+    followDecisions();
+    int _ = followLog();
+  }
+
+  private void followDecisions() {
+    long beforeMs = logViews.lastExpired().decisionsBeforeMs();
+    if (beforeMs > decisionsDeletedBeforeMs) {
+      local.deleteDecisionsBefore(beforeMs);
+      decisionsDeletedBeforeMs = beforeMs;
+    }
+  }
+
+  private int followLog() throws IOException {
+    long boundary = logViews.lastExpired().boundary();
+    boolean due = local.logSegments().firstPosition() < boundary;
+    return due && thread.call(() -> thread.checkpointNow(true)) ? local.delete(boundary) : 0;
+  }
+
+  private void write(List<Mutation> trims) {
+    CompletableFuture<WriteReceipt> receipt = new CompletableFuture<>();
+    batchSubmitter.submit(WriteBatch.of(trims.toArray(new Mutation[0])), 0, receipt);
+    SegmentRetention.await(List.of(receipt));
+  }
+
+  private void replicate(ViewEffect.Expired expired) {
+    CompletableFuture<WriteReceipt> receipt = new CompletableFuture<>();
+    batchSubmitter.submitExpired(expired, receipt);
+    SegmentRetention.await(List.of(receipt));
+  }
+}

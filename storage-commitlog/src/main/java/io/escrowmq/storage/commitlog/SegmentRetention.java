@@ -1,0 +1,248 @@
+package io.escrowmq.storage.commitlog;
+
+import io.escrowmq.spi.storage.HardLinks;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.RetentionClock;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.ToldReaders;
+import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.storage.commitlog.log.DiskPressure;
+import io.escrowmq.storage.commitlog.log.LogFrame;
+import io.escrowmq.storage.commitlog.log.LogOp;
+import io.escrowmq.storage.commitlog.log.LogScanner;
+import io.escrowmq.storage.commitlog.log.LogSegment;
+import io.escrowmq.storage.commitlog.log.RecordReader;
+import io.escrowmq.storage.commitlog.views.BodyRef;
+import io.escrowmq.storage.commitlog.views.ViewExpiry;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the oldest segments. First the data that is still needed (the bodies of live holds and of
+ * recently released messages) is copied to the end of the log. Then the minimum offsets of the
+ * queues are raised. The files are deleted only after a checkpoint has recorded both. One run at a
+ * time.
+ */
+final class SegmentRetention {
+
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentRetention.class);
+  private static final int MOVES_IN_FLIGHT = 64;
+
+  private final RecoveredLog files;
+  private final RecordReader records;
+  private final ViewExpiry viewExpiry;
+  private final BatchCommitter batchCommitter;
+  private final BatchSubmitter batchSubmitter;
+  private final RetentionClock clock;
+  private final ToldReaders readers = new ToldReaders();
+  private final LogCleaner logCleaner;
+  private final StorageSettings settings;
+  private boolean stuck;
+
+  SegmentRetention(
+      RecoveredLog files,
+      BatchCommitter batchCommitter,
+      BatchSubmitter batchSubmitter,
+      RetentionClock clock,
+      LogCleaner logCleaner,
+      StorageSettings settings) {
+    this.files = files;
+    this.records = new RecordReader(files.logSegments());
+    this.viewExpiry = files.logViews().viewExpiry();
+    this.batchCommitter = batchCommitter;
+    this.batchSubmitter = batchSubmitter;
+    this.clock = clock;
+    this.logCleaner = logCleaner;
+    this.settings = settings;
+    // Decisions that expired before a restart may still be in the log.
+    viewExpiry.expireDecisions(clock.storedBefore(settings.decisionRetention()));
+  }
+
+  RetentionClock clock() {
+    return clock;
+  }
+
+  ToldReaders readers() {
+    return readers;
+  }
+
+  synchronized void run() throws IOException {
+    if (!logCleaner.isDecidedHere()) {
+      clock.pause();
+      logCleaner.followLeader();
+      return;
+    }
+    clock.look();
+    long decisionCutoffMs = clock.storedBefore(settings.decisionRetention());
+    viewExpiry.expireDecisions(decisionCutoffMs);
+    logCleaner.deleteDecisionsBefore(decisionCutoffMs);
+    List<LogSegment> deletable = deletableSegments();
+    if (deletable.isEmpty()) {
+      return;
+    }
+    long boundary = deletable.getLast().end();
+    int copied = 0;
+    int moved = moveBodies(boundary);
+    while (moved > 0) {
+      copied += moved;
+      moved = moveBodies(boundary);
+    }
+    long firstTimeMs = firstTime(files.logSegments().at(boundary)).orElse(0L);
+    Map<QueueId, QueueBounds> expired = viewExpiry.before(boundary);
+    int deleted = logCleaner.deleteLogBefore(boundary, firstTimeMs);
+    readers.forgotten(expired);
+    LOG.info(
+        "deleted {} segments up to log position {}, copied {} live bodies forward",
+        deleted,
+        boundary,
+        copied);
+  }
+
+  /**
+   * Returns the longest prefix of segments that may be deleted. The active segment is never
+   * included.
+   */
+  private List<LogSegment> deletableSegments() throws IOException {
+    List<LogSegment> candidates = new ArrayList<>(files.logSegments().all());
+    long applied = batchCommitter.applied();
+    long size = Math.max(applied - candidates.getFirst().base(), 0);
+    boolean diskPressure =
+        files.pressure().level() != DiskPressure.Level.NORMAL
+            && mayDeleteEarly(candidates.getFirst());
+    long oldMs = clock.storedBefore(settings.retention().maxAge());
+    List<LogSegment> deletable = new ArrayList<>();
+    for (int i = 0; i + 1 < candidates.size(); i++) {
+      LogSegment candidate = candidates.get(i);
+      if (candidate.end() >= applied) {
+        break;
+      }
+      boolean early = diskPressure && i == 0;
+      if (!early
+          && size <= settings.retention().maxBytes()
+          && !isBefore(oldMs, candidates.get(i + 1))) {
+        break;
+      }
+      deletable.add(candidate);
+      size -= candidate.end() - candidate.base();
+    }
+    return deletable;
+  }
+
+  /**
+   * A segment is deleted early only if all its messages have been consumed and deleting it frees
+   * space.
+   */
+  private boolean mayDeleteEarly(LogSegment oldest) throws IOException {
+    Map<QueueId, Long> next = new HashMap<>();
+    viewExpiry.before(oldest.end()).forEach((queue, expired) -> next.put(queue, expired.max()));
+    boolean unread = !readers.haveRead(next);
+    if (unread && !stuck) {
+      LOG.warn(
+          "the disk is nearly full, and {} is kept because not all consumers have read it:"
+              + " free disk space, or let its consumers catch up",
+          oldest.path());
+    }
+    stuck = unread;
+    return !unread && freesSpace(oldest);
+  }
+
+  /**
+   * Deleting a segment that is hard-linked into a backup would lose its messages without freeing
+   * space.
+   */
+  private static boolean freesSpace(LogSegment oldest) throws IOException {
+    boolean shared = HardLinks.isShared(oldest.path());
+    if (shared) {
+      LOG.warn(
+          "the disk is nearly full, and {} is in a backup: delete old backups to free its"
+              + " space",
+          oldest.path());
+    }
+    return !shared;
+  }
+
+  /**
+   * Returns whether all data before the segment is older than the time; no such data is newer than
+   * the segment's first frame.
+   */
+  private boolean isBefore(long timeMs, LogSegment next) throws IOException {
+    Optional<Long> firstMs = firstTime(Optional.of(next));
+    return firstMs.isPresent() && firstMs.get() < timeMs;
+  }
+
+  private Optional<Long> firstTime(Optional<LogSegment> logSegment) throws IOException {
+    if (logSegment.isEmpty()) {
+      return Optional.empty();
+    }
+    LogFrame first = LogScanner.firstFrame(files.logSegments(), logSegment.get());
+    return first == null ? Optional.empty() : Optional.of(first.storeTimeMs());
+  }
+
+  /**
+   * Copies every body before the boundary that is still needed, and returns the number of copies.
+   */
+  private int moveBodies(long boundary) {
+    List<CompletableFuture<WriteReceipt>> pending = new ArrayList<>();
+    int[] moved = new int[1];
+    viewExpiry.heldBefore(
+        boundary,
+        (id, body) -> {
+          moved[0] += move(moveHeld(id, body), body, pending);
+        });
+    viewExpiry.releasedBefore(
+        boundary,
+        (uid, offset, body) -> {
+          LogOp logOp = new LogOp.MoveVisible(0, body.position(), uid, offset, noBody());
+          moved[0] += move(logOp, body, pending);
+        });
+    await(pending);
+    return moved[0];
+  }
+
+  private static LogOp moveHeld(HoldId id, BodyRef body) {
+    return new LogOp.MoveHeld(0, body.position(), id, noBody());
+  }
+
+  private static LogOp.Body noBody() {
+    return new LogOp.Body(0, 0);
+  }
+
+  private int move(LogOp logOp, BodyRef body, List<CompletableFuture<WriteReceipt>> pending) {
+    Message message =
+        records
+            .message(body.position(), body.offset(), body.size())
+            .map(Message::wrap)
+            .orElseThrow(() ->
+                new StorageException.Corrupt(
+                    "the log has no bytes at position " + body.position() + " for " + logOp));
+    CompletableFuture<WriteReceipt> receipt = new CompletableFuture<>();
+    batchSubmitter.submitMove(logOp, message, receipt);
+    pending.add(receipt);
+    if (pending.size() >= MOVES_IN_FLIGHT) {
+      await(pending);
+      pending.clear();
+    }
+    return 1;
+  }
+
+  /** Waits for the batches, and rethrows the failure of a batch. */
+  static void await(List<CompletableFuture<WriteReceipt>> pending) {
+    try {
+      pending.forEach(CompletableFuture::join);
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof StorageException cause ? cause : e;
+    }
+  }
+}

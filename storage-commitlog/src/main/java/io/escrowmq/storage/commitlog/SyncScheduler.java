@@ -1,0 +1,109 @@
+package io.escrowmq.storage.commitlog;
+
+import io.escrowmq.storage.commitlog.log.FrameRingBuffer;
+import io.escrowmq.storage.commitlog.log.LogOutput;
+import io.escrowmq.storage.commitlog.log.LogSegment;
+import io.escrowmq.storage.commitlog.log.LogTail;
+import io.escrowmq.storage.commitlog.log.LogWriter;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes sealed frames to the writer, and wakes the writer when a caller is waiting for them. A
+ * batch that no caller waits for shares the sync of the next batch: a producer that commits a
+ * transaction begins another right away, and would otherwise wait for two consecutive syncs.
+ * Confined to the engine thread.
+ */
+final class SyncScheduler {
+
+  /** How long a deferred sync waits for another batch while the engine is idle. */
+  private static final long MAX_SYNC_DELAY_NANOS = 300_000;
+
+  /**
+   * How many rounds a deferred sync waits while other batches keep arriving and none triggers a
+   * sync.
+   */
+  private static final int MAX_DEFERRED_ROUNDS = 16;
+
+  private final FrameRingBuffer<SubmittedBatch> frameRingBuffer;
+  private final LogOutput output;
+  private long handedOver;
+
+  /** The number of rounds since a batch with a deferred sync was taken; 0 if there is none. */
+  private int deferredRounds;
+
+  /** Whether a caller is waiting for frames submitted since the writer was last woken. */
+  private boolean urgent;
+
+  SyncScheduler(FrameRingBuffer<SubmittedBatch> frameRingBuffer, LogOutput output) {
+    this.frameRingBuffer = frameRingBuffer;
+    this.output = output;
+  }
+
+  /** Passes a log chunk to the writer. The chunk covers all ring space before the ring's head. */
+  void submit(
+      LogSegment logSegment,
+      long position,
+      @Nullable ByteBuffer external,
+      int offset,
+      int length,
+      boolean sync) {
+    handedOver = frameRingBuffer.head();
+    output.submit(
+        new LogWriter.WriteRequest(
+            logSegment, position, external, offset, length, handedOver, sync));
+  }
+
+  /** Returns whether the batch triggers a sync of its own. */
+  boolean wantsSync(SubmittedBatch batch) {
+    if (batch.sync() && batch.deferSync()) {
+      deferredRounds = Math.max(1, deferredRounds);
+      return false;
+    }
+    // This sync also covers all earlier batches, which must complete before this batch can.
+    boolean sync = batch.sync() || deferredRounds > 0;
+    urgent = true;
+    deferredRounds = 0;
+    return sync;
+  }
+
+  /**
+   * Handles a batch that changed nothing. It completes only after all earlier batches, including
+   * those with a deferred sync.
+   */
+  void onBatchWithoutEffect(SubmittedBatch batch) {
+    if (deferredRounds > 0 && !batch.deferSync()) {
+      deferredRounds = MAX_DEFERRED_ROUNDS;
+    }
+  }
+
+  /** Ends a round of the sequencer, and wakes the writer unless all submitted frames can wait. */
+  void endRound(LogTail tail, boolean taken) {
+    if (handedOver < frameRingBuffer.head()) {
+      submit(tail.active(), tail.position(), null, 0, 0, false);
+    }
+    if (urgent || deferredRounds == 0) {
+      urgent = false;
+      output.wake();
+    }
+    if (deferredRounds > 0 && taken && ++deferredRounds > MAX_DEFERRED_ROUNDS) {
+      syncDeferred(tail);
+    }
+  }
+
+  /** Returns how long the engine thread may sleep if no batch arrives. */
+  long idleNanos() {
+    return deferredRounds == 0 ? EngineThread.IDLE_NANOS : MAX_SYNC_DELAY_NANOS;
+  }
+
+  /** Requests the deferred sync, because no other batch has triggered one. */
+  void syncDeferred(LogTail tail) {
+    if (deferredRounds > 0) {
+      deferredRounds = 0;
+      // The request is queued after the deferred batches, so it covers them regardless of the
+      // writer's progress.
+      submit(tail.active(), tail.position(), null, 0, 0, true);
+      output.wake();
+    }
+  }
+}

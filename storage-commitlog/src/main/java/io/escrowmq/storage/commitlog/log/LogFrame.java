@@ -1,0 +1,31 @@
+package io.escrowmq.storage.commitlog.log;
+
+import java.util.List;
+
+/**
+ * A verified frame, as read from disk. Its ops refer to bytes that are valid only while the scanner
+ * is at this frame.
+ *
+ * @param position the log position of the first byte
+ * @param length the length in bytes, including padding
+ * @param pad whether the frame only fills the rest of its segment
+ * @param durable the position that was durable when the frame was decided
+ * @param logOps the records
+ * @param decisions the decision for each record
+ */
+public record LogFrame(
+    long position,
+    int length,
+    boolean pad,
+    long storeTimeMs,
+    long durable,
+    List<LogOp> logOps,
+    List<Decision> decisions) {
+
+  public long end() {
+    return position + length;
+  }
+
+  /** The sequencer's outcome code for a record, and the assigned queue offset; 0 if none. */
+  public record Decision(int outcomeCode, long queueOffset) {}
+}

@@ -1,0 +1,175 @@
+package io.escrowmq.storage.commitlog.log;
+
+import io.escrowmq.spi.storage.DiskFile;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One preallocated file of the log. Readers hold a reference while they read, so that deletion
+ * cannot unmap memory that is in use. Thread-safe for readers; one writer.
+ */
+public final class LogSegment {
+
+  private static final int CACHE_LINE_BYTES = 64;
+
+  /** Beyond this many bytes of a record, the processor prefetches by itself. */
+  private static final int PREFETCH_BYTES = 512;
+
+  private final Path path;
+  private final SegmentHeader header;
+  private final DiskFile file;
+  private final boolean mappable;
+  private final AtomicInteger references = new AtomicInteger(1);
+  private volatile @Nullable MemorySegment mapping;
+  private volatile @Nullable Arena arena;
+
+  LogSegment(Path path, SegmentHeader header, DiskFile file, boolean mappable) {
+    this.path = path;
+    this.header = header;
+    this.file = file;
+    this.mappable = mappable;
+  }
+
+  /** Returns the log position of the file's first byte. */
+  public long base() {
+    return header.base();
+  }
+
+  /** Returns the log position after the file's last byte. */
+  public long end() {
+    return header.base() + header.capacity();
+  }
+
+  public long firstFrame() {
+    return header.base() + SegmentHeader.BYTES;
+  }
+
+  public Path path() {
+    return path;
+  }
+
+  /** Returns the id of the store that the segment belongs to. */
+  long storeId() {
+    return header.storeId();
+  }
+
+  /** Returns the creation time, in milliseconds since the epoch. */
+  public long createdMs() {
+    return header.createdMs();
+  }
+
+  /** Acquires a reference. Returns false if the segment is already closed. */
+  boolean acquire() {
+    int count;
+    do {
+      count = references.get();
+      if (count == 0) {
+        return false;
+      }
+    } while (!references.compareAndSet(count, count + 1));
+    return true;
+  }
+
+  /** Releases a reference; the last release closes the file. */
+  void release() {
+    if (references.decrementAndGet() == 0) {
+      closeFiles();
+    }
+  }
+
+  /** Writes at a log position. Writer thread only. */
+  void write(ByteBuffer source, long position) throws IOException {
+    file.write(source, position - base());
+  }
+
+  /** Makes all written data durable. */
+  void force() throws IOException {
+    file.force();
+  }
+
+  /** Reads exactly the requested bytes. The caller holds a reference. */
+  void read(long position, byte[] target, int at, int length) throws IOException {
+    MemorySegment mapped = mappable ? mapping() : null;
+    if (mapped != null) {
+      MemorySegment.copy(mapped, ValueLayout.JAVA_BYTE, position - base(), target, at, length);
+    } else {
+      readFully(ByteBuffer.wrap(target, at, length), position);
+    }
+  }
+
+  /**
+   * Reads a range of the given records. The caller holds a reference.
+   *
+   * <p>The records of a queue are interleaved with those of other queues, so each read misses the
+   * CPU cache. Touching all records first lets the misses overlap, which saves a quarter of the
+   * copying time in {@code ./mq bench streams --topology count}.
+   */
+  void read(long[] positions, byte[][] targets, int from, int to) throws IOException {
+    MemorySegment mapped = mappable ? mapping() : null;
+    for (int i = from; i < to && mapped != null; i++) {
+      for (int at = 0; at < Math.min(targets[i].length, PREFETCH_BYTES); at += CACHE_LINE_BYTES) {
+        targets[i][at] = mapped.get(ValueLayout.JAVA_BYTE, positions[i] - base() + at);
+      }
+    }
+    for (int i = from; i < to; i++) {
+      read(positions[i], targets[i], 0, targets[i].length);
+    }
+  }
+
+  /** Fills the buffer by reading from the file, not from the mapping. */
+  void readFully(ByteBuffer target, long position) throws IOException {
+    long at = position - base();
+    while (target.hasRemaining()) {
+      int count = file.read(target, at);
+      if (count < 0) {
+        throw new EOFException(path + " ends at " + at + ", it should have " + header.capacity());
+      }
+      at += count;
+    }
+  }
+
+  private MemorySegment mapping() throws IOException {
+    MemorySegment mapped = mapping;
+    return mapped != null ? mapped : map();
+  }
+
+  private synchronized MemorySegment map() throws IOException {
+    MemorySegment mapped = mapping;
+    if (mapped == null) {
+      Arena owner = Arena.ofShared();
+      try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+        mapped = channel.map(FileChannel.MapMode.READ_ONLY, 0, header.capacity(), owner);
+      } catch (IOException e) {
+        owner.close();
+        throw e;
+      }
+      arena = owner;
+      mapping = mapped;
+    }
+    return mapped;
+  }
+
+  private synchronized void closeFiles() {
+    Arena owner = arena;
+    if (owner != null) {
+      mapping = null;
+      arena = null;
+      owner.close();
+    }
+    try {
+      file.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException("closing " + path, e);
+    }
+  }
+}

@@ -1,0 +1,380 @@
+package io.escrowmq.storage.commitlog.log;
+
+import io.escrowmq.spi.storage.Disk;
+import io.escrowmq.spi.storage.DiskFile;
+import io.escrowmq.spi.storage.StorageException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The segment files of a log, in position order without gaps. Thread-safe. */
+public final class LogSegments implements AutoCloseable {
+
+  private static final String SUFFIX = ".seg";
+
+  /**
+   * The size of one write of zeros. Each is synced unless the segment is urgent, which bounds the
+   * delay for the log's own syncs.
+   */
+  private static final int ZERO_CHUNK_BYTES = 256 * 1024;
+
+  /**
+   * The bytes per sync while the log is waiting for the segment, because a slow disk manages only a
+   * few syncs per second.
+   */
+  private static final int URGENT_SYNC_BYTES = 8 * 1024 * 1024;
+
+  private final Disk disk;
+  private final Path directory;
+  private final ConcurrentSkipListMap<Long, LogSegment> byBase = new ConcurrentSkipListMap<>();
+  private final LogKind kind;
+  private volatile long storeId;
+
+  private LogSegments(Disk disk, Path directory, LogKind kind) {
+    this.kind = kind;
+    this.disk = disk;
+    this.directory = directory;
+  }
+
+  /**
+   * Opens the files in the directory.
+   *
+   * @throws StorageException.Corrupt if a file is missing, too short or has a damaged header
+   * @throws StorageException.Unavailable if the log is replicated and a single node's log was
+   *     requested; a replicated log may begin with the segments of a single node
+   */
+  public static LogSegments open(Disk disk, Path directory, LogKind kind) throws IOException {
+    Files.createDirectories(directory);
+    LogSegments logSegments = new LogSegments(disk, directory, kind);
+    try {
+      logSegments.openFiles();
+    } catch (IOException | RuntimeException e) {
+      logSegments.close();
+      throw e;
+    }
+    return logSegments;
+  }
+
+  /** Returns whether the log is replicated. */
+  public LogKind kind() {
+    return kind;
+  }
+
+  /** Returns the random id of this store, which every segment and frame contains. */
+  public long storeId() {
+    return storeId;
+  }
+
+  /** Adopts the id of a store that other members created. The log must have no segment. */
+  void adopt(long newStoreId) {
+    storeId = newStoreId;
+  }
+
+  /**
+   * Returns the end of the log as replicas count it: after the last frame, without the header of a
+   * segment that has no frame yet.
+   *
+   * @param next the position of the next frame
+   */
+  public long endBefore(long next) {
+    return at(next)
+        .filter(logSegment -> logSegment.firstFrame() == next)
+        .map(LogSegment::base)
+        .orElse(next);
+  }
+
+  public boolean isEmpty() {
+    return byBase.isEmpty();
+  }
+
+  /** Returns all segments in position order. */
+  public Collection<LogSegment> all() {
+    return byBase.values();
+  }
+
+  /**
+   * Returns the position of the first remaining byte. This is 0 while a replica has no segment
+   * because it is replacing its initial one.
+   */
+  public long firstPosition() {
+    Map.Entry<Long, LogSegment> first = byBase.firstEntry();
+    return first == null ? 0 : first.getKey();
+  }
+
+  public long sizeBytes() {
+    Map.Entry<Long, LogSegment> last = byBase.lastEntry();
+    return last == null ? 0 : Math.max(last.getValue().end() - firstPosition(), 0);
+  }
+
+  public LogSegment first() {
+    return present(byBase.firstEntry(), 0);
+  }
+
+  public LogSegment last() {
+    return present(byBase.lastEntry(), 0);
+  }
+
+  /** Returns the segment that contains the position, if it still exists. */
+  public Optional<LogSegment> at(long position) {
+    Map.Entry<Long, LogSegment> entry = byBase.floorEntry(position);
+    return entry == null || position >= entry.getValue().end()
+        ? Optional.empty()
+        : Optional.of(entry.getValue());
+  }
+
+  /** Reads bytes of the log. Returns false if the segment was deleted. */
+  public boolean read(long position, byte[] target, int at, int length) throws IOException {
+    Map.Entry<Long, LogSegment> entry = byBase.floorEntry(position);
+    if (entry == null
+        || position + length > entry.getValue().end()
+        || !entry.getValue().acquire()) {
+      return false;
+    }
+    try {
+      entry.getValue().read(position, target, at, length);
+      return true;
+    } finally {
+      entry.getValue().release();
+    }
+  }
+
+  /**
+   * Fills each array from its position. Returns the number of arrays filled before one whose
+   * segment was deleted.
+   */
+  int read(long[] positions, byte[][] targets) throws IOException {
+    int done = 0;
+    while (done < positions.length) {
+      LogSegment logSegment = at(positions[done]).orElse(null);
+      int end = done;
+      while (logSegment != null
+          && end < positions.length
+          && positions[end] >= logSegment.base()
+          && positions[end] + targets[end].length <= logSegment.end()) {
+        end++;
+      }
+      if (logSegment == null || end == done || !logSegment.acquire()) {
+        break;
+      }
+      try {
+        logSegment.read(positions, targets, done, end);
+      } finally {
+        logSegment.release();
+      }
+      done = end;
+    }
+    return done;
+  }
+
+  /** Paces the creation of a segment. */
+  @FunctionalInterface
+  interface CreationPacer {
+    /**
+     * Blocks until this fraction of the segment, 0 to 1, is due. Returns true if the segment is
+     * needed urgently.
+     */
+    boolean await(double part) throws IOException;
+  }
+
+  /**
+   * Creates a zero-filled segment file and syncs it with its directory entry, but does not add it
+   * to the log.
+   */
+  LogSegment create(long base, long capacity, long nowMs, CreationPacer creationPacer)
+      throws IOException {
+    Path path = pathOf(base);
+    SegmentHeader header = new SegmentHeader(storeId, base, capacity, nowMs, kind);
+    DiskFile file = disk.open(path);
+    try {
+      ByteBuffer zeros = ByteBuffer.allocateDirect(ZERO_CHUNK_BYTES);
+      for (long at = 0; at < capacity; at += ZERO_CHUNK_BYTES) {
+        boolean urgent = creationPacer.await((double) at / capacity);
+        zeros.clear().limit((int) Math.min(ZERO_CHUNK_BYTES, capacity - at));
+        file.write(zeros, at);
+        if (!urgent || at % URGENT_SYNC_BYTES == 0) {
+          file.force();
+        }
+      }
+      file.force();
+      file.write(header.encode(), 0);
+      file.force();
+      disk.forceDirectory(directory);
+      return new LogSegment(path, header, file, mappable());
+    } catch (IOException e) {
+      try {
+        file.close();
+        Files.deleteIfExists(path);
+      } catch (IOException alsoFailed) {
+        e.addSuppressed(alsoFailed);
+      }
+      throw e;
+    }
+  }
+
+  /** Adds a created segment, which must continue the last one. */
+  public void add(LogSegment logSegment) {
+    if (!byBase.isEmpty() && last().end() != logSegment.base()) {
+      throw new IllegalStateException(
+          "segment " + logSegment.path() + " does not continue " + last().path());
+    }
+    byBase.put(logSegment.base(), logSegment);
+  }
+
+  /** Deletes a segment; reads in progress finish first. */
+  public void delete(LogSegment logSegment) throws IOException {
+    byBase.remove(logSegment.base());
+    logSegment.release();
+    Files.deleteIfExists(logSegment.path());
+    disk.forceDirectory(directory);
+  }
+
+  /** Deletes the file of a segment that was created but never added. */
+  void discard(LogSegment logSegment) throws IOException {
+    logSegment.release();
+    Files.deleteIfExists(logSegment.path());
+  }
+
+  @Override
+  public void close() {
+    for (LogSegment logSegment : byBase.values()) {
+      logSegment.release();
+    }
+    byBase.clear();
+  }
+
+  private void openFiles() throws IOException {
+    renameToAsciiDigits();
+    List<Path> files = listFiles();
+    for (int i = 0; i < files.size(); i++) {
+      Path path = files.get(i);
+      boolean last = i == files.size() - 1;
+      DiskFile file = disk.open(path);
+      SegmentHeader header = readHeader(path, file);
+      if (header != null) {
+        list(path, header, file);
+      } else if (last && !holdsFrames(file)) {
+        file.close();
+        Files.delete(path);
+      } else {
+        file.close();
+        throw new StorageException.Corrupt("the header of segment " + path + " is damaged");
+      }
+    }
+    if (byBase.isEmpty()) {
+      storeId = StoreRandomness.freshStoreId();
+    }
+  }
+
+  private void list(Path path, SegmentHeader header, DiskFile file) throws IOException {
+    if (!kind.opens(header.kind())) {
+      file.close();
+      throw StorageException.fatal(
+          "segment " + path + " belongs to a replicated store",
+          "Open the directory with the storage type that wrote it, or copy its contents with"
+              + " ./mq storage copy.");
+    }
+    if (byBase.isEmpty()) {
+      storeId = header.storeId();
+    }
+    LogSegment logSegment = new LogSegment(path, header, file, mappable());
+    boolean continues = byBase.isEmpty() || last().end() == header.base();
+    long size = file.size();
+    boolean whole = size >= header.capacity();
+    boolean named = path.equals(pathOf(header.base())) && header.storeId() == storeId;
+    if (continues && whole && named) {
+      byBase.put(header.base(), logSegment);
+      return;
+    }
+    logSegment.release();
+    if (!named) {
+      throw new StorageException.Corrupt(
+          "segment " + path + " belongs to another store or was renamed");
+    }
+    throw new StorageException.Corrupt(
+        continues
+            ? "segment " + path + " has " + size + " of " + header.capacity() + " bytes"
+            : "the segment before " + path + " is missing or too short");
+  }
+
+  private static @Nullable SegmentHeader readHeader(Path path, DiskFile file) throws IOException {
+    ByteBuffer page = ByteBuffer.allocate(SegmentHeader.BYTES);
+    file.readWhole(page, 0);
+    boolean named = path.getFileName().toString().length() == 20 + SUFFIX.length();
+    return named ? SegmentHeader.decode(page.flip()).orElse(null) : null;
+  }
+
+  /**
+   * Returns whether the file contains the start of a frame, in which case a damaged header is
+   * corruption rather than an interrupted creation.
+   */
+  private static boolean holdsFrames(DiskFile file) throws IOException {
+    ByteBuffer chunk = ByteBuffer.allocate(ZERO_CHUNK_BYTES);
+    long at = SegmentHeader.BYTES;
+    file.readWhole(chunk, at);
+    while (chunk.position() > 0) {
+      chunk.flip();
+      for (int i = 0; i + Integer.BYTES <= chunk.limit(); i += FrameLayout.ALIGNMENT) {
+        if (chunk.getInt(i) == FrameLayout.MAGIC) {
+          return true;
+        }
+      }
+      at += chunk.limit();
+      file.readWhole(chunk.clear(), at);
+    }
+    return false;
+  }
+
+  /**
+   * Renames files that a server with another locale named in that locale's digits, which the parser
+   * accepts.
+   */
+  private void renameToAsciiDigits() throws IOException {
+    boolean renamed = false;
+    for (Path file : listFiles()) {
+      String name = file.getFileName().toString();
+      String number = name.substring(0, name.length() - SUFFIX.length());
+      boolean isNumber = !number.isEmpty() && number.chars().allMatch(Character::isDigit);
+      if (isNumber && number.chars().anyMatch(digit -> digit > '9')) {
+        Files.move(file, pathOf(Long.parseLong(number)));
+        renamed = true;
+      }
+    }
+    if (renamed) {
+      disk.forceDirectory(directory);
+    }
+  }
+
+  private List<Path> listFiles() throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return new ArrayList<>(
+          files.filter(path -> path.toString().endsWith(SUFFIX)).sorted().toList());
+    }
+  }
+
+  private Path pathOf(long base) {
+    return directory.resolve(String.format(Locale.ROOT, "%020d", base) + SUFFIX);
+  }
+
+  /** Memory mapping would bypass a test's simulated disk, so only real files are mapped. */
+  private boolean mappable() {
+    return disk.equals(Disk.real());
+  }
+
+  private static LogSegment present(Map.@Nullable Entry<Long, LogSegment> entry, long position) {
+    if (entry == null) {
+      throw new NoSuchElementException("the log has no segment at " + position);
+    }
+    return entry.getValue();
+  }
+}

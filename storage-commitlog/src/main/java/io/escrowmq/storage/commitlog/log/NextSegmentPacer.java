@@ -1,0 +1,55 @@
+package io.escrowmq.storage.commitlog.log;
+
+/**
+ * Paces the preparation of the next segment while the active segment fills. Confined to the thread
+ * that appends to the log.
+ */
+final class NextSegmentPacer {
+
+  /** How many times the target progress of the next segment is updated while one segment fills. */
+  private static final int STEPS = 256;
+
+  /**
+   * Preparation starts when the active segment is a quarter full, and ends before that segment is
+   * full.
+   */
+  private static final double BEGIN = 0.25;
+
+  private static final double READY = 0.8;
+
+  private final LogSegments logSegments;
+  private final SegmentPreallocator supply;
+  private final long segmentBytes;
+  private long nextStep;
+
+  NextSegmentPacer(LogSegments logSegments, SegmentPreallocator supply, long segmentBytes) {
+    this.logSegments = logSegments;
+    this.supply = supply;
+    this.segmentBytes = segmentBytes;
+  }
+
+  /** Records that a new segment has become active. */
+  void begin(long position) {
+    nextStep = position;
+  }
+
+  /** Records that the active segment is filled up to the position. */
+  void filled(LogSegment active, long position) {
+    if (position >= nextStep) {
+      long length = active.end() - active.base();
+      nextStep = position + length / STEPS;
+      double filled = (double) (position - active.base()) / length;
+      if (filled > BEGIN && logSegments.at(active.end()).isEmpty()) {
+        double part = Math.min(1, (filled - BEGIN) / (READY - BEGIN));
+        supply.prepare(active.end(), capacityAfter(active, 0), part);
+      }
+    }
+  }
+
+  /** Returns the size of the next segment, which must be able to hold the frame. */
+  long capacityAfter(LogSegment active, int frameBytes) {
+    long grown = Math.min(segmentBytes, 2 * (active.end() - active.base()));
+    long needed = SegmentHeader.BYTES + (long) frameBytes;
+    return Math.max(grown, (needed + SegmentHeader.BYTES - 1) & -SegmentHeader.BYTES);
+  }
+}

@@ -1,0 +1,188 @@
+package io.escrowmq.storage.commitlog.log;
+
+import io.escrowmq.spi.storage.StorageException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The log of one member of a replicated store. It writes replicated frames and segments at their
+ * assigned positions, and skips data that it already has from before a restart.
+ *
+ * <p>A position is the end of the log after a frame: the header of a new segment is not counted
+ * until the segment has a frame. Confined to one thread.
+ */
+public final class ReplicaLog {
+
+  private final LogSegments logSegments;
+  private final SegmentPreallocator supply;
+  private final LogDevice device;
+  private final NextSegmentPacer next;
+  private final long maxUnsyncedBytes;
+
+  /**
+   * Creates a log that continues at the end of the device's log.
+   *
+   * @param segmentBytes the expected maximum segment size; starting a segment of another size takes
+   *     longer
+   * @param maxUnsyncedBytes a write that leaves more unsynced bytes than this waits for a sync,
+   *     because a later sync would occupy the device for too long
+   */
+  public ReplicaLog(
+      LogSegments logSegments,
+      SegmentPreallocator supply,
+      LogDevice device,
+      long segmentBytes,
+      long maxUnsyncedBytes) {
+    this.logSegments = logSegments;
+    this.supply = supply;
+    this.device = device;
+    this.next = new NextSegmentPacer(logSegments, supply, segmentBytes);
+    this.maxUnsyncedBytes = maxUnsyncedBytes;
+  }
+
+  /** Returns the position after the last frame; 0 if there is none. */
+  public long end() {
+    return device.written();
+  }
+
+  /**
+   * Starts a segment, unless the log already has it.
+   *
+   * @param storeId the id of the store that started the segment; a log without frames adopts this
+   *     id
+   * @return the position of the segment's first frame
+   * @throws StorageException if there is currently no space for the segment; the call then has no
+   *     effect
+   */
+  public long begin(long storeId, long base, long capacity) throws IOException {
+    if (device.written() == 0 && storeId != logSegments.storeId()) {
+      deleteFrom(0);
+      logSegments.adopt(storeId);
+    }
+    Optional<LogSegment> existing = logSegments.at(base).filter(found -> found.base() == base);
+    if (existing.isPresent() && existing.get().end() - base == capacity) {
+      return existing.get().firstFrame();
+    }
+    if (base != device.written()) {
+      throw mismatch("a segment of " + capacity + " bytes begins", base);
+    }
+    // Such segments were prepared with this member's own size settings, or were started by this
+    // member and never replicated.
+    deleteFrom(base);
+    LogSegment begun = supply.await(base, capacity);
+    logSegments.add(begun);
+    next.begin(begun.firstFrame());
+    return begun.firstFrame();
+  }
+
+  /**
+   * Verifies and decodes the frames that end after a position.
+   *
+   * @param frames complete frames, from the buffer's position to its limit
+   * @param position the log position of the first frame
+   * @throws StorageException.Corrupt if a frame is damaged, or belongs to another store or position
+   */
+  public List<LogFrame> decode(ByteBuffer frames, long position, long after) {
+    List<LogFrame> decoded = new ArrayList<>();
+    ByteBuffer view = frames.duplicate().clear();
+    walk(
+        frames,
+        position,
+        (at, from, length) -> {
+          if (from + length > after) {
+            boolean valid = FrameDecoder.headerValid(view, at, frames.limit() - at);
+            decoded.add(
+                Optional.of(at)
+                    .filter(_ -> valid)
+                    .flatMap(start -> FrameDecoder.decode(view, start, length))
+                    .orElseThrow(() -> mismatch("a damaged frame starts", from)));
+          }
+        });
+    return decoded;
+  }
+
+  /**
+   * Writes the frames at a position and skips those that the log already has. Syncs only if too
+   * many bytes are unsynced. Returns the position after the frames.
+   */
+  public long write(ByteBuffer frames, long position) throws IOException {
+    long written = device.written();
+    int[] start = {frames.limit()};
+    long[] first = {position};
+    long end =
+        walk(
+            frames,
+            position,
+            (at, from, length) -> {
+              if (from + length > written && start[0] == frames.limit()) {
+                start[0] = at;
+                first[0] = from;
+              }
+            });
+    if (end > written) {
+      if (logSegments.endBefore(first[0]) != written) {
+        throw mismatch("a frame starts", first[0]);
+      }
+      LogSegment logSegment =
+          logSegments.at(position).orElseThrow(() -> mismatch("no segment has room", position));
+      device.write(logSegment, frames.duplicate().position(start[0]), first[0], end);
+      if (end - device.durable() > maxUnsyncedBytes) {
+        device.forceWritten();
+      }
+    }
+    return end;
+  }
+
+  /**
+   * Prepares the next segment in the background, for a member that does not itself decide when
+   * segments start.
+   */
+  public void prepareNextSegment() {
+    long end = device.written();
+    logSegments.at(end - 1).filter(_ -> end > 0).ifPresent(active -> next.filled(active, end));
+  }
+
+  /** Visits each frame of a buffer. */
+  @FunctionalInterface
+  private interface Visitor {
+    void frame(int at, long position, int length);
+  }
+
+  private long walk(ByteBuffer frames, long position, Visitor visitor) {
+    ByteBuffer view = frames.duplicate();
+    int at = frames.position();
+    long end = position;
+    while (at < frames.limit()) {
+      int available = frames.limit() - at;
+      int length =
+          available < FrameLayout.DECISIONS
+              ? -1
+              : FrameDecoder.claimedLength(view, at, end, logSegments.storeId());
+      int bytes = length > 0 && FrameDecoder.isPad(view, at) ? FrameLayout.ALIGNMENT : length;
+      if (bytes <= 0 || bytes > available) {
+        throw mismatch("no frame of this store starts", end);
+      }
+      visitor.frame(at, end, length);
+      at += bytes;
+      end += length;
+    }
+    return end;
+  }
+
+  private void deleteFrom(long base) throws IOException {
+    for (LogSegment logSegment : List.copyOf(logSegments.all()).reversed()) {
+      if (logSegment.base() >= base) {
+        logSegments.delete(logSegment);
+      }
+    }
+  }
+
+  private StorageException.Corrupt mismatch(String problem, long position) {
+    return new StorageException.Corrupt(
+        "the replicated data does not fit this log, which ends at %s: %s at position %s"
+            .formatted(device.written(), problem, position));
+  }
+}

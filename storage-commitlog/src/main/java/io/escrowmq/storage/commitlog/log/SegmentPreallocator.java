@@ -1,0 +1,242 @@
+package io.escrowmq.storage.commitlog.log;
+
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.engine.Signal;
+import io.escrowmq.spi.storage.engine.Threads;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Preallocates the next segment in the background, so that the write path never extends a file and
+ * never encounters a full disk. Preallocation keeps pace with the log, because writing a whole
+ * segment at once would delay the log's syncs for a second. A failed preallocation is retried until
+ * it succeeds. Thread-safe.
+ */
+public final class SegmentPreallocator implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentPreallocator.class);
+  private static final long RETRY_NANOS = 100_000_000;
+
+  /** The fraction of a segment by which preallocation may lag before it switches to large steps. */
+  private static final double MAX_LAG_FRACTION = 0.05;
+
+  private final LogSegments logSegments;
+  private final TimeSource time;
+  private final DiskPressure pressure;
+  private final Runnable onChange;
+  private final ExecutorService worker =
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().daemon().name("commitlog-segments").factory());
+  private final Signal paced = new Signal();
+  private long wantedBase = -1;
+  private double wanted;
+  private @Nullable LogSegment ready;
+  private @Nullable StorageException failure;
+  private boolean busy;
+  private boolean closed;
+
+  /** Creates an idle preallocator; {@code onChange} runs after each success or failure. */
+  public SegmentPreallocator(
+      LogSegments logSegments, TimeSource time, DiskPressure pressure, Runnable onChange) {
+    this.logSegments = logSegments;
+    this.time = time;
+    this.pressure = pressure;
+    this.onChange = onChange;
+  }
+
+  /** Creates the first segment of a store, on the caller's thread. */
+  public LogSegment createNow(long base, long capacity) throws IOException {
+    return logSegments.create(base, capacity, time.nowMs(), _ -> true);
+  }
+
+  /**
+   * Prepares a segment, unless one is ready. The given fraction of the segment, 0 to 1, should be
+   * allocated by now.
+   */
+  public void prepare(long base, long capacity, double fraction) {
+    want(base, fraction);
+    request(base, capacity);
+  }
+
+  private void want(long base, double fraction) {
+    synchronized (this) {
+      wanted = base == wantedBase ? Math.max(wanted, fraction) : fraction;
+      wantedBase = base;
+    }
+    paced.raise();
+  }
+
+  private synchronized void request(long base, long capacity) {
+    if (ready == null && !busy && !closed) {
+      busy = true;
+      worker.execute(() -> create(base, capacity));
+    }
+  }
+
+  /**
+   * Takes the prepared segment if it has the right base and is large enough; otherwise replaces it.
+   * Returns null if no segment is ready yet, and the segment is then prepared at full speed; see
+   * {@link #failure()}.
+   */
+  public synchronized @Nullable LogSegment take(long base, long capacity) {
+    return take(base, capacity, size -> size >= capacity);
+  }
+
+  /**
+   * Waits for a segment of exactly this size and takes it. The call may be retried after a failure.
+   */
+  synchronized LogSegment await(long base, long capacity) {
+    while (true) {
+      LogSegment taken = take(base, capacity, size -> size == capacity);
+      if (taken != null) {
+        return taken;
+      }
+      if (failure != null) {
+        throw failure;
+      }
+      if (closed) {
+        throw new StorageException.Closed();
+      }
+      try {
+        wait();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new StorageException.Closed();
+      }
+    }
+  }
+
+  private @Nullable LogSegment take(long base, long capacity, LongPredicate fits) {
+    LogSegment taken = ready;
+    want(base, 1);
+    if (taken != null && !suits(taken, base, fits)) {
+      ready = null;
+      busy = true;
+      worker.execute(() -> replace(taken, base, capacity));
+      return null;
+    }
+    ready = null;
+    if (taken == null) {
+      request(base, capacity);
+    }
+    return taken;
+  }
+
+  private boolean suits(LogSegment taken, long base, LongPredicate fits) {
+    return taken.base() == base
+        && taken.storeId() == logSegments.storeId()
+        && fits.test(taken.end() - taken.base());
+  }
+
+  /** Returns the failure of the last attempt to prepare the next segment, if any. */
+  public synchronized Optional<StorageException> failure() {
+    return Optional.ofNullable(failure);
+  }
+
+  /** Stops preparing. A prepared segment is closed and kept for the next start. */
+  @Override
+  public void close() {
+    synchronized (this) {
+      closed = true;
+      notifyAll();
+    }
+    paced.raise();
+    worker.shutdownNow();
+    Threads.awaitEnd(worker, "preparing a segment");
+    synchronized (this) {
+      LogSegment left = ready;
+      ready = null;
+      if (left != null) {
+        left.release();
+      }
+    }
+  }
+
+  private void replace(LogSegment small, long base, long capacity) {
+    try {
+      logSegments.discard(small);
+    } catch (IOException e) {
+      LOG.warn("cannot delete the unused segment {}", small.path(), e);
+    }
+    create(base, capacity);
+  }
+
+  /** Retries until the segment is created or the preallocator is closed. */
+  private void create(long base, long capacity) {
+    while (!isClosed()) {
+      StorageException problem;
+      try {
+        pressure.checkNewSegment(capacity);
+        finished(logSegments.create(base, capacity, time.nowMs(), this::awaitDemand));
+        return;
+      } catch (StorageException.Full e) {
+        problem = e;
+      } catch (IOException e) {
+        problem = pressure.explain(e, capacity);
+      }
+      failed(problem);
+    }
+  }
+
+  /** Waits until this fraction of the segment is due. Returns true if preallocation is lagging. */
+  private boolean awaitDemand(double fraction) throws InterruptedIOException {
+    paced.await(() -> isWanted(fraction) || isClosed());
+    if (isClosed()) {
+      throw new InterruptedIOException("the log was closed");
+    }
+    return isWanted(fraction + MAX_LAG_FRACTION);
+  }
+
+  /**
+   * After a failure the whole segment is due at once, because only a complete segment proves that
+   * there is space again.
+   */
+  private synchronized boolean isWanted(double fraction) {
+    return wanted >= fraction || failure != null;
+  }
+
+  private synchronized boolean isClosed() {
+    return closed;
+  }
+
+  private void finished(LogSegment logSegment) {
+    synchronized (this) {
+      busy = false;
+      if (failure != null) {
+        LOG.info("segment {} is prepared: there is room again", logSegment.path());
+      }
+      failure = null;
+      if (closed) {
+        logSegment.release();
+      } else {
+        ready = logSegment;
+      }
+      notifyAll();
+    }
+    onChange.run();
+  }
+
+  private void failed(StorageException problem) {
+    synchronized (this) {
+      if (closed) {
+        return;
+      }
+      if (failure == null) {
+        LOG.warn("cannot prepare the next segment: {} {}", problem.getMessage(), problem.remedy());
+      }
+      failure = problem;
+      notifyAll();
+    }
+    onChange.run();
+    LockSupport.parkNanos(this, RETRY_NANOS);
+  }
+}

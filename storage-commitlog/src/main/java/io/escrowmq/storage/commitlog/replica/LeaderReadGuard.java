@@ -1,0 +1,74 @@
+package io.escrowmq.storage.commitlog.replica;
+
+import io.escrowmq.spi.storage.Registration;
+import io.escrowmq.spi.storage.StorageException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.Optional;
+
+/**
+ * Lets a read succeed only if its result cannot be stale. Thread-safe.
+ *
+ * <p>The components of a store are wrapped in dynamic proxies, so that the check also covers read
+ * methods that are added later.
+ */
+final class LeaderReadGuard {
+
+  private final ReplicatingOutput output;
+  private final long epoch;
+  private volatile boolean closed;
+
+  /** Creates the guard for the given leader epoch, or for {@link ReplicatingOutput#ANY} epoch. */
+  LeaderReadGuard(ReplicatingOutput output, long epoch) {
+    this.output = output;
+    this.epoch = epoch;
+  }
+
+  /**
+   * Returns a proxy of a store component that checks each call before it starts and after it ends.
+   */
+  <T> T checked(Class<T> type, T part) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (proxy, method, arguments) -> {
+              // Registering a listener is not a read.
+              boolean read = method.getReturnType() != Registration.class;
+              try {
+                if (read) {
+                  checkOpen();
+                }
+                Object answer = method.invoke(part, arguments);
+                if (read) {
+                  checkCurrent();
+                }
+                return answer;
+              } catch (InvocationTargetException e) {
+                throw e.getTargetException();
+              }
+            }));
+  }
+
+  void close() {
+    closed = true;
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  void checkOpen() {
+    if (closed) {
+      throw new StorageException.Closed();
+    }
+  }
+
+  /** Checks that no other member can have changed the data up to this moment. */
+  private void checkCurrent() {
+    Optional<StorageException> doubt = output.doubt(epoch);
+    if (doubt.isPresent()) {
+      throw doubt.get();
+    }
+  }
+}

@@ -1,0 +1,281 @@
+package io.escrowmq.storage.commitlog.replica;
+
+import io.escrowmq.spi.storage.Mishap;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.storage.commitlog.log.FrameRingBuffer;
+import io.escrowmq.storage.commitlog.log.LogDevice;
+import io.escrowmq.storage.commitlog.log.LogOutput;
+import io.escrowmq.storage.commitlog.log.LogWriter;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The log output of a leader. It groups the sequencer's frames, proposes each group for
+ * replication, and counts a group as written once the group is committed and applied. Frames that
+ * arrive while the maximum number of groups is in flight form the next group. Queries are
+ * thread-safe; all other methods are confined to the engine thread.
+ */
+final class ReplicatingOutput implements LogOutput {
+
+  /** Matches any leader epoch. */
+  static final long ANY = 0;
+
+  /** A value that is not the epoch of any chunk. */
+  private static final long NONE = -1;
+
+  /**
+   * A smaller group waits for the group in flight. Each group costs CPU time on every member
+   * regardless of its size, and the wait is no longer than the next group would take.
+   */
+  private static final int MIN_PIPELINED_BYTES = 128 << 10;
+
+  private final FrameRingBuffer<?> frameRingBuffer;
+  private final LogChunkBuilder chunks;
+  private final LogDevice device;
+  private final ArrayDeque<LogWriter.WriteRequest> queue = new ArrayDeque<>();
+  private final int groupBytes;
+  private volatile long agreed;
+  private volatile int inFlight;
+  private volatile @Nullable Leadership leadership;
+  private long lastEpoch = NONE;
+  private long proposed;
+  private long lost = Long.MAX_VALUE;
+
+  /**
+   * One period of leadership. {@code onFailure} is notified, on the engine thread, of chunks that
+   * may not have been committed.
+   */
+  record Leadership(
+      long epoch, LogConsensus logConsensus, Executor engine, FailureHandler onFailure) {}
+
+  /** Notified that a proposal has failed, so that no more chunks are proposed. */
+  @FunctionalInterface
+  interface FailureHandler {
+    void onProposalFailed(long epoch);
+  }
+
+  ReplicatingOutput(FrameRingBuffer<?> frameRingBuffer, LogDevice device, int groupBytes) {
+    this.frameRingBuffer = frameRingBuffer;
+    this.chunks = new LogChunkBuilder(frameRingBuffer.view());
+    this.device = device;
+    this.groupBytes = groupBytes;
+    this.agreed = device.written();
+  }
+
+  /** Starts leading at the end of the log, and proposes an empty chunk. */
+  void lead(Leadership begun, long storeId) {
+    lastEpoch = begun.epoch();
+    setInFlight(0);
+    lost = Long.MAX_VALUE;
+    proposed = agreed;
+    chunks.begin(storeId, begun.epoch(), agreed);
+    leadership = begun;
+    propose(chunks.take());
+  }
+
+  /** Stops proposing. Returns the position after which no proposal can be committed any more. */
+  long stepDown() {
+    leadership = null;
+    setInFlight(0);
+    wake();
+    return Math.min(lost, proposed);
+  }
+
+  /** Returns whether this member is proposing chunks. */
+  boolean isLeading() {
+    return leadership != null;
+  }
+
+  /** Records that no proposal from this position on will take effect. */
+  void markLostFrom(long position) {
+    lost = Math.min(lost, position);
+  }
+
+  /** Returns whether this member decided the chunk during its last leadership in this process. */
+  boolean isOwn(LogChunk piece) {
+    return piece.epoch() == lastEpoch;
+  }
+
+  /**
+   * Returns whether an entry of this epoch proves that no more entries of this member's last
+   * leadership will arrive.
+   */
+  boolean isEndedBy(long epoch) {
+    return lastEpoch != NONE && epoch != lastEpoch;
+  }
+
+  /** Records that no more entries of this member's last leadership can arrive. */
+  void settled() {
+    lastEpoch = NONE;
+  }
+
+  /** Returns whether entries of this member's last leadership can still arrive. */
+  boolean isUnsettled() {
+    return lastEpoch != NONE;
+  }
+
+  /** Records that the log was written up to the position. */
+  void written(long end, boolean own) {
+    if (own && end > lost) {
+      throw new IllegalStateException(
+          "a log chunk was committed up to " + end + ", and refused from " + lost + " on");
+    }
+    agreed = end;
+    if (own && inFlight > 0) {
+      setInFlight(inFlight - 1);
+    }
+  }
+
+  /** Returns the failures that a committed chunk survives, as far as this member knows. */
+  Set<Mishap> survives() {
+    Leadership now = leadership;
+    return now == null ? Set.of() : now.logConsensus().survives();
+  }
+
+  @Override
+  public void submit(LogWriter.WriteRequest writeRequest) {
+    queue.add(writeRequest);
+  }
+
+  @Override
+  public void wake() {
+    if (leadership == null && !queue.isEmpty()) {
+      frameRingBuffer.release(queue.getLast().ringEnd());
+      queue.clear();
+    }
+    while (!queue.isEmpty() && !isBusy()) {
+      List<LogWriter.WriteRequest> group = nextGroup();
+      group.forEach(chunks::add);
+      frameRingBuffer.release(group.getLast().ringEnd());
+      LogChunk piece = chunks.take();
+      if (!piece.steps().isEmpty()) {
+        propose(piece);
+      }
+    }
+  }
+
+  @Override
+  public boolean isBusy() {
+    int now = inFlight;
+    return now >= ReplicaStore.MAX_IN_FLIGHT
+        || (now > 0 && frameRingBuffer.usedBytes() < MIN_PIPELINED_BYTES);
+  }
+
+  @Override
+  public long written() {
+    return agreed;
+  }
+
+  @Override
+  public long durable() {
+    return agreed;
+  }
+
+  /**
+   * Returns 0, because another member may have lost its unsynced data, and then receives that data
+   * again.
+   */
+  @Override
+  public long provenDurable() {
+    return 0;
+  }
+
+  @Override
+  public Optional<StorageException> refusal() {
+    Optional<StorageException> broken = device.failure();
+    return broken.isPresent() || leadership != null ? broken : Optional.of(notLeading());
+  }
+
+  @Override
+  public Optional<StorageException> refusal(long epoch) {
+    return refusal().or(() -> epochEnded(epoch));
+  }
+
+  @Override
+  public Optional<StorageException> failure() {
+    return device.failure();
+  }
+
+  @Override
+  public Optional<StorageException> staleness() {
+    Leadership now = leadership;
+    boolean current = now != null && now.logConsensus().isCurrent();
+    return current ? Optional.empty() : Optional.of(notLeading());
+  }
+
+  /** Like {@link #staleness()}, for a read that is valid only in the given leader epoch. */
+  Optional<StorageException> doubt(long epoch) {
+    return staleness().or(() -> epochEnded(epoch));
+  }
+
+  /**
+   * To a broker that served clients, a member that lost and regained the leadership counts as a
+   * different leader.
+   */
+  private Optional<StorageException> epochEnded(long epoch) {
+    Leadership now = leadership;
+    return epoch == ANY || (now != null && now.epoch() == epoch)
+        ? Optional.empty()
+        : Optional.of(
+            new StorageException.Fenced("epoch " + epoch + " of this member's leadership is over"));
+  }
+
+  @Override
+  public void close() {
+    leadership = null;
+  }
+
+  /** Returns the error with which a member that is not the leader rejects requests. */
+  static StorageException notLeading() {
+    return new StorageException.Fenced("this member of the replicated store does not lead");
+  }
+
+  private List<LogWriter.WriteRequest> nextGroup() {
+    List<LogWriter.WriteRequest> group = new ArrayList<>();
+    long bytes = 0;
+    while (!queue.isEmpty() && bytes < groupBytes) {
+      bytes += queue.element().length();
+      group.add(queue.remove());
+    }
+    return group;
+  }
+
+  private void propose(LogChunk piece) {
+    Leadership now = leadership;
+    if (now == null) {
+      return;
+    }
+    setInFlight(inFlight + 1);
+    proposed = piece.to();
+    var _ =
+        now.logConsensus()
+            .agree(piece)
+            .whenComplete((done, failure) -> {
+              if (failure != null) {
+                now.engine().execute(() -> onProposalFailed(now, piece, failure));
+              }
+            });
+  }
+
+  /** Engine thread only; other threads only read the count. */
+  private void setInFlight(int count) {
+    inFlight = count;
+  }
+
+  private void onProposalFailed(Leadership proposer, LogChunk piece, Throwable failure) {
+    if (proposer.epoch() != lastEpoch) {
+      return;
+    }
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    if (cause instanceof LogConsensus.Refused) {
+      markLostFrom(piece.from());
+    }
+    proposer.onFailure().onProposalFailed(proposer.epoch());
+  }
+}

@@ -1,0 +1,407 @@
+package io.escrowmq.storage.commitlog.views;
+
+import io.escrowmq.rocksdb.files.HoldDecision;
+import io.escrowmq.rocksdb.files.RowKeys;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.DecidedHold;
+import io.escrowmq.spi.storage.Escrow.HoldGroup;
+import io.escrowmq.spi.storage.HoldEntry;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.Mutation;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+
+/**
+ * The view of live and decided holds. Lookups are thread-safe; only the sequencer makes changes.
+ */
+public final class HoldsView {
+
+  private static final List<HoldKind> KINDS = List.of(HoldKind.values());
+  private static final String COUNT_PREFIX = "holds:";
+
+  /** The stored code of a discard decision. */
+  static final int DISCARDED = 0;
+
+  private final ViewStore store;
+  private final ConcurrentHashMap<HoldGroup, Long> counts = new ConcurrentHashMap<>();
+  private final HoldBuffer buffered = new HoldBuffer();
+  private final DecisionBuffer decisions = new DecisionBuffer();
+  private final DecidedIdFilter spans;
+  private volatile long expiredBeforeMs;
+
+  private final Map<HoldKind, Stored> stored = new EnumMap<>(HoldKind.class);
+
+  /** Counts the holds of a kind in the database, so that lookups can skip kinds without rows. */
+  private static final class Stored {
+    private final AtomicLong rows = new AtomicLong();
+    private long leaving;
+  }
+
+  HoldsView(ViewStore store) {
+    this.store = store;
+    this.spans = DecidedIdFilter.of(store);
+    KINDS.forEach(kind -> stored.put(kind, new Stored()));
+    byte[] prefix = MetadataRows.key(COUNT_PREFIX);
+    store.scan(
+        ViewFamily.META,
+        prefix,
+        (key, value) -> {
+          if (!RowKeys.startsWith(key, prefix)) {
+            return false;
+          }
+          String name = MetadataRows.name(key).substring(COUNT_PREFIX.length());
+          int kindEnd = name.indexOf(':');
+          HoldKind kind = HoldKind.ofCode(Integer.parseInt(name.substring(0, kindEnd)));
+          long count = ByteBuffer.wrap(value).getLong();
+          if (count > 0) {
+            counts.put(new HoldGroup(kind, name.substring(kindEnd + 1)), count);
+            stored(kind).rows.addAndGet(count);
+          }
+          return true;
+        });
+  }
+
+  public Optional<HoldRow> find(HoldId id) {
+    store.requireOpen();
+    HoldRow row = buffered.find(id);
+    if (row != null) {
+      return Optional.of(row);
+    }
+    for (HoldKind kind : KINDS) {
+      byte[] value =
+          stored(kind).rows.get() == 0
+              ? null
+              : store.get(ViewFamily.HOLDS, RowKeys.ofKind(kind, id));
+      if (value != null) {
+        return Optional.of(HoldRow.decode(kind, id, value));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the decision for the id, if it is still stored. */
+  public Optional<HoldDecision> decision(HoldId id) {
+    HoldDecision recent = decisions.find(id);
+    if (recent != null) {
+      return Optional.of(recent);
+    }
+    if (!spans.mayHave(id)) {
+      return Optional.empty();
+    }
+    byte[] value = store.get(ViewFamily.DECIDED, RowKeys.id(id));
+    return value == null ? Optional.empty() : Optional.of(HoldDecision.decode(value));
+  }
+
+  /** See {@link io.escrowmq.spi.storage.Escrow#due}. */
+  public List<HoldEntry> due(HoldKind kind, Optional<HoldEntry> after, long beforeMs, int limit) {
+    byte[] from =
+        after
+            .map(entry -> RowKeys.after(RowKeys.due(kind, entry.wakeAtMs(), entry.id())))
+            .orElseGet(() -> RowKeys.due(kind, Long.MIN_VALUE, new HoldId(0, 0)));
+    byte[] end = RowKeys.due(kind, beforeMs, new HoldId(0, 0));
+    HoldPage page =
+        new HoldPage(entry -> RowKeys.due(kind, entry.wakeAtMs(), entry.id()), from, end, limit);
+    buffered.forEach(
+        kind,
+        (id, row) -> {
+          if (row.entry().wakeAtMs() < beforeMs) {
+            page.buffered(row.entry());
+          }
+        });
+    store.scan(
+        ViewFamily.DUE,
+        from,
+        (key, value) -> {
+          if (page.isFull() || Arrays.compareUnsigned(key, end) >= 0) {
+            return false;
+          }
+          HoldId id = RowKeys.lastId(key);
+          byte[] row = store.get(ViewFamily.HOLDS, RowKeys.ofKind(kind, id));
+          if (row != null) {
+            HoldEntry entry = HoldRow.decode(kind, id, row).entry();
+            if (Arrays.equals(key, RowKeys.due(kind, entry.wakeAtMs(), id))) {
+              page.stored(entry);
+            }
+          }
+          return true;
+        });
+    return page.holds();
+  }
+
+  /** See {@link io.escrowmq.spi.storage.Escrow#scan}. */
+  public List<HoldEntry> scan(HoldKind kind, Optional<HoldId> after, int limit) {
+    byte[] from =
+        after
+            .map(id -> RowKeys.after(RowKeys.ofKind(kind, id)))
+            .orElseGet(() -> new byte[] {(byte) kind.code()});
+    byte[] end = new byte[] {(byte) (kind.code() + 1)};
+    HoldPage page = new HoldPage(entry -> RowKeys.ofKind(kind, entry.id()), from, end, limit);
+    buffered.forEach(kind, (id, row) -> page.buffered(row.entry()));
+    store.scan(
+        ViewFamily.HOLDS,
+        from,
+        (key, value) -> {
+          if (page.isFull() || key[0] != kind.code()) {
+            return false;
+          }
+          page.stored(HoldRow.decode(kind, RowKeys.lastId(key), value).entry());
+          return true;
+        });
+    return page.holds();
+  }
+
+  void forEach(BiConsumer<HoldId, HoldRow> visitor) {
+    Set<HoldId> visited = new HashSet<>();
+    for (HoldKind kind : KINDS) {
+      buffered.forEach(
+          kind,
+          (id, row) -> {
+            visited.add(id);
+            visitor.accept(id, row);
+          });
+    }
+    store.scan(
+        ViewFamily.HOLDS,
+        new byte[0],
+        (key, value) -> {
+          HoldId id = RowKeys.lastId(key);
+          if (!visited.contains(id)) {
+            visitor.accept(id, HoldRow.decode(HoldKind.ofCode(key[0]), id, value));
+          }
+          return true;
+        });
+  }
+
+  /** Returns whether the decision has expired, although it is still stored. */
+  public boolean isExpired(HoldDecision holdDecision) {
+    return holdDecision.decidedAtMs() < expiredBeforeMs;
+  }
+
+  /** Treats all decisions made before the time as expired. */
+  synchronized void expire(long beforeMs) {
+    expiredBeforeMs = Math.max(expiredBeforeMs, beforeMs);
+  }
+
+  /** Returns the unexpired decisions in id order, starting after the given id. */
+  public List<DecidedHold> decided(Optional<HoldId> after, int limit) {
+    byte[] from = after.map(id -> RowKeys.after(RowKeys.id(id))).orElseGet(() -> new byte[0]);
+    TreeMap<byte[], HoldDecision> page = new TreeMap<>(Arrays::compareUnsigned);
+    decisions.forEach((id, holdDecision) -> {
+      byte[] key = RowKeys.id(id);
+      if (!isExpired(holdDecision) && Arrays.compareUnsigned(key, from) >= 0) {
+        page.put(key, holdDecision);
+        if (page.size() > limit) {
+          page.pollLastEntry();
+        }
+      }
+    });
+    int[] stored = {0};
+    store.scan(
+        ViewFamily.DECIDED,
+        from,
+        (key, value) -> {
+          HoldDecision holdDecision = HoldDecision.decode(value);
+          if (stored[0] < limit && !isExpired(holdDecision)) {
+            page.putIfAbsent(key, holdDecision);
+            stored[0]++;
+          }
+          return stored[0] < limit;
+        });
+    return page.entrySet().stream()
+        .limit(limit)
+        .map(entry -> new DecidedHold(RowKeys.lastId(entry.getKey()), entry.getValue().status()))
+        .toList();
+  }
+
+  /** Returns the number of live holds by kind and topic. */
+  public Map<HoldGroup, Long> counts() {
+    Map<HoldGroup, Long> live = new HashMap<>();
+    counts.forEach((group, count) -> {
+      if (count > 0) {
+        live.put(group, count);
+      }
+    });
+    return live;
+  }
+
+  void stage(ViewEffect.Remembered remembered, ViewWriteBatch viewWriteBatch) {
+    forget(remembered.id(), remembered.forgotten(), viewWriteBatch);
+    remember(remembered.id(), remembered.holdDecision(), viewWriteBatch);
+  }
+
+  void stage(ViewEffect.Held held, ViewWriteBatch viewWriteBatch) {
+    forget(held.id(), held.forgotten(), viewWriteBatch);
+    buffered.add(held.id(), held.row());
+    count(held.row(), 1);
+  }
+
+  void stage(ViewEffect.Changed changed, ViewWriteBatch viewWriteBatch) {
+    if (buffered.contains(changed.id())) {
+      buffered.replace(changed.id(), changed.after());
+    } else {
+      delete(changed.id(), changed.before(), viewWriteBatch);
+      put(changed.id(), changed.after(), viewWriteBatch);
+    }
+    count(changed.before(), -1);
+    count(changed.after(), 1);
+  }
+
+  /**
+   * Publishes the new holds and decisions, and adds the holds that are evicted from memory to the
+   * rows; see {@link HoldBuffer}.
+   */
+  void beforeWrite(ViewWriteBatch viewWriteBatch) {
+    buffered.publishNew();
+    decisions.rowGenerations().current().publish();
+    buffered.evict(false, (id, row) -> put(id, row, viewWriteBatch));
+  }
+
+  /** Called after the rows have been written. */
+  void afterWrite() {
+    buffered.removeOld();
+    for (Stored kind : stored.values()) {
+      kind.rows.addAndGet(-kind.leaving);
+      kind.leaving = 0;
+    }
+  }
+
+  /** Adds all holds and counts that exist only in memory to the rows. Nothing may be staged. */
+  void checkpoint(ViewWriteBatch viewWriteBatch) {
+    buffered.evict(true, (id, row) -> put(id, row, viewWriteBatch));
+    counts.forEach((group, count) -> {
+      String name = COUNT_PREFIX + group.kind().code() + ":" + group.topic();
+      viewWriteBatch.put(ViewFamily.META, MetadataRows.key(name), MetadataRows.number(count));
+    });
+    counts.values().removeIf(count -> count == 0);
+  }
+
+  /** Returns the filter of the id ranges in which the database has decisions. */
+  DecidedIdFilter spans() {
+    return spans;
+  }
+
+  /** Returns the decisions that are not in the database yet. */
+  RowGenerations bufferedDecisions() {
+    return decisions.rowGenerations();
+  }
+
+  /** Writes buffered decisions to the database. Any thread, one at a time. */
+  void store(RowBuffer buffered, RowOrder order, RowSink sink) {
+    DecisionBuffer.store(buffered, order, spans, sink);
+  }
+
+  /** Drops the sealed decisions once they are in the database. */
+  void dropSealedDecisions(ViewWriteBatch viewWriteBatch) {
+    decisions.dropSealed((id, old) -> deleteStored(id, old, viewWriteBatch));
+  }
+
+  /**
+   * Deletes up to {@code limit} decisions made before the time.
+   *
+   * @param from where the previous step ended, or empty; this avoids scanning over the rows that
+   *     step deleted
+   * @return where the next step starts, if more decisions may remain
+   */
+  Optional<Bytes> forget(long beforeMs, int limit, Bytes from, ViewWriteBatch viewWriteBatch) {
+    int[] left = {limit};
+    byte[][] last = {new byte[0]};
+    store.scan(
+        ViewFamily.DECIDED_AT,
+        from.toArray(),
+        (key, value) -> {
+          if (left[0] == 0 || ByteBuffer.wrap(key).getLong() >= beforeMs) {
+            return false;
+          }
+          viewWriteBatch.delete(ViewFamily.DECIDED, RowKeys.id(RowKeys.lastId(key)));
+          viewWriteBatch.delete(ViewFamily.DECIDED_AT, key);
+          left[0]--;
+          last[0] = key;
+          return true;
+        });
+    return left[0] == 0 ? Optional.of(Bytes.wrap(RowKeys.after(last[0]))) : Optional.empty();
+  }
+
+  /**
+   * Call when {@link #forget(long, int, Bytes, ViewWriteBatch)} has deleted all such decisions and
+   * its rows are written.
+   */
+  void onDecisionsDeleted(long beforeMs) {
+    if (spans.hasWeekBefore(beforeMs) && !decisions.hasBefore(beforeMs)) {
+      spans.dropBefore(beforeMs);
+    }
+  }
+
+  private void forget(
+      HoldId id, Optional<HoldDecision> holdDecision, ViewWriteBatch viewWriteBatch) {
+    holdDecision.ifPresent(old -> {
+      decisions.delete(id, old);
+      deleteStored(id, old, viewWriteBatch);
+    });
+  }
+
+  private static void deleteStored(HoldId id, HoldDecision old, ViewWriteBatch viewWriteBatch) {
+    viewWriteBatch.delete(ViewFamily.DECIDED, RowKeys.id(id));
+    viewWriteBatch.delete(ViewFamily.DECIDED_AT, RowKeys.decidedAt(old.decidedAtMs(), id));
+  }
+
+  private void remember(HoldId id, HoldDecision holdDecision, ViewWriteBatch viewWriteBatch) {
+    if (!decisions.add(id, holdDecision)) {
+      spans.add(id, holdDecision.decidedAtMs());
+      viewWriteBatch.put(ViewFamily.DECIDED, RowKeys.id(id), holdDecision.encode(DISCARDED));
+      viewWriteBatch.mark(ViewFamily.DECIDED_AT, RowKeys.decidedAt(holdDecision.decidedAtMs(), id));
+    }
+  }
+
+  /** Stages the end of a hold. */
+  void decide(HoldId id, HoldRow row, HoldDecision holdDecision, ViewWriteBatch viewWriteBatch) {
+    if (buffered.contains(id)) {
+      buffered.remove(id);
+    } else {
+      delete(id, row, viewWriteBatch);
+    }
+    count(row, -1);
+    remember(id, holdDecision, viewWriteBatch);
+  }
+
+  private void put(HoldId id, HoldRow row, ViewWriteBatch viewWriteBatch) {
+    HoldKind kind = row.entry().kind();
+    // Counted before the row is written, so that a reader that finds the hold neither in memory nor
+    // in this count can safely skip the database.
+    stored(kind).rows.incrementAndGet();
+    viewWriteBatch.put(ViewFamily.HOLDS, RowKeys.ofKind(kind, id), row.encode());
+    if (row.entry().wakeAtMs() != Mutation.Hold.NEVER) {
+      viewWriteBatch.mark(ViewFamily.DUE, RowKeys.due(kind, row.entry().wakeAtMs(), id));
+    }
+  }
+
+  private void delete(HoldId id, HoldRow row, ViewWriteBatch viewWriteBatch) {
+    HoldKind kind = row.entry().kind();
+    stored(kind).leaving++;
+    viewWriteBatch.delete(ViewFamily.HOLDS, RowKeys.ofKind(kind, id));
+    if (row.entry().wakeAtMs() != Mutation.Hold.NEVER) {
+      viewWriteBatch.delete(ViewFamily.DUE, RowKeys.due(kind, row.entry().wakeAtMs(), id));
+    }
+  }
+
+  private Stored stored(HoldKind kind) {
+    return Objects.requireNonNull(stored.get(kind));
+  }
+
+  private void count(HoldRow row, long change) {
+    HoldEntry entry = row.entry();
+    counts.merge(new HoldGroup(entry.kind(), entry.queue().topic()), change, Long::sum);
+  }
+}

@@ -1,0 +1,38 @@
+package io.escrowmq.storage.commitlog.views;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+
+/** Encodes the named single values in the database. Stateless. */
+final class MetadataRows {
+
+  // The last checkpoint, see Views.Checkpoint.
+  static final String STORE_ID = "store-id";
+  static final String POSITION = "position";
+  static final String STORE_TIME = "store-time";
+
+  // The last replicated entry of the checkpoint, in replicated stores only.
+  static final String AGREED_EPOCH = "agreed-epoch";
+  static final String AGREED_INDEX = "agreed-index";
+  static final String AGREED_END = "agreed-end";
+
+  private MetadataRows() {}
+
+  static byte[] key(String name) {
+    return name.getBytes(UTF_8);
+  }
+
+  static String name(byte[] key) {
+    return new String(key, UTF_8);
+  }
+
+  static byte[] number(long value) {
+    return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
+  }
+
+  static long number(ViewStore store, String name, long ifAbsent) {
+    byte[] value = store.get(ViewFamily.META, key(name));
+    return value == null ? ifAbsent : ByteBuffer.wrap(value).getLong();
+  }
+}

@@ -1,0 +1,410 @@
+package io.escrowmq.storage.commitlog.views;
+
+import io.escrowmq.rocksdb.files.RowKeys;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.locks.StampedLock;
+import java.util.function.ToLongBiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The view of all queues and their index. Queues that changed since the second-to-last checkpoint
+ * are cached in memory. Only the sequencer loads other queues into the cache; a reader looks them
+ * up in the database. Lookups are thread-safe; only the sequencer makes changes.
+ */
+public final class QueuesView {
+
+  /** The memory of a queue apart from its index entries: names, numbers and map entries. */
+  private static final long QUEUE_BYTES = 400;
+
+  /**
+   * The heap size divided by this number is the memory that queues may use before a checkpoint
+   * evicts them.
+   */
+  private static final int HEAP_SHARE = 8;
+
+  /**
+   * The maximum size of the checkpoint rows that are buffered at once; a hundred thousand queues
+   * produce 200 MB.
+   */
+  private static final long MAX_CHECKPOINT_BATCH_BYTES = 4L << 20;
+
+  private final ViewStore store;
+  private final ConcurrentHashMap<QueueId, QueueState> byName = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Long, QueueState> byUid = new ConcurrentHashMap<>();
+  private final StampedLock publication = new StampedLock();
+
+  /** The names of queues that have messages but no row in the database yet, in row order. */
+  private final ConcurrentSkipListMap<Bytes, QueueId> fresh = new ConcurrentSkipListMap<>();
+
+  private final long maxBytes;
+  private long bytes;
+  private List<QueueState> dirty = new ArrayList<>();
+  private List<QueueState> touched = new ArrayList<>();
+
+  QueuesView(ViewStore store) {
+    this(store, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+  }
+
+  /**
+   * Creates the view. If the cached queues exceed the given size, {@link #needsCheckpoint()}
+   * requests a checkpoint.
+   */
+  QueuesView(ViewStore store, long maxBytes) {
+    this.store = store;
+    this.maxBytes = maxBytes;
+  }
+
+  /** Returns the current state of the queue for reading, if the queue has ever had a message. */
+  public Optional<QueueState> find(QueueId id) {
+    QueueState known = byName.get(id);
+    return known != null ? Optional.of(known) : Optional.ofNullable(stored(id));
+  }
+
+  /** Returns the queue for modification, if it has ever had a message. Sequencer only. */
+  public Optional<QueueState> findForUpdate(QueueId id) {
+    QueueState known = byName.get(id);
+    if (known == null) {
+      known = stored(id);
+      if (known != null) {
+        cache(known);
+      }
+    }
+    return Optional.ofNullable(known);
+  }
+
+  public Optional<QueueState> find(long uid) {
+    QueueState known = byUid.get(uid);
+    if (known != null) {
+      return Optional.of(known);
+    }
+    byte[] name = store.get(ViewFamily.QUEUES, ViewKeys.queueByUid(uid));
+    return name == null ? Optional.empty() : find(ViewKeys.queueOf(name));
+  }
+
+  /** Returns the queue, creating it if needed. Sequencer only. */
+  public QueueState findOrCreate(QueueId id, long uidIfNew) {
+    Optional<QueueState> known = findForUpdate(id);
+    if (known.isPresent()) {
+      return known.get();
+    }
+    QueueState created = new QueueState(id, uidIfNew, QueueBounds.EMPTY, publication);
+    cache(created);
+    return created;
+  }
+
+  public Optional<IndexEntry> entry(QueueState queue, long offset) {
+    IndexBlock block = block(queue, offset);
+    return block == null ? Optional.empty() : Optional.of(block.get(offset));
+  }
+
+  /**
+   * Returns the entries from the offset to the end of its block or to the limit, whichever comes
+   * first.
+   */
+  public List<IndexEntry> entries(QueueState queue, long from, long to) {
+    IndexBlock block = block(queue, from);
+    List<IndexEntry> entries = new ArrayList<>();
+    if (block != null) {
+      long end = Math.min(to, block.start() + IndexBlock.ENTRIES);
+      for (long offset = from; offset < end; offset++) {
+        entries.add(block.get(offset));
+      }
+    }
+    return entries;
+  }
+
+  /** Returns the first visible offset stored at or after the time. */
+  public long offsetAt(QueueState queue, long timeMs) {
+    return firstFrom(queue, timeMs, IndexBlock::storeTimeMs);
+  }
+
+  /**
+   * Returns the first visible offset whose address is at or after the log position; the maximum
+   * offset if there is none.
+   */
+  long firstAtOrAfter(QueueState queue, long position) {
+    return firstFrom(queue, position, (block, offset) -> block.get(offset).position());
+  }
+
+  /** Binary-searches by an attribute of the entries that increases with the offset. */
+  private long firstFrom(
+      QueueState queue, long wanted, ToLongBiFunction<IndexBlock, Long> numberAt) {
+    QueueBounds bounds = queue.bounds();
+    long low = bounds.min();
+    long high = bounds.max();
+    while (low < high) {
+      long middle = (low + high) >>> 1;
+      IndexBlock block = block(queue, middle);
+      if (block == null || numberAt.applyAsLong(block, middle) < wanted) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  public int loaded() {
+    return byName.size();
+  }
+
+  void stage(ViewEffect.Visible visible, ViewWriteBatch viewWriteBatch) {
+    QueueState queue = visible.queue();
+    long offset = visible.offset();
+    if (offset != queue.stagedMax()) {
+      throw new IllegalStateException(
+          queue.id() + " expects offset " + queue.stagedMax() + ", got " + offset);
+    }
+    if (queue.stagedMax() == 0) {
+      name(queue, viewWriteBatch);
+    }
+    touch(queue);
+    IndexBlock before = tailOf(queue);
+    IndexBlock block = before.roomFor(offset);
+    block.set(offset, new IndexEntry(visible.body(), visible.position(), visible.storeTimeMs()));
+    queue.stageMax(offset + 1);
+    if (offset - block.start() == IndexBlock.ENTRIES - 1) {
+      viewWriteBatch.put(
+          ViewFamily.BLOCKS, blockKey(queue, offset), block.encode(IndexBlock.ENTRIES));
+      block = IndexBlock.empty(offset + 1);
+    }
+    bytes += block.sizeBytes() - before.sizeBytes();
+    queue.stageTail(block);
+  }
+
+  void stage(ViewEffect.Begun begun, ViewWriteBatch viewWriteBatch) {
+    QueueState queue = begun.queue();
+    name(queue, viewWriteBatch);
+    touch(queue);
+    queue.stageBegin(begun.firstOffset());
+  }
+
+  void stage(ViewEffect.BodyMoved moved, ViewWriteBatch viewWriteBatch) {
+    // The queue may have been evicted since the move was decided.
+    QueueState queue = findForUpdate(moved.queue().id()).orElse(moved.queue());
+    touch(queue);
+    IndexBlock tail = tailOf(queue);
+    if (moved.offset() >= tail.start()) {
+      queue.stageTail(tail.moved(moved.offset(), moved.body()));
+      return;
+    }
+    long number = moved.offset() / IndexBlock.ENTRIES;
+    byte[] key = ViewKeys.block(queue.uid(), number);
+    byte[] value = store.get(ViewFamily.BLOCKS, key);
+    if (value != null) {
+      IndexBlock block = IndexBlock.decode(number, value).moved(moved.offset(), moved.body());
+      viewWriteBatch.put(ViewFamily.BLOCKS, key, block.encode(IndexBlock.ENTRIES));
+    }
+  }
+
+  /** Raises the minimum offset of a queue whose first messages are deleted. */
+  void stageMin(QueueId id, long newMin) {
+    findForUpdate(id)
+        .ifPresent(queue -> {
+          touch(queue);
+          queue.stageMin(newMin);
+        });
+  }
+
+  /** Publishes the staged changes to readers, and returns the changed queues. */
+  List<QueueState> publish() {
+    List<QueueState> changed = touched;
+    touched = new ArrayList<>();
+    long stamp = publication.writeLock();
+    try {
+      for (QueueState queue : changed) {
+        queue.publish();
+      }
+    } finally {
+      publication.unlockWrite(stamp);
+    }
+    return changed;
+  }
+
+  /** Reverts the offsets that were assigned but never staged. Nothing may be staged. */
+  public void resetToApplied() {
+    for (QueueState queue : byName.values()) {
+      queue.resetToApplied();
+      if (!queue.hasBegun()) {
+        byName.remove(queue.id());
+        byUid.remove(queue.uid());
+        bytes -= QUEUE_BYTES;
+      }
+    }
+  }
+
+  /** Adds the rows and incomplete blocks of all queues that changed since the last checkpoint. */
+  void checkpoint(ViewWriteBatch viewWriteBatch) {
+    for (QueueState queue : dirty) {
+      viewWriteBatch.put(ViewFamily.QUEUES, ViewKeys.queueByName(queue.id()), encode(queue));
+      IndexBlock tail = queue.staged();
+      if (tail != null && queue.stagedMax() > tail.start()) {
+        viewWriteBatch.put(
+            ViewFamily.BLOCKS,
+            blockKey(queue, tail.start()),
+            tail.encode((int) (queue.stagedMax() - tail.start())));
+      }
+      queue.makeClean();
+      if (viewWriteBatch.sizeBytes() > MAX_CHECKPOINT_BATCH_BYTES) {
+        // Only the following flush makes the rows durable, so they need not be written as one
+        // batch.
+        viewWriteBatch.write();
+      }
+    }
+    dirty = new ArrayList<>();
+  }
+
+  /**
+   * Returns whether the cached queues exceed their memory limit, so that a checkpoint is needed.
+   */
+  boolean needsCheckpoint() {
+    return bytes > maxBytes;
+  }
+
+  /**
+   * Evicts the queues that did not change between the last two checkpoints, or all stored queues if
+   * the memory limit is exceeded. The rows of {@link #checkpoint} must be in the database, with
+   * nothing staged since.
+   */
+  void evict() {
+    fresh.clear();
+    boolean overLimit = needsCheckpoint();
+    for (QueueState queue : byName.values()) {
+      if ((queue.isIdle() || overLimit) && queue.isStored()) {
+        byName.remove(queue.id());
+        byUid.remove(queue.uid());
+        IndexBlock tail = queue.staged();
+        bytes -= QUEUE_BYTES + (tail == null ? 0 : tail.sizeBytes());
+      }
+    }
+  }
+
+  /** Returns the names of all queues in the database or in memory. */
+  Set<QueueId> names() {
+    Set<QueueId> names = new HashSet<>(fresh.values());
+    store.scan(
+        ViewFamily.QUEUES,
+        ViewKeys.firstQueueByName(),
+        (key, value) -> {
+          boolean isName = ViewKeys.isQueueByName(key);
+          if (isName) {
+            names.add(ViewKeys.queueOf(key));
+          }
+          return isName;
+        });
+    return names;
+  }
+
+  /**
+   * See {@link io.escrowmq.spi.storage.MessageLog#queues}. The queues are returned in key order.
+   */
+  public List<QueueId> names(Optional<QueueId> after, int limit) {
+    byte[] from =
+        after
+            .map(id -> RowKeys.after(ViewKeys.queueByName(id)))
+            .orElseGet(ViewKeys::firstQueueByName);
+    TreeMap<Bytes, QueueId> page = new TreeMap<>();
+    for (Map.Entry<Bytes, QueueId> unstored : fresh.tailMap(Bytes.wrap(from), true).entrySet()) {
+      if (page.size() == limit) {
+        break;
+      }
+      if (find(unstored.getValue()).filter(queue -> queue.bounds().max() > 0).isPresent()) {
+        page.put(unstored.getKey(), unstored.getValue());
+      }
+    }
+    int[] stored = new int[1];
+    store.scan(
+        ViewFamily.QUEUES,
+        from,
+        (key, value) -> {
+          if (!ViewKeys.isQueueByName(key) || stored[0]++ == limit) {
+            return false;
+          }
+          page.put(Bytes.wrap(key), ViewKeys.queueOf(key));
+          return true;
+        });
+    return page.values().stream().limit(limit).toList();
+  }
+
+  private void name(QueueState queue, ViewWriteBatch viewWriteBatch) {
+    byte[] key = ViewKeys.queueByName(queue.id());
+    viewWriteBatch.put(ViewFamily.QUEUES, ViewKeys.queueByUid(queue.uid()), key);
+    fresh.put(Bytes.wrap(key), queue.id());
+  }
+
+  private void cache(QueueState queue) {
+    byName.put(queue.id(), queue);
+    byUid.put(queue.uid(), queue);
+    bytes += QUEUE_BYTES;
+  }
+
+  private void touch(QueueState queue) {
+    if (queue.makeTouched()) {
+      touched.add(queue);
+    }
+    if (queue.makeDirty()) {
+      dirty.add(queue);
+    }
+  }
+
+  private IndexBlock tailOf(QueueState queue) {
+    IndexBlock staged = queue.staged();
+    if (staged != null) {
+      return staged;
+    }
+    long start = IndexBlock.startOf(queue.stagedMax());
+    byte[] value =
+        start == queue.stagedMax() ? null : store.get(ViewFamily.BLOCKS, blockKey(queue, start));
+    IndexBlock loaded =
+        value == null
+            ? IndexBlock.empty(start)
+            : IndexBlock.decode(start / IndexBlock.ENTRIES, value);
+    bytes += loaded.sizeBytes();
+    queue.stageTail(loaded);
+    return loaded;
+  }
+
+  private @Nullable IndexBlock block(QueueState queue, long offset) {
+    IndexBlock tail = queue.tailWith(offset);
+    if (tail != null) {
+      return tail;
+    }
+    byte[] value = store.get(ViewFamily.BLOCKS, blockKey(queue, offset));
+    return value == null ? null : IndexBlock.decode(offset / IndexBlock.ENTRIES, value);
+  }
+
+  private @Nullable QueueState stored(QueueId id) {
+    byte[] row = store.get(ViewFamily.QUEUES, ViewKeys.queueByName(id));
+    if (row == null) {
+      return null;
+    }
+    ByteBuffer buffer = ByteBuffer.wrap(row);
+    long uid = buffer.getLong();
+    QueueBounds bounds = new QueueBounds(buffer.getLong(), buffer.getLong());
+    return new QueueState(id, uid, bounds, publication);
+  }
+
+  private static byte[] encode(QueueState queue) {
+    return ByteBuffer.allocate(3 * Long.BYTES)
+        .putLong(queue.uid())
+        .putLong(queue.stagedMin())
+        .putLong(queue.stagedMax())
+        .array();
+  }
+
+  private static byte[] blockKey(QueueState queue, long offset) {
+    return ViewKeys.block(queue.uid(), offset / IndexBlock.ENTRIES);
+  }
+}

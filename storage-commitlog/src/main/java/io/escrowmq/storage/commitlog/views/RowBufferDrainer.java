@@ -1,0 +1,154 @@
+package io.escrowmq.storage.commitlog.views;
+
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.engine.Threads;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves buffered keys and decisions from memory to the database, which takes a second per few
+ * hundred thousand rows. Most rows are moved in the background before a checkpoint, so that the
+ * checkpoint itself is short. This has no effect on durability until the database is flushed.
+ * Confined to the sequencer, except for the worker thread.
+ */
+final class RowBufferDrainer implements AutoCloseable {
+
+  /** The number of rows that may be left for the checkpoint itself, which takes about 10 ms. */
+  private static final int MAX_CHECKPOINT_ROWS = 8192;
+
+  /**
+   * If rows arrive faster than they are moved, the checkpoint writes the remainder after this many
+   * rounds.
+   */
+  private static final int MAX_ROUNDS = 3;
+
+  private static final int ROWS_PER_WRITE = 512;
+
+  private final ViewStore store;
+  private final KeyIndex keys;
+  private final HoldsView holdsView;
+  private final ExecutorService worker =
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().daemon().name("commitlog-views").factory());
+
+  /** Used by the worker, or by the sequencer while the worker is idle. */
+  private final RowOrder order = new RowOrder();
+
+  private @Nullable Future<?> running;
+  private int rounds;
+
+  RowBufferDrainer(ViewStore store, KeyIndex keys, HoldsView holdsView) {
+    this.store = store;
+    this.keys = keys;
+    this.holdsView = holdsView;
+  }
+
+  /** Returns true from the moment the buffers are half full until the next checkpoint. */
+  boolean needsCheckpoint() {
+    return running != null
+        || keys.buffered().current().isHalfFull()
+        || holdsView.bufferedDecisions().current().isHalfFull();
+  }
+
+  /**
+   * Starts or continues moving the buffered rows. Nothing may be staged.
+   *
+   * @return true if few rows are left, or the maximum number of rounds is reached
+   */
+  boolean advance(ViewWriteBatch viewWriteBatch) {
+    if (running != null) {
+      if (!running.isDone()) {
+        return false;
+      }
+      finish(viewWriteBatch);
+    }
+    if (left() <= MAX_CHECKPOINT_ROWS || rounds == MAX_ROUNDS) {
+      return true;
+    }
+    rounds++;
+    RowBuffer sealedKeys = keys.buffered().seal();
+    RowBuffer sealedDecisions = holdsView.bufferedDecisions().seal();
+    running = worker.submit(() -> store(sealedKeys, sealedDecisions));
+    return false;
+  }
+
+  /** Moves all buffered rows, on the caller's thread. Nothing may be staged. */
+  void complete(ViewWriteBatch viewWriteBatch) {
+    finish(viewWriteBatch);
+    store(keys.buffered().current(), holdsView.bufferedDecisions().current());
+    keys.buffered().drop();
+    holdsView.bufferedDecisions().drop();
+    rounds = 0;
+  }
+
+  @Override
+  public void close() {
+    worker.shutdown();
+    Threads.awaitEnd(worker, "writing buffered rows to the views");
+  }
+
+  private int left() {
+    return keys.buffered().current().size() + holdsView.bufferedDecisions().current().size();
+  }
+
+  private void store(RowBuffer bufferedKeys, RowBuffer bufferedDecisions) {
+    try (RowStream stream = new RowStream(store)) {
+      KeyIndex.store(bufferedKeys, order, stream);
+      holdsView.store(bufferedDecisions, order, stream);
+    }
+  }
+
+  /** Waits for the running round. */
+  private void finish(ViewWriteBatch viewWriteBatch) {
+    Future<?> begun = running;
+    if (begun == null) {
+      return;
+    }
+    try {
+      begun.get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof StorageException cause
+          ? cause
+          : new IllegalStateException("writing buffered rows to the views failed", e.getCause());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while writing buffered rows to the views", e);
+    }
+    running = null;
+    keys.buffered().dropSealed();
+    holdsView.dropSealedDecisions(viewWriteBatch);
+    viewWriteBatch.write();
+  }
+
+  /**
+   * Writes rows to the database in small batches, so that the sequencer's writes are not delayed
+   * for long.
+   */
+  private static final class RowStream implements RowSink, AutoCloseable {
+
+    private final ViewWriteBatch viewWriteBatch;
+    private int collected;
+
+    RowStream(ViewStore store) {
+      this.viewWriteBatch = store.newRows();
+    }
+
+    @Override
+    public void put(ViewFamily family, byte[] key, byte[] value) {
+      viewWriteBatch.put(family, key, value);
+      collected++;
+      if (collected == ROWS_PER_WRITE) {
+        viewWriteBatch.write();
+        collected = 0;
+      }
+    }
+
+    @Override
+    public void close() {
+      viewWriteBatch.write();
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package io.escrowmq.storage.commitlog.views;
+
+import io.escrowmq.rocksdb.files.HoldDecision;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.storage.commitlog.log.IndexKeys;
+import java.util.Optional;
+
+/** The change that one decided record makes to the views. */
+public sealed interface ViewEffect {
+
+  /** A message becomes visible; the position is its address. */
+  record Visible(
+      QueueState queue, long offset, long position, BodyRef body, long storeTimeMs, IndexKeys keys)
+      implements ViewEffect {}
+
+  /** A new hold, which replaces an expired decision for the same id. */
+  record Held(HoldId id, HoldRow row, Optional<HoldDecision> forgotten) implements ViewEffect {}
+
+  /** A hold changes its wake-up time, kind, attributes or body location. */
+  record Changed(HoldId id, HoldRow before, HoldRow after) implements ViewEffect {}
+
+  record Released(HoldId id, HoldRow row, HoldDecision holdDecision, Visible visible)
+      implements ViewEffect {}
+
+  record Discarded(HoldId id, HoldRow row, HoldDecision holdDecision) implements ViewEffect {}
+
+  record RowPut(String table, Bytes key, long version, Bytes value) implements ViewEffect {}
+
+  record RowDeleted(String table, Bytes key) implements ViewEffect {}
+
+  /** The minimum offset of a queue is raised. */
+  record Trimmed(QueueState queue, long newMinOffset) implements ViewEffect {}
+
+  record Begun(QueueState queue, long firstOffset) implements ViewEffect {}
+
+  /** A decision restored from another store, which replaces an expired decision for the same id. */
+  record Remembered(HoldId id, HoldDecision holdDecision, Optional<HoldDecision> forgotten)
+      implements ViewEffect {}
+
+  /** The body of a visible message has moved. */
+  record BodyMoved(QueueState queue, long offset, long fromPosition, BodyRef body)
+      implements ViewEffect {}
+
+  /** All members expire old data; see {@link io.escrowmq.storage.commitlog.log.LogOp.Expired}. */
+  record Expired(long boundary, long firstTimeMs, long decisionsBeforeMs) implements ViewEffect {
+
+    Expired and(Expired other) {
+      return new Expired(
+          Math.max(boundary, other.boundary),
+          Math.max(firstTimeMs, other.firstTimeMs),
+          Math.max(decisionsBeforeMs, other.decisionsBeforeMs));
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package io.escrowmq.storage.commitlog.views;
+
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/**
+ * The queries and updates of the views that retention needs for the oldest part of the log. Lookups
+ * are thread-safe; only the sequencer makes changes.
+ */
+public final class ViewExpiry {
+
+  private final ViewStore store;
+  private final LogViews logViews;
+  private final ViewWriteBatch viewWriteBatch;
+
+  ViewExpiry(ViewStore store, LogViews logViews, ViewWriteBatch viewWriteBatch) {
+    this.store = store;
+    this.logViews = logViews;
+    this.viewWriteBatch = viewWriteBatch;
+  }
+
+  /** Visits a released message. */
+  @FunctionalInterface
+  public interface ReleasedVisitor {
+    void released(long queueUid, long queueOffset, BodyRef body);
+  }
+
+  /** Visits live holds whose body lies before the position. */
+  public void heldBefore(long position, BiConsumer<HoldId, BodyRef> visitor) {
+    logViews
+        .holdsView()
+        .forEach((id, row) -> {
+          if (row.body().position() < position) {
+            visitor.accept(id, row.body());
+          }
+        });
+  }
+
+  /** Visits messages at or after the position whose body lies before it. */
+  public void releasedBefore(long position, ReleasedVisitor visitor) {
+    store.scan(
+        ViewFamily.BODIES,
+        new byte[0],
+        (key, value) -> {
+          ByteBuffer fields = ByteBuffer.wrap(key);
+          long bodyPosition = fields.getLong();
+          long uid = fields.getLong();
+          long offset = fields.getLong();
+          if (bodyPosition < position) {
+            neededBody(uid, offset, bodyPosition, position)
+                .ifPresent(body -> visitor.released(uid, offset, body));
+          }
+          return bodyPosition < position;
+        });
+  }
+
+  /**
+   * Returns, for each queue with messages before the position, the first offset at or after the
+   * position.
+   */
+  public Map<QueueId, Long> minimums(long position) {
+    Map<QueueId, Long> minimums = new HashMap<>();
+    before(position).forEach((queue, expired) -> minimums.put(queue, expired.max()));
+    return minimums;
+  }
+
+  /** Returns the offset range of the messages before the position, by queue. */
+  public Map<QueueId, QueueBounds> before(long position) {
+    Map<QueueId, QueueBounds> before = new HashMap<>();
+    for (QueueId name : logViews.queuesView().names()) {
+      Optional<QueueState> queue = logViews.queuesView().find(name);
+      if (queue.isPresent() && queue.get().bounds().size() > 0) {
+        long first = logViews.queuesView().firstAtOrAfter(queue.get(), position);
+        QueueBounds expired = new QueueBounds(queue.get().bounds().min(), first);
+        if (expired.size() > 0) {
+          before.put(name, expired);
+        }
+      }
+    }
+    return before;
+  }
+
+  /**
+   * Raises the minimum offsets of the queues, and drops the rows that refer to earlier log
+   * positions. Publishes immediately.
+   *
+   * @param firstTimeMs the store time of the first remaining frame
+   */
+  public void apply(Map<QueueId, Long> minimums, long position, long firstTimeMs) {
+    minimums.forEach(logViews.queuesView()::stageMin);
+    viewWriteBatch.deleteRange(ViewFamily.BODIES, new byte[0], ViewKeys.body(position, 0, 0));
+    logViews.keys().dropBefore(firstTimeMs, viewWriteBatch);
+    logViews.publish();
+  }
+
+  /**
+   * Treats all decisions made before the time as expired, whether they are in memory or in the
+   * database.
+   */
+  public void expireDecisions(long beforeMs) {
+    logViews.holdsView().expire(beforeMs);
+  }
+
+  /** See {@link HoldsView#forget}. Publishes immediately. */
+  public Optional<Bytes> deleteDecisions(long beforeMs, int limit, Bytes from) {
+    Optional<Bytes> next = logViews.holdsView().forget(beforeMs, limit, from, viewWriteBatch);
+    logViews.publish();
+    if (next.isEmpty()) {
+      logViews.holdsView().onDecisionsDeleted(beforeMs);
+    }
+    return next;
+  }
+
+  /** Returns whether the database has a decision made before the time. */
+  public boolean hasDecisionsBefore(long timeMs) {
+    boolean[] found = {false};
+    store.scan(
+        ViewFamily.DECIDED_AT,
+        new byte[0],
+        (key, value) -> {
+          found[0] = ByteBuffer.wrap(key).getLong() < timeMs;
+          return false;
+        });
+    return found[0];
+  }
+
+  private Optional<BodyRef> neededBody(long uid, long offset, long bodyPosition, long position) {
+    return logViews
+        .queuesView()
+        .find(uid)
+        .filter(queue -> offset >= queue.bounds().min())
+        .flatMap(queue -> logViews.queuesView().entry(queue, offset))
+        .filter(entry -> entry.position() >= position)
+        .map(IndexEntry::body)
+        .filter(body -> body.position() == bodyPosition);
+  }
+}

@@ -1,0 +1,111 @@
+package io.escrowmq.storage.commitlog.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.testkit.FaultyDisk;
+import io.escrowmq.spi.storage.testkit.SampleMessages;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Where a member of a replicated store puts what was agreed. */
+class ReplicaLogTest {
+
+  private static final long STORE_ID = 77;
+  private static final long OWN_SEGMENT_BYTES = 64 * 1024;
+  private static final long AGREED_SEGMENT_BYTES = 192 * 1024;
+  private static final long MOST_UNSYNCED_BYTES = 50_000;
+  private static final QueueId QUEUE = new QueueId("orders", 0);
+
+  @TempDir Path directory;
+
+  private final FaultyDisk disk = new FaultyDisk(1);
+  private final List<AutoCloseable> opened = new ArrayList<>();
+  private LogSegments logSegments;
+  private LogDevice device;
+  private ReplicaLog log;
+
+  @BeforeEach
+  void open() throws IOException {
+    logSegments = LogSegments.open(disk, directory.resolve("log"), LogKind.REPLICATED);
+    DiskPressure pressure =
+        new DiskPressure(disk, directory, new DiskPressure.Limits(101, 101, 101));
+    SegmentPreallocator supply =
+        new SegmentPreallocator(logSegments, TimeSource.system(), pressure, () -> {});
+    DurableMark mark = new DurableMark(disk, directory.resolve("mark"), logSegments::storeId);
+    opened.addAll(List.of(logSegments, mark, supply));
+    logSegments.add(supply.createNow(0, OWN_SEGMENT_BYTES));
+    device = new LogDevice(mark, 0, () -> {});
+    log = new ReplicaLog(logSegments, supply, device, OWN_SEGMENT_BYTES, MOST_UNSYNCED_BYTES);
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    for (AutoCloseable resource : opened.reversed()) {
+      resource.close();
+    }
+  }
+
+  @Test
+  void segmentsHaveTheSizeAndTheStoreThatWereAgreed() throws IOException {
+    long first = log.begin(STORE_ID, 0, AGREED_SEGMENT_BYTES);
+    assertThat(first).isEqualTo(logSegments.first().firstFrame());
+    assertThat(logSegments.storeId()).isEqualTo(STORE_ID);
+    assertThat(logSegments.last().end()).isEqualTo(AGREED_SEGMENT_BYTES);
+
+    long end = log.write(frame(first, 1000), first);
+    assertThat(log.end()).isEqualTo(end);
+    assertThat(log.begin(STORE_ID, 0, AGREED_SEGMENT_BYTES)).as("it is there").isEqualTo(first);
+    assertThat(log.write(frame(first, 1000), first)).as("so is the frame").isEqualTo(end);
+    assertThatThrownBy(() -> log.begin(STORE_ID, 0, OWN_SEGMENT_BYTES))
+        .isInstanceOf(StorageException.Corrupt.class);
+    assertThatThrownBy(() -> log.write(frame(end + 64, 1000), end + 64))
+        .isInstanceOf(StorageException.Corrupt.class);
+  }
+
+  @Test
+  void littleIsWrittenWithoutASync() throws IOException {
+    long position = log.begin(STORE_ID, 0, AGREED_SEGMENT_BYTES);
+    while (position < AGREED_SEGMENT_BYTES - 20_000) {
+      position = log.write(frame(position, 10_000), position);
+      assertThat(device.written() - device.durable()).isLessThanOrEqualTo(MOST_UNSYNCED_BYTES);
+    }
+    assertThat(device.syncs()).isBetween(2L, 5L);
+  }
+
+  @Test
+  void theFirstSyncNeedsNoRoom() throws IOException {
+    long position = log.begin(STORE_ID, 0, AGREED_SEGMENT_BYTES);
+    disk.fullAfter(0);
+    long end = log.write(frame(position, 1000), position);
+    device.force();
+    assertThat(device.failure()).isEmpty();
+    assertThat(device.durable()).isEqualTo(end);
+  }
+
+  private static ByteBuffer frame(long position, int bodyBytes) {
+    WriteBatch batch =
+        WriteBatch.of(new Mutation.Append(QUEUE, SampleMessages.sized(QUEUE, bodyBytes)));
+    FramePlan plan = new FramePlan(batch);
+    ByteBuffer frame = ByteBuffer.allocate(plan.frameBytes());
+    List<LogOp> logOps = new FrameEncoder(frame.duplicate(), 0).encode(plan);
+    FrameSealer sealer = new FrameSealer(frame.duplicate(), STORE_ID);
+    int recordAt = logOps.getFirst().recordAt();
+    sealer.decide(0, 0, 1, 0);
+    sealer.stampAppend(recordAt, 0, position + recordAt, 5);
+    sealer.seal(0, 1, position, 5, 0);
+    return frame;
+  }
+}

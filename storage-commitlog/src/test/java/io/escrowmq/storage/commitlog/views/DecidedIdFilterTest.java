@@ -1,0 +1,134 @@
+package io.escrowmq.storage.commitlog.views;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.rocksdb.files.HoldDecision;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.HoldId;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What was decided is never taken for undecided, wherever the ids lie and after a restart too. */
+class DecidedIdFilterTest {
+
+  private static final int MANY = 12_000;
+  private static final HoldDecision DECISION = new HoldDecision(true, 1, 5, 1_000);
+
+  /** Two milliseconds further in a handle that begins with a time. */
+  private static final long STEP = 1L << 32;
+
+  @TempDir Path directory;
+
+  @Test
+  void idsOfOneTimeLeaveTheRestFree() {
+    List<HoldId> ids =
+        IntStream.range(0, MANY).mapToObj(i -> new HoldId((1L << 62) + i * STEP, i)).toList();
+    HoldId later = new HoldId((1L << 62) + 3_600_000 * STEP, 1);
+    decide(ids);
+    try (ViewStore store = ViewStore.open(directory)) {
+      DecidedIdFilter spans = DecidedIdFilter.of(store);
+      assertThat(ids).allMatch(spans::mayHave);
+      assertThat(spans.mayHave(later)).isFalse();
+      assertThat(spans.mayHave(new HoldId(0, 0))).isFalse();
+      spans.add(later, 1_000);
+      assertThat(spans.mayHave(later)).isTrue();
+    }
+  }
+
+  @Test
+  void idsAnywhereAreFoundAllTheSame() {
+    Random random = new Random(5);
+    List<HoldId> ids =
+        IntStream.range(0, MANY).mapToObj(i -> new HoldId(random.nextLong(), i)).toList();
+    decide(ids);
+    try (LogViews logViews = LogViews.open(directory, at -> 0)) {
+      assertThat(ids).allMatch(id -> logViews.holdsView().decision(id).isPresent());
+      assertThat(logViews.holdsView().decision(new HoldId(random.nextLong(), -1))).isEmpty();
+    }
+  }
+
+  @Test
+  void stretchesAreFreeAgainWhenTheirDecisionsAreForgotten() {
+    long day = Duration.ofDays(1).toMillis();
+    HoldId old = new HoldId(1L << 61, 1);
+    HoldId recent = new HoldId(1L << 62, 2);
+    try (LogViews logViews = LogViews.open(directory, at -> 0)) {
+      DecidedIdFilter spans = logViews.holdsView().spans();
+      logViews.stage(new ViewEffect.Remembered(old, decidedAt(day), Optional.empty()));
+      logViews.stage(new ViewEffect.Remembered(recent, decidedAt(30 * day), Optional.empty()));
+      logViews.publish();
+
+      logViews.viewExpiry().deleteDecisions(20 * day, MANY, Bytes.EMPTY);
+      assertThat(logViews.holdsView().decision(old))
+          .as("in memory, kept until it is stored")
+          .isPresent();
+      logViews.checkpoint(new LogViews.Checkpoint(1, 1, 1), true);
+      assertThat(spans.mayHave(old)).isTrue();
+
+      logViews.viewExpiry().deleteDecisions(2 * day, MANY, Bytes.EMPTY);
+      assertThat(spans.mayHave(old)).as("its week is not over").isTrue();
+      logViews.viewExpiry().deleteDecisions(20 * day, MANY, Bytes.EMPTY);
+      assertThat(spans.mayHave(old)).isFalse();
+      assertThat(spans.mayHave(recent)).isTrue();
+      assertThat(logViews.holdsView().decision(recent)).isPresent();
+    }
+  }
+
+  /** One that is older than where the step began waits for the next run: nobody looked there. */
+  @Test
+  void aStepOfForgettingGoesOnWhereTheLastOneEnded() {
+    try (LogViews logViews = LogViews.open(directory, at -> 0)) {
+      for (int i = 1; i <= 3; i++) {
+        store(logViews, i);
+      }
+      Optional<Bytes> next = logViews.viewExpiry().deleteDecisions(10, 2, Bytes.EMPTY);
+      assertThat(next).isPresent();
+      assertThat(left(logViews)).containsExactly(3);
+      store(logViews, 0);
+      assertThat(logViews.viewExpiry().deleteDecisions(10, 2, next.get())).isEmpty();
+      assertThat(left(logViews)).containsExactly(0);
+      assertThat(logViews.viewExpiry().deleteDecisions(10, 2, Bytes.EMPTY)).isEmpty();
+      assertThat(left(logViews)).isEmpty();
+    }
+  }
+
+  private static void store(LogViews logViews, int number) {
+    logViews.stage(
+        new ViewEffect.Remembered(new HoldId(number, 1), decidedAt(number), Optional.empty()));
+    logViews.publish();
+    logViews.checkpoint(new LogViews.Checkpoint(1, 1, 1), true);
+  }
+
+  private static List<Integer> left(LogViews logViews) {
+    return IntStream.range(0, 4)
+        .filter(number -> logViews.holdsView().decision(new HoldId(number, 1)).isPresent())
+        .boxed()
+        .toList();
+  }
+
+  @Test
+  void anEmptyStoreHasNothing() {
+    try (ViewStore store = ViewStore.open(directory)) {
+      assertThat(DecidedIdFilter.of(store).mayHave(new HoldId(-1, -1))).isFalse();
+    }
+  }
+
+  private static HoldDecision decidedAt(long timeMs) {
+    return new HoldDecision(true, 1, 5, timeMs);
+  }
+
+  private void decide(List<HoldId> ids) {
+    try (LogViews logViews = LogViews.open(directory, at -> 0)) {
+      ids.forEach(id -> logViews.stage(new ViewEffect.Remembered(id, DECISION, Optional.empty())));
+      logViews.publish();
+      logViews.checkpoint(new LogViews.Checkpoint(1, 1, 1), true);
+      assertThat(ids).allMatch(id -> logViews.holdsView().decision(id).isPresent());
+    }
+  }
+}

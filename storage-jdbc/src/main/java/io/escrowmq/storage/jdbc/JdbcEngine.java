@@ -1,0 +1,267 @@
+package io.escrowmq.storage.jdbc;
+
+import io.escrowmq.spi.storage.Durability;
+import io.escrowmq.spi.storage.IntakeScope;
+import io.escrowmq.spi.storage.RetentionClock;
+import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.StoreIntake;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.engine.AssembledStorage;
+import io.escrowmq.spi.storage.engine.Threads;
+import io.escrowmq.storage.jdbc.buckets.BucketLimits;
+import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
+import io.escrowmq.storage.jdbc.database.ConnectionFactory;
+import io.escrowmq.storage.jdbc.database.JdbcOptions;
+import io.escrowmq.storage.jdbc.database.ReaderPool;
+import io.escrowmq.storage.jdbc.database.SchemaManager;
+import io.escrowmq.storage.jdbc.database.SqlFailure;
+import io.escrowmq.storage.jdbc.database.StoreTakenOver;
+import io.escrowmq.storage.jdbc.intake.IntakeNotifier;
+import io.escrowmq.storage.jdbc.intake.IntakeRows;
+import io.escrowmq.storage.jdbc.intake.JdbcStoreIntake;
+import io.escrowmq.storage.jdbc.rows.PreparedBatch;
+import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
+import io.escrowmq.storage.jdbc.writing.DueTimeLowerBounds;
+import io.escrowmq.storage.jdbc.writing.GroupCommitWriter;
+import io.escrowmq.storage.jdbc.writing.JdbcRetentionTask;
+import io.escrowmq.storage.jdbc.writing.JobQueue;
+import io.escrowmq.storage.jdbc.writing.OwnerCache;
+import io.escrowmq.storage.jdbc.writing.ReceiptDispatcher;
+import io.escrowmq.storage.jdbc.writing.RetentionDeleter;
+import io.escrowmq.storage.jdbc.writing.StoreClaim;
+import io.escrowmq.storage.jdbc.writing.StoreCondition;
+import io.escrowmq.storage.jdbc.writing.StoredDecisions;
+import io.escrowmq.storage.jdbc.writing.TailCache;
+import io.escrowmq.storage.jdbc.writing.WriteDeadlineWatchdog;
+import io.escrowmq.storage.jdbc.writing.WriterJob;
+import io.escrowmq.storage.jdbc.writing.WriterSession;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.JdbiException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Holds the running components of a store, and starts and stops them in the right order. */
+final class JdbcEngine implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(JdbcEngine.class);
+  private static final long OWNERSHIP_RETRY_MS = 100;
+
+  private final ConnectionFactory connectionFactory;
+  private final @Nullable StoreLock lock;
+  private final ReaderPool readerPool;
+  private final OwnerCache cache;
+  private final JobQueue jobs;
+  private final ReceiptDispatcher receiptDispatcher;
+  private final StoreCondition condition;
+  private final WriteDeadlineWatchdog writeDeadlineWatchdog;
+  private final TimeSource time;
+  private final JdbcMaintenance maintenance;
+  private final Thread writer;
+  private final ScheduledExecutorService retentionExecutor;
+
+  private JdbcEngine(
+      StorageSettings settings,
+      StorageContext context,
+      StoreClaim claim,
+      @Nullable StoreLock lock,
+      OwnerCache cache,
+      WriterSession session) {
+    this.connectionFactory = claim.connectionFactory();
+    JdbcOptions options = connectionFactory.options();
+    this.lock = lock;
+    this.cache = cache;
+    this.jobs = new JobQueue(options);
+    this.receiptDispatcher = new ReceiptDispatcher();
+    this.readerPool = new ReaderPool(connectionFactory);
+    this.condition = new StoreCondition(session.durability(), session.storeCounters());
+    this.time = context.time();
+    this.writeDeadlineWatchdog =
+        new WriteDeadlineWatchdog(
+            jobs, receiptDispatcher, condition, time, options.writeDeadlineMs());
+    RetentionClock clock =
+        new RetentionClock(
+            time,
+            session.storeCounters().storeMs,
+            new JdbcTables(readerPool, "mq_row"),
+            batch -> write(batch, settings.durability()));
+    JdbcRetentionTask retentionTask =
+        new JdbcRetentionTask(
+            readerPool,
+            jobs,
+            cache.bucketRegistry(),
+            new RetentionDeleter(cache, settings.decisionRetention()),
+            condition,
+            clock);
+    this.maintenance = new JdbcMaintenance(readerPool, cache, jobs, condition, retentionTask);
+    GroupCommitWriter.WriterDependencies writerContext =
+        new GroupCommitWriter.WriterDependencies(condition, writeDeadlineWatchdog, time);
+    GroupCommitWriter work =
+        new GroupCommitWriter(claim, session, cache, jobs, receiptDispatcher, writerContext);
+    this.writer = Thread.ofPlatform().daemon().name("jdbc-storage-writer").unstarted(work);
+    this.retentionExecutor =
+        Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("jdbc-storage-caretaker").factory());
+  }
+
+  /**
+   * Opens the store. Throws {@code Unavailable} if the store is in use or its database is
+   * unreachable.
+   */
+  static JdbcEngine open(
+      StorageSettings settings, StorageContext context, ConnectionFactory connectionFactory) {
+    StoreLock lock = connectionFactory.embedded() ? StoreLock.take(settings.directory()) : null;
+    JdbcOptions options = connectionFactory.options();
+    OwnerCache cache =
+        new OwnerCache(
+            new QueueHeadCache(),
+            new TailCache(options.tailCacheBytes()),
+            new DueTimeLowerBounds(),
+            new BucketRegistry(new BucketLimits(options.bucketBytes(), settings.retention())),
+            new StoredDecisions());
+    try {
+      try (Handle handle = connectionFactory.await(context.time())) {
+        new SchemaManager(connectionFactory, SchemaManager.STORE).prepare(handle);
+      }
+      StoreClaim claim = new StoreClaim(connectionFactory);
+      JdbcEngine jdbcEngine =
+          new JdbcEngine(settings, context, claim, lock, cache, acquireOwnership(claim, cache));
+      jdbcEngine.start(options.retentionIntervalMs());
+      return jdbcEngine;
+    } catch (SQLException | RuntimeException e) {
+      if (lock != null) {
+        lock.close();
+      }
+      throw e instanceof RuntimeException unchecked && !(e instanceof JdbiException)
+          ? unchecked
+          : SqlFailure.unavailable("the database cannot be opened", e);
+    }
+  }
+
+  StoreCondition condition() {
+    return condition;
+  }
+
+  AssembledStorage.Parts parts() {
+    return new AssembledStorage.Parts(
+        new JdbcLog(readerPool, cache, receiptDispatcher),
+        new JdbcEscrow(readerPool, cache),
+        new JdbcTables(readerPool, "mq_row"),
+        new JdbcIndex(readerPool, cache.queueHeadCache()),
+        maintenance,
+        new JdbcSnapshots(
+            connectionFactory, cache.bucketRegistry(), cache.storedDecisions(), receiptDispatcher));
+  }
+
+  /** Returns the intake table in the store's own database, if the dialect supports one. */
+  Optional<StoreIntake> intake(IntakeScope scope) {
+    if (!connectionFactory.sqlDialect().intake().inStore()) {
+      return Optional.empty();
+    }
+    // All shards of a cluster move rows from the same table, each its own part.
+    String owner =
+        connectionFactory
+            .leasedShard()
+            .map(leasedShard -> IntakeRows.ownerIn(leasedShard.cluster()))
+            .orElse("");
+    IntakeRows rows = new IntakeRows(readerPool, scope, owner, time);
+    return Optional.of(
+        new JdbcStoreIntake(this::submit, rows, new IntakeNotifier(rows, connectionFactory)));
+  }
+
+  /** See {@link io.escrowmq.spi.storage.Storage#write}. */
+  CompletionStage<WriteReceipt> write(WriteBatch batch, Durability durability) {
+    CompletableFuture<WriteReceipt> receipt = new CompletableFuture<>();
+    try {
+      submit(PreparedBatch.of(batch, durability), receipt);
+    } catch (StorageException refused) {
+      receipt.completeExceptionally(refused);
+    }
+    return receipt;
+  }
+
+  /** Submits a batch to the writer. If this method throws, nothing was written. */
+  void submit(PreparedBatch batch, CompletableFuture<WriteReceipt> receipt) {
+    if (condition.isDown() && !jobs.isClosed()) {
+      throw SqlFailure.notWritten(condition.reason());
+    }
+    jobs.add(new WriterJob.Write(batch, receipt, time.nanos()));
+  }
+
+  @Override
+  public void close() {
+    boolean first = jobs.close();
+    Threads.awaitEnd(writer);
+    // Clears the interrupt flag, because closing the remaining components may also block.
+    boolean interrupted = Thread.interrupted();
+    if (first) {
+      retentionExecutor.shutdownNow();
+      writeDeadlineWatchdog.close();
+      receiptDispatcher.close();
+      condition.close();
+      readerPool.close();
+      if (lock != null) {
+        lock.close();
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void start(long retentionIntervalMs) {
+    writer.start();
+    writeDeadlineWatchdog.start();
+    if (retentionIntervalMs > 0) {
+      var _ =
+          retentionExecutor.scheduleWithFixedDelay(
+              this::retain, retentionIntervalMs, retentionIntervalMs, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void retain() {
+    try {
+      maintenance.retain();
+    } catch (StorageException e) {
+      LOG.info("the retention failed and will be retried at its next run: {}", e.getMessage());
+    }
+  }
+
+  /**
+   * Acquires ownership of the store, waiting for a limited time for a server that is shutting down.
+   * Uses the system clock, which that server's process also follows.
+   */
+  private static WriterSession acquireOwnership(StoreClaim claim, OwnerCache cache)
+      throws SQLException {
+    TimeSource real = TimeSource.system();
+    long timeoutNs =
+        TimeUnit.MILLISECONDS.toNanos(claim.connectionFactory().options().ownTimeoutMs());
+    long beganNs = real.nanos();
+    while (true) {
+      try {
+        return WriterSession.open(claim, cache);
+      } catch (StoreTakenOver taken) {
+        if (real.nanos() - beganNs >= timeoutNs) {
+          throw StorageException.fatal(
+              "the store is open in another server",
+              "Stop that server (see the sessions named escrowmq-writer in the database), or choose"
+                  + " another schema.",
+              taken);
+        }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(OWNERSHIP_RETRY_MS));
+      }
+    }
+  }
+}

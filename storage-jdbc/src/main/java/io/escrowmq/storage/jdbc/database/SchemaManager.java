@@ -1,0 +1,291 @@
+package io.escrowmq.storage.jdbc.database;
+
+import io.escrowmq.spi.storage.OwnCommand;
+import io.escrowmq.spi.storage.StorageException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.flywaydb.core.Flyway;
+import org.flywaydb.core.api.FlywayException;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.JdbiException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks the tables, which are created and upgraded either by the server or by an administrator who
+ * runs the same scripts. The version comes only from the table {@code mq_schema}.
+ */
+public final class SchemaManager {
+
+  /** The version that this engine works with. */
+  public static final int VERSION = 1;
+
+  private static final List<String> VENDORS =
+      List.of("postgresql", PlainDialect.VENDOR, "mariadb", "h2");
+  private static final String FOLDER = "io/escrowmq/storage/jdbc/";
+  private static final String H2_NO_DATABASE = "90146";
+  private static final int NONE = 0;
+  private static final int MAX_ATTEMPTS = 5;
+  private static final Logger LOG = LoggerFactory.getLogger(SchemaManager.class);
+
+  /** The tables of a store. */
+  public static final TableSet STORE = new TableSet("", "mq_schema", "mq_flyway_history");
+
+  /** The tables that servers share. */
+  public static final TableSet CLUSTER =
+      new TableSet("-cluster", "mq_cluster", "mq_cluster_history");
+
+  private final ConnectionFactory connectionFactory;
+  private final TableSet tableSet;
+
+  public SchemaManager(ConnectionFactory connectionFactory, TableSet tableSet) {
+    this.connectionFactory = connectionFactory;
+    this.tableSet = tableSet;
+  }
+
+  /**
+   * A set of related tables: the suffix of the folder with their scripts, the table with their
+   * version, and the table with their migration history.
+   */
+  record TableSet(String suffix, String versions, String history) {}
+
+  public static List<String> vendors() {
+    return VENDORS;
+  }
+
+  /** Returns the scripts of a known vendor, for administrators who run them manually. */
+  public static String script(String vendor) {
+    if (!VENDORS.contains(vendor)) {
+      throw new IllegalArgumentException(
+          "no tables for " + vendor + "; there are scripts for " + VENDORS);
+    }
+    return part(STORE, vendor);
+  }
+
+  /**
+   * Returns the scripts for servers that share a database: the cluster's tables in one schema, and
+   * a store in each of the sibling schemas.
+   *
+   * @param schema the schema that the servers' URL names
+   * @throws IllegalArgumentException if servers cannot share a database of this vendor
+   */
+  public static String sharedScript(String vendor, String schema, int shards) {
+    String store = script(vendor);
+    if (vendor.equals("h2")) {
+      throw new IllegalArgumentException("servers cannot share H2; leave the shards out");
+    }
+    UnaryOperator<String> enter =
+        vendor.equals("mariadb") ? SchemaManager::inDatabase : SchemaManager::inSchema;
+    StringBuilder script = new StringBuilder(enter.apply(schema)).append(part(CLUSTER, vendor));
+    for (int shard = 0; shard < shards; shard++) {
+      script.append(enter.apply(SchemaNames.ofShard(schema, shard))).append(store);
+    }
+    return script.toString();
+  }
+
+  private static String inSchema(String schema) {
+    return "create schema if not exists %1$s;\nset search_path to %1$s;\n\n"
+        .formatted(SchemaNames.quoted(schema));
+  }
+
+  private static String inDatabase(String schema) {
+    return "create database if not exists %1$s;\nuse %1$s;\n\n"
+        .formatted(new MariaDbDriver().quoted(schema));
+  }
+
+  private static String part(TableSet tableSet, String vendor) {
+    String folder = FOLDER + vendor + tableSet.suffix() + "/";
+    String first = tableSet.equals(CLUSTER) ? "V1__cluster.sql" : "V1__store.sql";
+    return read(folder + first) + '\n';
+  }
+
+  /**
+   * Makes sure that the tables are the ones this engine knows.
+   *
+   * @param handle without a transaction
+   * @throws StorageException.Unavailable if they are not, with what to do about it
+   */
+  public void prepare(Handle handle) throws SQLException {
+    int found = checkServerAndReadVersion(handle);
+    if (found > VERSION) {
+      throw StorageException.fatal(
+          "the tables have version " + found + ", this server knows up to " + VERSION,
+          "Start the newer server that upgraded them, or restore a backup from before.");
+    }
+    if (found == VERSION) {
+      return;
+    }
+    if (connectionFactory.options().schema() == JdbcOptions.SchemaPolicy.VALIDATE) {
+      throw StorageException.fatal(
+          found == NONE
+              ? "the database has no EscrowMQ tables"
+              : "the tables have version " + found + ", this server needs " + VERSION,
+          "Let an administrator run what './mq storage ddl --vendor "
+              + connectionFactory.sqlDialect().vendor()
+              + "' prints, or set escrowmq.storage.jdbc.schema=migrate.");
+    }
+    if (connectionFactory.sqlDialect().locks().isPresent()) {
+      migrate(found);
+    } else {
+      runScript(handle);
+    }
+  }
+
+  private void migrate(int found) {
+    try {
+      Flyway.configure(SchemaManager.class.getClassLoader())
+          .dataSource(new PlainDataSource(connectionFactory, "migration"))
+          .locations(
+              "classpath:" + FOLDER + connectionFactory.sqlDialect().vendor() + tableSet.suffix())
+          .table(tableSet.history())
+          // The schema may contain other tables, and an administrator may have run the first
+          // scripts manually.
+          .baselineOnMigrate(true)
+          .baselineVersion(Integer.toString(found))
+          .load()
+          .migrate();
+    } catch (FlywayException e) {
+      throw notCreated(
+          e,
+          halfApplied()
+              ? ("The database keeps the part that was created, and records the failure in"
+                      + " %1$s. Remove the cause, then run: delete from %1$s where not success; and"
+                      + " start again: the script resumes where it failed.")
+                  .formatted(tableSet.history())
+              : grantOrScript());
+    }
+  }
+
+  /**
+   * Runs the script without Flyway, which needs a lock to coordinate with other servers. These
+   * scripts need neither a lock nor a transaction: each statement is idempotent, and the last one
+   * records that all are done. Two servers that create a table concurrently can still fail, so
+   * statements are retried.
+   */
+  private void runScript(Handle handle) {
+    String script =
+        part(tableSet, connectionFactory.sqlDialect().vendor()).replaceAll("(?m)^\\s*--.*$", "");
+    for (String statement : script.strip().split(";", -1)) {
+      if (!statement.isBlank()) {
+        run(handle, statement.strip());
+      }
+    }
+  }
+
+  private void run(Handle handle, String statement) {
+    for (int run = 1; ; run++) {
+      try {
+        handle.execute(statement);
+        return;
+      } catch (JdbiException e) {
+        if (SqlFailure.of(e) == SqlFailure.LOST) {
+          throw e;
+        }
+        if (run >= MAX_ATTEMPTS && !SerializationFailures.pauseIfRetriable(e, run)) {
+          throw notCreated(
+              SqlFailure.unwrap(e), grantOrScript() + " The script resumes where it failed.");
+        }
+      }
+    }
+  }
+
+  private StorageException notCreated(Exception cause, String remedy) {
+    String user = connectionFactory.options().username();
+    return StorageException.fatal(
+        "the tables could not be created"
+            + (user.isEmpty() ? "" : " by user " + user)
+            + ": "
+            + SqlFailure.firstLine(cause),
+        remedy,
+        cause);
+  }
+
+  private String grantOrScript() {
+    return "Grant the right to create tables in the schema, or let an administrator run what"
+        + " './mq storage ddl --vendor "
+        + connectionFactory.sqlDialect().vendor()
+        + "' prints.";
+  }
+
+  /** Whether a migration failed and the database could not roll it back completely. */
+  private boolean halfApplied() {
+    try (Handle handle = connectionFactory.open("schema")) {
+      return handle
+          .select("select count(*) > 0 from " + tableSet.history() + " where not success")
+          .mapTo(boolean.class)
+          .one();
+    } catch (SQLException | JdbiException e) {
+      LOG.debug("whether a migration was half applied cannot be read", e);
+      return false;
+    }
+  }
+
+  private int checkServerAndReadVersion(Handle handle) throws SQLException {
+    connectionFactory.sqlDialect().requireSupported(handle);
+    int found = readVersion(handle);
+    Optional<String> limitation = connectionFactory.sqlDialect().encodingLimitation(handle);
+    if (limitation.isPresent() && found == NONE) {
+      throw StorageException.fatal(
+          limitation.get()
+              + ", which has no room for every text: some messages could not be stored",
+          "Make one for the messages with: create database ... template template0 encoding 'UTF8'"
+              + " locale 'C.UTF-8'");
+    }
+    if (limitation.isPresent()) {
+      LOG.warn(
+          OwnCommand.in(
+              "{}: messages with texts that it does not know are refused. Move the store to a"
+                  + " database with the encoding UTF8 (./mq storage copy)"),
+          limitation.get());
+    }
+    return found;
+  }
+
+  /** Whether the tables exist, in any version. Creates no database. */
+  public boolean exists() throws SQLException {
+    try (Handle handle = connectionFactory.openExisting("schema")) {
+      return readVersion(handle) != NONE;
+    } catch (SQLException | JdbiException e) {
+      if (H2_NO_DATABASE.equals(SqlFailure.unwrap(e).getSQLState())) {
+        return false;
+      }
+      throw SqlFailure.unwrap(e);
+    }
+  }
+
+  private int readVersion(Handle handle) throws SQLException {
+    try {
+      String newest = "select max(version) from " + tableSet.versions();
+      return SerializationFailures.withRetries(
+              () -> handle.select(newest).mapTo(Integer.class).findOne())
+          .orElse(NONE);
+    } catch (SQLException e) {
+      if (SqlFailure.isMissingTable(e)) {
+        return NONE;
+      }
+      if (SqlFailure.isMissingPrivilege(e)) {
+        throw StorageException.fatal(
+            "the server's role may not read its tables: " + SqlFailure.firstLine(e),
+            "Grant it the rights that docs/operating/databases.md names.");
+      }
+      throw e;
+    }
+  }
+
+  public static String read(String resource) {
+    try (InputStream in = SchemaManager.class.getClassLoader().getResourceAsStream(resource)) {
+      if (in == null) {
+        throw new IllegalStateException("the engine's jar has no " + resource);
+      }
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read " + resource, e);
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package io.escrowmq.storage.jdbc.database;
+
+import io.escrowmq.spi.storage.Mishap;
+import io.escrowmq.storage.jdbc.rows.BulkStatement;
+import io.escrowmq.storage.jdbc.rows.ColumnType;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.statement.SqlStatement;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The differences between databases. A {@link DatabaseDriver} determines which dialect applies.
+ * Thread-safe; holds no state of a store.
+ */
+public sealed interface SqlDialect
+    permits PostgresDialect, PlainDialect, MariaDbDialect, H2Dialect {
+
+  /** Returns the folder of this vendor's migrations, which is also the vendor's display name. */
+  String vendor();
+
+  /** Converts a hold id to a statement parameter. */
+  default Object id(UUID id) {
+    return id;
+  }
+
+  /** Returns the condition that a column has one of the values; see {@link #bindOneOf}. */
+  default String isOneOf(String column, Object[] values) {
+    return column + " = any(?)";
+  }
+
+  /**
+   * Replaces {@code <oneOf>} in the statement with the condition of {@link #isOneOf}, and binds the
+   * values.
+   *
+   * @param position the number of positional parameters before the condition; none may follow it
+   */
+  default <S extends SqlStatement<S>> S bindOneOf(
+      S statement, int position, String column, ColumnType type, Object[] values) {
+    return statement.define("oneOf", isOneOf(column, values)).bind(position, type.array(values));
+  }
+
+  /** Executes the statement for every row, and returns the number of changed rows. */
+  int execute(Handle handle, BulkStatement bulkStatement, List<@Nullable Object[]> rows)
+      throws SQLException;
+
+  /**
+   * Throws {@code Unavailable}, with a remedy, if the server is an unsupported product or too old.
+   */
+  default void requireSupported(Handle handle) throws SQLException {}
+
+  /** Returns the reason why this database cannot store all characters, if there is one. */
+  default Optional<String> encodingLimitation(Handle handle) {
+    return Optional.empty();
+  }
+
+  /** Prepares every new connection. Fails if the connection's host must not be used. */
+  default void prepare(Handle handle) throws SQLException {}
+
+  /** Returns the isolation level of reads, each of which is one statement. */
+  default int readerIsolation() {
+    return Connection.TRANSACTION_READ_COMMITTED;
+  }
+
+  /** Prepares the writer's connection, outside a transaction. */
+  default void prepareWriter(Handle handle) throws SQLException {}
+
+  /**
+   * Returns the session locks, or empty if the database has no locks that hold across all its
+   * nodes. In that case, only new rows in {@code mq_group} show other servers that a store is in
+   * use.
+   */
+  Optional<SessionLocks> locks();
+
+  /** Whether a commit that failed with a retriable error is certain to have been rolled back. */
+  default boolean isRolledBack(SQLException failedCommit) {
+    return true;
+  }
+
+  /** Returns the dialect of intake tables in this database. */
+  default IntakeDialect intake() {
+    return new IntakeDialect.Plain();
+  }
+
+  /** Whether messages are stored in partitions, which the server may create and drop. */
+  default boolean partitions() {
+    return false;
+  }
+
+  /**
+   * Returns an SQL expression for the database's clock, in milliseconds since the epoch. Empty if
+   * servers cannot share the database, and therefore need no common clock.
+   */
+  default Optional<String> clockMs() {
+    return Optional.empty();
+  }
+
+  /** Begins a transaction whose commit need not reach the disk, if the database supports that. */
+  default void relaxDurability(Handle handle) {}
+
+  /** Makes a commit as durable as requested if the commit alone did not. */
+  default void ensureDurability(Handle handle, boolean durable) {}
+
+  /**
+   * Begins a snapshot transaction on a new connection: every read sees the same state as the first,
+   * however long the transaction runs and whatever other sessions do to the tables.
+   */
+  default void beginSnapshot(Handle handle) throws SQLException {
+    handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+    handle.begin();
+  }
+
+  /**
+   * Returns the failures that a durable or relaxed commit survives, according to the database's
+   * settings.
+   */
+  Set<Mishap> survives(Handle writer, boolean durable) throws SQLException;
+
+  /** Returns the reason why the database may lose commits, if there is one. */
+  Optional<String> durabilityWarning(Handle handle);
+}

@@ -1,0 +1,108 @@
+package io.escrowmq.storage.jdbc.intake;
+
+import io.escrowmq.spi.storage.IntakeRow;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tracks the id up to which no intake row remains or can still appear. A transaction locks the
+ * table before the database assigns an id to its row, and holds the lock until it ends. Once all
+ * transactions that held the lock when an id was already assigned have ended, every lower id is
+ * either visible or never will be. The first visible row that is still present bounds the range.
+ * The watermark can be wrong, for example if replication writes rows with the ids of another
+ * server, so a full scan corrects it once a minute.
+ *
+ * <p>One thread modifies the watermark, and any thread may read it.
+ */
+final class IntakeLowWatermark {
+
+  private static final long EVERYTHING = Long.MIN_VALUE;
+  private static final long FULL_SCAN_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
+  private static final long WRITER_QUERY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /**
+   * After this many rows, the writers are queried immediately, because each poll scans all dead
+   * rows above the watermark.
+   */
+  private static final int WRITER_QUERY_ROWS = 500;
+
+  private volatile long number = EVERYTHING;
+
+  /** Every existing row up to this id is visible. */
+  private long decided = EVERYTHING;
+
+  /** The value of {@code decided} as soon as all tracked writers have ended. */
+  private long next = EVERYTHING;
+
+  /** The watermark before a full scan. */
+  private long beforeFullScan = EVERYTHING;
+
+  private Set<String> writers = Set.of();
+  private long highestSeen = EVERYTHING;
+  private int seen;
+  private long lastWriterQueryNs;
+  private long lastFullScanNs;
+
+  IntakeLowWatermark(long nowNs) {
+    this.lastWriterQueryNs = nowNs;
+    this.lastFullScanNs = nowNs;
+  }
+
+  /** Returns the watermark. Only rows with a higher id need to be read. */
+  long number() {
+    return number;
+  }
+
+  /** Resets all state, because the database may have been replaced. */
+  void reset() {
+    number = EVERYTHING;
+    decided = EVERYTHING;
+    next = EVERYTHING;
+    highestSeen = EVERYTHING;
+    writers = Set.of();
+  }
+
+  /** Begins a poll. Returns true if the writing transactions should be queried first. */
+  boolean beginPoll(long nowNs) {
+    if (nowNs - lastFullScanNs >= FULL_SCAN_INTERVAL_NS) {
+      lastFullScanNs = nowNs;
+      beforeFullScan = number;
+      number = EVERYTHING;
+    }
+    boolean asks =
+        highestSeen > decided
+            && (seen >= WRITER_QUERY_ROWS || nowNs - lastWriterQueryNs >= WRITER_QUERY_INTERVAL_NS);
+    if (asks) {
+      lastWriterQueryNs = nowNs;
+      seen = 0;
+    }
+    return asks;
+  }
+
+  /** Records the transactions that currently hold the lock. */
+  void onWriters(Set<String> now) {
+    if (Collections.disjoint(writers, now)) {
+      decided = next;
+      next = highestSeen;
+      writers = now;
+    }
+  }
+
+  /** Records the rows that a poll found, in id order. */
+  void endPoll(List<IntakeRow> found) {
+    if (found.isEmpty()) {
+      number = decided;
+      return;
+    }
+    if (found.getFirst().id() <= beforeFullScan) {
+      // The id sequence was restarted.
+      reset();
+    }
+    beforeFullScan = EVERYTHING;
+    seen += found.size();
+    highestSeen = Math.max(highestSeen, found.getLast().id());
+    number = Math.min(decided, found.getFirst().id() - 1);
+  }
+}

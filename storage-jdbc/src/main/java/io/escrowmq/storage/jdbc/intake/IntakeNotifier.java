@@ -1,0 +1,139 @@
+package io.escrowmq.storage.jdbc.intake;
+
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.storage.jdbc.database.ConnectionFactory;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.JdbiException;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Wakes an idle mover with database notifications. Every notifying commit takes a lock that all
+ * such commits share, so applications notify only while a row in the table of movers says that a
+ * mover is asleep, which under load is never the case. An application that commits between a poll
+ * of the intake and the update of that row does not notify; the next poll finds its rows.
+ *
+ * <p>Not thread-safe.
+ */
+public final class IntakeNotifier {
+
+  private static final Logger LOG = LoggerFactory.getLogger(IntakeNotifier.class);
+  private static final String CHANNEL = "escrowmq_intake";
+
+  private final IntakeRows rows;
+  private final ConnectionFactory connectionFactory;
+  private @Nullable Handle listening;
+  private boolean asleep;
+
+  public IntakeNotifier(IntakeRows rows, ConnectionFactory connectionFactory) {
+    this.rows = rows;
+    this.connectionFactory = connectionFactory;
+  }
+
+  /** Waits until the timeout or until a notification arrives. */
+  public void await(Duration timeout, boolean idle) {
+    if (!idle || !supportsNotifications()) {
+      wake();
+      pause(timeout);
+      return;
+    }
+    if (!asleep) {
+      if (!sleep()) {
+        pause(timeout);
+      }
+      // Rows that were committed before the mover was marked as asleep caused no notification, so
+      // poll first.
+      return;
+    }
+    listen(timeout);
+  }
+
+  /** Closes the listening connection. */
+  public void close() {
+    wake();
+    closeConnection();
+  }
+
+  private boolean supportsNotifications() {
+    return connectionFactory
+        .knownDialect()
+        .filter(sqlDialect -> sqlDialect.intake().supportsNotifications())
+        .isPresent();
+  }
+
+  private boolean sleep() {
+    try {
+      if (listening == null) {
+        Handle opened = connectionFactory.open("intake");
+        listening = opened;
+        opened.execute("listen " + CHANNEL);
+      }
+      markAsleep(true);
+      asleep = true;
+      return true;
+    } catch (SQLException | JdbiException | StorageException e) {
+      LOG.debug("notifications are unavailable, polling instead", e);
+      closeConnection();
+      return false;
+    }
+  }
+
+  private void wake() {
+    if (asleep) {
+      asleep = false;
+      try {
+        markAsleep(false);
+      } catch (StorageException e) {
+        LOG.debug("applications keep notifying until the mover's next sleep has ended", e);
+      }
+    }
+  }
+
+  private void markAsleep(boolean sleeps) {
+    int _ =
+        rows.update(
+            "insert into "
+                + rows.table("_mover")
+                + " as mover (part, asleep) values (?, ?) on conflict (part) do update set asleep ="
+                + " excluded.asleep where mover.asleep <> excluded.asleep",
+            rows.scope().part(),
+            sleeps);
+  }
+
+  private void listen(Duration timeout) {
+    Handle handle = listening;
+    try {
+      if (handle == null) {
+        pause(timeout);
+        return;
+      }
+      int timeoutMs = (int) Math.max(1, timeout.toMillis());
+      var _ = handle.getConnection().unwrap(PGConnection.class).getNotifications(timeoutMs);
+    } catch (SQLException e) {
+      LOG.debug("the connection for notifications was lost, polling instead", e);
+      closeConnection();
+      asleep = false;
+    }
+  }
+
+  private static void pause(Duration timeout) {
+    LockSupport.parkNanos(timeout.toNanos());
+  }
+
+  private void closeConnection() {
+    Handle handle = listening;
+    listening = null;
+    if (handle != null) {
+      try {
+        handle.close();
+      } catch (JdbiException e) {
+        LOG.debug("closing a connection failed, which is normal for a broken connection", e);
+      }
+    }
+  }
+}

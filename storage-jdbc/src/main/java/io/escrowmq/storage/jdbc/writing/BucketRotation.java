@@ -1,0 +1,177 @@
+package io.escrowmq.storage.jdbc.writing;
+
+import io.escrowmq.storage.jdbc.buckets.BucketLimits;
+import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
+import io.escrowmq.storage.jdbc.buckets.BucketTables;
+import io.escrowmq.storage.jdbc.buckets.JdbcBucket;
+import io.escrowmq.storage.jdbc.database.SqlDialect;
+import io.escrowmq.storage.jdbc.database.SqlFailure;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.IdState;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.Visible;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.JdbiException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Determines the bucket that receives the next messages. The following bucket is created ahead of
+ * time. A group switches to it by continuing at its first position, so that no group spans two
+ * buckets and an old bucket never changes. If the next bucket cannot be created, the current one
+ * stays in use. Used by the writer thread only.
+ */
+final class BucketRotation {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BucketRotation.class);
+
+  /**
+   * A bucket with fewer messages is not rotated because of its age. Its messages are deleted
+   * individually.
+   */
+  private static final long MIN_MESSAGES_FOR_AGE = 2_000;
+
+  private static final long RETRY_NS = 10_000_000_000L;
+
+  private final BucketRegistry bucketRegistry;
+  private final BucketTables tables;
+  private final BucketLimits limits;
+  private final boolean allowed;
+  private @Nullable JdbcBucket active;
+  private long activeBytes;
+  private long oldestMs = -1;
+  private long newestMs = -1;
+  private @Nullable Long retryAtNs;
+  private boolean warned;
+
+  private BucketRotation(BucketRegistry bucketRegistry, Handle handle, boolean allowed) {
+    this.bucketRegistry = bucketRegistry;
+    this.tables = new BucketTables(handle);
+    this.limits = bucketRegistry.limits();
+    this.allowed = allowed;
+  }
+
+  /** Reads the existing buckets and publishes them. */
+  static BucketRotation begin(
+      Handle handle, SqlDialect sqlDialect, BucketRegistry bucketRegistry, long lastPosition) {
+    BucketTables tables = new BucketTables(handle);
+    boolean allowed = sqlDialect.partitions() && tables.mayChange();
+    bucketRegistry.publish(sqlDialect.partitions() ? tables.read() : List.of(), allowed);
+    // Another owner of the store may have deleted messages in the meantime.
+    bucketRegistry.deleted();
+    BucketRotation bucketRotation = new BucketRotation(bucketRegistry, handle, allowed);
+    Optional<JdbcBucket> active = bucketRegistry.of(lastPosition + 1);
+    if (active.isPresent()) {
+      bucketRotation.loadActive(handle, active.get());
+    }
+    return bucketRotation;
+  }
+
+  private void loadActive(Handle handle, JdbcBucket jdbcBucket) {
+    active = jdbcBucket;
+    activeBytes = tables.bytes(jdbcBucket);
+    oldestMs = storeMs(handle, jdbcBucket, "asc");
+    newestMs = storeMs(handle, jdbcBucket, "desc");
+  }
+
+  private static long storeMs(Handle handle, JdbcBucket jdbcBucket, String order) {
+    return handle
+        .select(
+            "select store_ms from %s order by position %s fetch first 1 rows only"
+                .formatted(jdbcBucket.messages(), order))
+        .mapTo(long.class)
+        .findFirst()
+        .orElse(-1L);
+  }
+
+  /** Switches a group that is about to begin to the next bucket if the current one is full. */
+  void rotateIfFull(StoreCounters storeCounters) {
+    JdbcBucket current = active;
+    if (current != null
+        && reached(storeCounters, 1)
+        && bucketRegistry.of(current.end()).isPresent()
+        && storeCounters.lastPosition < current.end() - 1) {
+      storeCounters.lastPosition = current.end() - 1;
+    }
+  }
+
+  /** Accounts for the messages of a committed group. */
+  void written(GroupOverlay group) {
+    for (Visible visible : group.visible) {
+      JdbcBucket current = active;
+      if (current != null && !current.contains(visible.position())) {
+        active = bucketRegistry.of(visible.position()).orElse(null);
+        activeBytes = 0;
+        oldestMs = -1;
+      }
+      activeBytes += bytes(group, visible);
+      oldestMs = oldestMs < 0 ? visible.storeMs() : oldestMs;
+      newestMs = visible.storeMs();
+    }
+  }
+
+  private static long bytes(GroupOverlay group, Visible visible) {
+    if (visible.message() != null) {
+      return visible.message().fields().sizeBytes();
+    }
+    IdState id = visible.hold() == null ? null : group.ids.get(visible.hold());
+    return id == null || id.heldBefore == null ? 0 : id.heldBefore.sizeBytes();
+  }
+
+  /** Creates the next bucket in a separate transaction, if it is due. */
+  void createNextIfDue(WriterSession session, long nowNs) throws SQLException {
+    JdbcBucket current = active;
+    if (current == null
+        || !allowed
+        || !reached(session.storeCounters(), 2)
+        || bucketRegistry.of(current.end()).isPresent()
+        || (retryAtNs != null && nowNs - retryAtNs < 0)) {
+      return;
+    }
+    JdbcBucket next = current.next();
+    try {
+      StoreCounters storeCounters = session.storeCounters().copy();
+      session.write(storeCounters);
+      tables.create(next);
+      session.commit(storeCounters);
+    } catch (SQLException | JdbiException e) {
+      if (SqlFailure.of(e) == SqlFailure.LOST) {
+        throw e;
+      }
+      session.rollback();
+      retryAtNs = nowNs + RETRY_NS;
+      if (!warned) {
+        warned = true;
+        LOG.warn(
+            "table {} cannot be made; messages go on in {} and this is tried again: {}",
+            next.messages(),
+            current.messages(),
+            SqlFailure.firstLine(e));
+      }
+      return;
+    }
+    warned = false;
+    retryAtNs = null;
+    List<JdbcBucket> all = new ArrayList<>(bucketRegistry.all());
+    all.add(next);
+    bucketRegistry.publish(all, true);
+  }
+
+  /**
+   * Whether the active bucket has reached its limit of bytes, positions or time, divided by {@code
+   * parts}.
+   */
+  private boolean reached(StoreCounters storeCounters, int parts) {
+    JdbcBucket current = active;
+    if (current == null) {
+      return false;
+    }
+    long used = storeCounters.lastPosition + 1 - current.first();
+    return activeBytes >= limits.bytes(storeCounters.visibleBytes) / parts
+        || used >= (current.end() - current.first()) / 10 * 9 / parts
+        || (used >= MIN_MESSAGES_FOR_AGE && newestMs - oldestMs >= limits.spanMs() / parts);
+  }
+}

@@ -1,0 +1,359 @@
+package io.escrowmq.storage.jdbc.writing;
+
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.jdbc.database.SerializationFailures;
+import io.escrowmq.storage.jdbc.database.SqlFailure;
+import io.escrowmq.storage.jdbc.writing.WriterSession.PreparedGroup;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jdbi.v3.core.JdbiException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The single thread that modifies the store. All jobs that are pending at the start of an iteration
+ * form one transaction. If the database rejects a group, its batches are retried individually, so
+ * that one bad batch does not fail the others. While the database is unavailable, the writer fails
+ * jobs immediately and keeps reconnecting.
+ */
+public final class GroupCommitWriter implements Runnable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(GroupCommitWriter.class);
+  private static final int MAX_ATTEMPTS = 5;
+  private static final long IDLE_MS = 1_000;
+  private static final long RECONNECT_MS = 250;
+
+  private final StoreClaim claim;
+  private final OwnerCache cache;
+  private final JobQueue jobs;
+  private final ReceiptDispatcher receiptDispatcher;
+  private final StoreCondition condition;
+  private final WriteDeadlineWatchdog writeDeadlineWatchdog;
+  private final TimeSource time;
+  private @Nullable WriterSession session;
+
+  /** The last logged reason for a rejected batch. */
+  private String lastRejection = "";
+
+  /**
+   * The newest group at the writer's last check, and the time since which it has been the newest.
+   */
+  private long newestGroup;
+
+  private long newestSinceNs;
+
+  public GroupCommitWriter(
+      StoreClaim claim,
+      WriterSession session,
+      OwnerCache cache,
+      JobQueue jobs,
+      ReceiptDispatcher receiptDispatcher,
+      WriterDependencies dependencies) {
+    this.claim = claim;
+    this.session = session;
+    this.cache = cache;
+    this.jobs = jobs;
+    this.receiptDispatcher = receiptDispatcher;
+    this.condition = dependencies.condition();
+    this.writeDeadlineWatchdog = dependencies.writeDeadlineWatchdog();
+    this.time = dependencies.time();
+  }
+
+  /** The writer's dependencies: the store's health, the watchdog and the clock. */
+  public record WriterDependencies(
+      StoreCondition condition, WriteDeadlineWatchdog writeDeadlineWatchdog, TimeSource time) {}
+
+  @Override
+  public void run() {
+    while (!jobs.isDrained()) {
+      // Reconnects before taking jobs, so that the watchdog can still remove the jobs that wait in
+      // the meantime.
+      reconnect();
+      List<WriterJob> group = jobs.take(session == null ? RECONNECT_MS : IDLE_MS);
+      writeDeadlineWatchdog.workStarted(group);
+      try {
+        work(group);
+        heartbeatIfDue();
+      } catch (RuntimeException e) {
+        LOG.error("the writer hit an unexpected error; the group is rejected", e);
+        onConnectionLost(e);
+        group.forEach(writerJob -> writerJob.fail(e));
+      } finally {
+        writeDeadlineWatchdog.workFinished();
+      }
+    }
+    WriterSession last = session;
+    if (last != null) {
+      try {
+        last.leave();
+      } catch (SQLException | JdbiException e) {
+        LOG.info(
+            "the next server will wait a few seconds for the store: {}", SqlFailure.firstLine(e));
+      }
+      close(last);
+    }
+  }
+
+  /**
+   * Writes a heartbeat row if necessary. A writer that is busy with batches that change nothing
+   * must do so like an idle one.
+   */
+  private void heartbeatIfDue() {
+    WriterSession open = session;
+    if (open == null || !open.needsHeartbeats()) {
+      return;
+    }
+    long nowNs = time.nanos();
+    if (open.storeCounters().lastGroup != newestGroup) {
+      newestGroup = open.storeCounters().lastGroup;
+      newestSinceNs = nowNs;
+    } else if (nowNs - newestSinceNs >= TimeUnit.MILLISECONDS.toNanos(IDLE_MS)) {
+      ping();
+    }
+  }
+
+  private void work(List<WriterJob> group) {
+    if (group.isEmpty()) {
+      ping();
+      return;
+    }
+    if (group.getFirst() instanceof WriterJob.MaintenanceJob maintenance) {
+      runMaintenance(maintenance);
+      return;
+    }
+    write(group.stream().map(WriterJob.Write.class::cast).toList(), 1);
+  }
+
+  /** Checks that the database is reachable when there is nothing to write. */
+  private void ping() {
+    WriterSession open = session;
+    if (open != null) {
+      try {
+        open.ping();
+      } catch (SQLException | JdbiException e) {
+        if (condition.isDown()) {
+          onConnectionLost(e);
+        } else {
+          // The database itself may be available, so new writes wait for the next connection.
+          LOG.info("the connection to the database has ended: {}", SqlFailure.firstLine(e));
+          dropSession();
+        }
+      }
+    }
+  }
+
+  private void write(List<WriterJob.Write> all, int attempt) {
+    // The caller of a batch that timed out no longer waits, and writing the batch now would only
+    // create a duplicate.
+    List<WriterJob.Write> group = all.stream().filter(job -> !job.isCompleted()).toList();
+    WriterSession open = session;
+    if (group.isEmpty()) {
+      return;
+    }
+    if (open == null) {
+      fail(group, SqlFailure.notWritten(condition.reason()));
+      return;
+    }
+    PreparedGroup preparedGroup;
+    try {
+      open.createNextBucketIfDue(time.nanos());
+      preparedGroup = open.prepare(group, time.nowMs(), cache.storedDecisions());
+    } catch (SQLException | JdbiException e) {
+      recover(group, SqlFailure.unwrap(e), attempt);
+      return;
+    }
+    try {
+      open.commit(preparedGroup);
+    } catch (SQLException | JdbiException e) {
+      if (SqlFailure.of(e) == SqlFailure.RETRY) {
+        recover(group, SqlFailure.unwrap(e), attempt);
+      } else {
+        resolveInDoubtCommit(preparedGroup, open, SqlFailure.unwrap(e), attempt);
+      }
+      return;
+    }
+    finish(preparedGroup);
+  }
+
+  /**
+   * Finishes a committed group: makes it visible to readers, and then completes the callers'
+   * receipts.
+   */
+  private void finish(PreparedGroup preparedGroup) {
+    GroupOverlay committed = preparedGroup.groupOverlay();
+    if (preparedGroup.changes()) {
+      cache.tail().keep(committed);
+      committed.ids.values().forEach(this::lowerFloor);
+      cache.queueHeadCache().publish(committed.headsAfter());
+    }
+    condition.written(committed.storeCounters);
+    receiptDispatcher.complete(preparedGroup);
+  }
+
+  private void lowerFloor(GroupOverlay.IdState id) {
+    HeldRow held = id.held;
+    if (held != null) {
+      cache.floors().lower(held.entry().kind(), held.entry().wakeAtMs());
+    }
+  }
+
+  /** Handles a group that was not committed: retries it, splits it, or fails it. */
+  private void recover(List<WriterJob.Write> group, SQLException failure, int attempt) {
+    SqlFailure kind = SqlFailure.of(failure);
+    if (kind != SqlFailure.LOST) {
+      rollBack();
+    }
+    switch (kind) {
+      case RETRY -> {
+        if (attempt < MAX_ATTEMPTS || SerializationFailures.pauseIfRetriable(failure, attempt)) {
+          write(group, attempt + 1);
+        } else {
+          fail(group, SqlFailure.notWritten(SqlFailure.firstLine(failure)));
+        }
+      }
+      case LOST -> {
+        onConnectionLost(failure);
+        if (attempt < MAX_ATTEMPTS && reconnect()) {
+          write(group, attempt + 1);
+        } else {
+          fail(group, SqlFailure.notWritten(condition.reason()));
+        }
+      }
+      case FULL -> {
+        condition.full(SqlFailure.firstLine(failure));
+        fail(
+            group,
+            new StorageException.Full(
+                "the database has no room: " + SqlFailure.firstLine(failure), failure));
+      }
+      case UNABLE, REFUSED -> split(group, failure);
+    }
+  }
+
+  private void split(List<WriterJob.Write> group, SQLException failure) {
+    if (group.size() > 1) {
+      group.forEach(job -> write(List.of(job), 1));
+      return;
+    }
+    String reason = SqlFailure.firstLine(failure);
+    if (!reason.equals(lastRejection)) {
+      lastRejection = reason;
+      LOG.warn("the database refused a batch, and perhaps more for the same reason: {}", reason);
+    }
+    fail(
+        group,
+        SqlFailure.of(failure) == SqlFailure.UNABLE
+            ? SqlFailure.notWritten(reason)
+            : new IllegalArgumentException("the database refused the batch: " + reason, failure));
+  }
+
+  /**
+   * Determines from the number of the last group whether a commit succeeded whose connection was
+   * lost.
+   */
+  private void resolveInDoubtCommit(
+      PreparedGroup preparedGroup, WriterSession lost, SQLException failure, int attempt) {
+    long group = preparedGroup.groupOverlay().storeCounters.lastGroup;
+    onConnectionLost(failure);
+    long begunNs = time.nanos();
+    long timeoutNs =
+        TimeUnit.MILLISECONDS.toNanos(claim.connectionFactory().options().inDoubtTimeoutMs());
+    while (!reconnect() && time.nanos() - begunNs < timeoutNs) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RECONNECT_MS));
+    }
+    WriterSession found = session;
+    if (found == null || found.previous().epoch() != lost.epoch()) {
+      fail(
+          preparedGroup.group(),
+          SqlFailure.unavailable("the outcome of a commit is not known", failure));
+    } else if (!preparedGroup.changes() || found.previous().storeCounters().lastGroup == group) {
+      LOG.info("group {} was committed although its connection was lost", group);
+      finish(preparedGroup);
+    } else if (attempt < MAX_ATTEMPTS) {
+      LOG.info("group {} was not committed and is written again", group);
+      write(preparedGroup.group(), attempt + 1);
+    } else {
+      fail(preparedGroup.group(), SqlFailure.notWritten(SqlFailure.firstLine(failure)));
+    }
+  }
+
+  private void runMaintenance(WriterJob.MaintenanceJob maintenance) {
+    WriterSession open = session;
+    if (open == null) {
+      maintenance.fail(SqlFailure.notWritten(condition.reason()));
+      return;
+    }
+    try {
+      boolean more = open.withRetries(maintenance.work());
+      condition.written(open.storeCounters());
+      maintenance.done().complete(more);
+    } catch (SQLException | JdbiException e) {
+      if (SqlFailure.of(e) == SqlFailure.LOST) {
+        onConnectionLost(e);
+      } else {
+        rollBack();
+      }
+      maintenance.fail(SqlFailure.unavailable("maintenance of the store failed", e));
+    }
+  }
+
+  /** Reconnects if necessary. Returns true if there is a session. */
+  private boolean reconnect() {
+    if (session != null) {
+      return true;
+    }
+    try {
+      WriterSession opened = WriterSession.open(claim, cache);
+      session = opened;
+      condition.up(opened.durability());
+      receiptDispatcher.notifyGrown(opened.grown());
+      return true;
+    } catch (SQLException | JdbiException e) {
+      condition.down(e);
+      return false;
+    }
+  }
+
+  private void onConnectionLost(Exception reason) {
+    condition.down(reason);
+    dropSession();
+  }
+
+  private void dropSession() {
+    WriterSession lost = session;
+    session = null;
+    cache.tail().clear();
+    cache.floors().reset();
+    if (lost != null) {
+      close(lost);
+    }
+  }
+
+  private void rollBack() {
+    WriterSession open = session;
+    if (open == null) {
+      return;
+    }
+    try {
+      open.rollback();
+    } catch (SQLException e) {
+      onConnectionLost(e);
+    }
+  }
+
+  private static void close(WriterSession session) {
+    try {
+      session.close();
+    } catch (JdbiException e) {
+      LOG.debug("closing a connection failed, which is normal for a broken connection", e);
+    }
+  }
+
+  private void fail(List<WriterJob.Write> group, RuntimeException reason) {
+    receiptDispatcher.fail(group, reason);
+  }
+}

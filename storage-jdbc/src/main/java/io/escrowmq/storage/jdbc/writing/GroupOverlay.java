@@ -1,0 +1,149 @@
+package io.escrowmq.storage.jdbc.writing;
+
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldStatus;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.storage.jdbc.rows.MessageRow;
+import io.escrowmq.storage.jdbc.rows.QueueHead;
+import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The store as one group sees it: the data that was read from the database, plus the changes of the
+ * group's batches so far. {@link GroupWork} modifies the overlay, and {@link GroupFlush} writes the
+ * difference. Not thread-safe.
+ */
+final class GroupOverlay {
+
+  final StoreCounters storeCounters;
+  final Map<QueueId, Head> heads = new LinkedHashMap<>();
+  final Map<HoldId, IdState> ids = new LinkedHashMap<>();
+  final Map<RowKey, RowState> rows = new LinkedHashMap<>();
+  final List<Visible> visible = new ArrayList<>();
+  private final QueueHeadCache committed;
+
+  GroupOverlay(StoreCounters storeCounters, QueueHeadCache committed) {
+    this.storeCounters = storeCounters;
+    this.committed = committed;
+  }
+
+  record RowKey(String table, Bytes key) {}
+
+  /** A message that became visible, either with its columns or still in the row of its hold. */
+  record Visible(
+      Head head,
+      long offset,
+      long position,
+      long storeMs,
+      @Nullable MessageRow message,
+      @Nullable HoldId hold,
+      String properties) {}
+
+  /** The state of a queue before and after the group. */
+  static final class Head {
+    final QueueId queue;
+    final int id;
+    final @Nullable QueueHead before;
+    long min;
+    long next;
+
+    /** The offset at which this group started the queue, otherwise 0. No message lies below it. */
+    private long first;
+
+    private Head(QueueId queue, int id, @Nullable QueueHead before) {
+      this.queue = queue;
+      this.id = id;
+      this.before = before;
+      this.min = before == null ? 0 : before.min();
+      this.next = before == null ? 0 : before.next();
+    }
+
+    QueueHead after() {
+      return new QueueHead(id, min, next);
+    }
+
+    void begin(long firstOffset) {
+      first = firstOffset;
+      min = firstOffset;
+      next = firstOffset;
+    }
+
+    long minBefore() {
+      return before == null ? first : Math.max(before.min(), first);
+    }
+
+    boolean isTrimmed() {
+      return min > minBefore();
+    }
+  }
+
+  /** The state of a hold id before and after the group. */
+  static final class IdState {
+    final @Nullable HeldRow heldBefore;
+    final HoldStatus decisionBefore;
+    @Nullable HeldRow held;
+    HoldStatus decision;
+
+    IdState(@Nullable HeldRow held, HoldStatus decision) {
+      this.heldBefore = held;
+      this.decisionBefore = decision;
+      this.held = held;
+      this.decision = decision;
+    }
+  }
+
+  /** The state of a table row after the group. Version 0 means absent. */
+  static final class RowState {
+    long version;
+    @Nullable Bytes value;
+    boolean changed;
+
+    RowState(long version, @Nullable Bytes value) {
+      this.version = version;
+      this.value = value;
+    }
+  }
+
+  /** Returns the queue's head. A queue that was never used gets a new id. */
+  Head head(QueueId queue) {
+    Head head = heads.get(queue);
+    if (head == null) {
+      QueueHead before = committed.find(queue);
+      head = new Head(queue, before == null ? ++storeCounters.lastQueueId : before.id(), before);
+      heads.put(queue, head);
+    }
+    return head;
+  }
+
+  /** Returns the heads of this group's queues after the group. */
+  Map<QueueId, QueueHead> headsAfter() {
+    Map<QueueId, QueueHead> after = new HashMap<>();
+    heads.forEach((queue, head) -> after.put(queue, head.after()));
+    return after;
+  }
+
+  /** Returns the queue's head if the queue ever had a message or a hold. */
+  @Nullable Head existingHead(QueueId queue) {
+    return heads.containsKey(queue) || committed.find(queue) != null ? head(queue) : null;
+  }
+
+  /** Returns the state of a hold id, which the group must have read before its first batch. */
+  IdState id(HoldId id) {
+    IdState state = ids.get(id);
+    if (state == null) {
+      throw new IllegalStateException("hold " + id + " was not read");
+    }
+    return state;
+  }
+
+  /** Returns the state of a table row. A row that was not read can only be overwritten. */
+  RowState row(RowKey key) {
+    return rows.computeIfAbsent(key, ignored -> new RowState(0, null));
+  }
+}

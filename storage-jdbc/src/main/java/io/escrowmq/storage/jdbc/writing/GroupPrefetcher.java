@@ -1,0 +1,122 @@
+package io.escrowmq.storage.jdbc.writing;
+
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldStatus;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.TableOwnership;
+import io.escrowmq.storage.jdbc.database.HoldIdCodec;
+import io.escrowmq.storage.jdbc.database.SqlDialect;
+import io.escrowmq.storage.jdbc.rows.ColumnType;
+import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.IdState;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.RowKey;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.RowState;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.mapper.RowMapper;
+
+/** Reads the data that the batches of a group need: holds, decisions, required rows and leases. */
+record GroupPrefetcher(Handle handle, SqlDialect sqlDialect, QueueHeadCache queueHeadCache) {
+
+  private static final String HOLDS =
+      "select hold_id, kind, wake_at_ms, held_at_ms, attributes, queue_id, size_bytes, properties"
+          + " from mq_hold where <oneOf>";
+  private static final String DECISIONS =
+      "select hold_id, state, queue_offset, position, decided_ms from mq_decision where <oneOf>";
+  private static final String ROWS =
+      "select row_key, version, case when table_name = '"
+          + TableOwnership.TABLE
+          + "' then row_value end as lease from mq_row where table_name = ? and <oneOf>";
+
+  void fill(GroupOverlay groupOverlay, List<WriterJob.Write> group) {
+    Set<HoldId> ids = new LinkedHashSet<>();
+    Map<String, Set<Bytes>> rows = new LinkedHashMap<>();
+    for (WriterJob.Write job : group) {
+      for (Mutation mutation : job.batch().mutations()) {
+        collect(mutation, ids, rows);
+      }
+    }
+    if (!ids.isEmpty()) {
+      readIds(groupOverlay, ids);
+    }
+    for (Map.Entry<String, Set<Bytes>> table : rows.entrySet()) {
+      readRows(groupOverlay, table.getKey(), table.getValue());
+    }
+  }
+
+  private static void collect(Mutation mutation, Set<HoldId> ids, Map<String, Set<Bytes>> rows) {
+    switch (mutation) {
+      case Mutation.Hold hold -> ids.add(hold.id());
+      case Mutation.Release release -> ids.add(release.id());
+      case Mutation.Discard discard -> ids.add(discard.id());
+      case Mutation.Reschedule reschedule -> ids.add(reschedule.id());
+      case Mutation.RequireHeld requireHeld -> ids.add(requireHeld.id());
+      case Mutation.Require require ->
+          rows.computeIfAbsent(require.table(), ignored -> new HashSet<>()).add(require.key());
+      case Mutation.Fence fence ->
+          rows.computeIfAbsent(TableOwnership.TABLE, ignored -> new HashSet<>())
+              .add(TableOwnership.keyOf(fence.scope()));
+      case Mutation.Restore.Held held -> ids.add(held.entry().id());
+      case Mutation.Restore.Decided decided -> ids.add(decided.id());
+      case Mutation.Restore.Begin ignored -> {}
+      case Mutation.Restore.Visible ignored -> {}
+      case Mutation.Append ignored -> {}
+      case Mutation.Put ignored -> {}
+      case Mutation.Delete ignored -> {}
+      case Mutation.Trim ignored -> {}
+    }
+  }
+
+  private void readIds(GroupOverlay groupOverlay, Set<HoldId> ids) {
+    UUID[] uuids = ids.stream().map(HoldIdCodec::uuid).toArray(UUID[]::new);
+    Map<HoldId, HeldRow> held = byId(HOLDS, uuids, (row, _) -> held(row));
+    Map<HoldId, HoldStatus> decided = byId(DECISIONS, uuids, (row, _) -> StoredDecisions.read(row));
+    for (HoldId id : ids) {
+      HoldStatus decision = decided.getOrDefault(id, HoldStatus.UNKNOWN);
+      groupOverlay.ids.put(id, new IdState(held.get(id), decision));
+    }
+  }
+
+  private <T> Map<HoldId, T> byId(String select, UUID[] ids, RowMapper<T> mapper) {
+    return sqlDialect
+        .bindOneOf(handle.select(select), 0, "hold_id", ColumnType.UUID, ids)
+        .map(
+            (row, context) -> Map.entry(HoldIdCodec.read(row, "hold_id"), mapper.map(row, context)))
+        .collectToMap(Map.Entry::getKey, Map.Entry::getValue);
+  }
+
+  private HeldRow held(ResultSet row) throws SQLException {
+    return new HeldRow(
+        HeldRow.entry(row, queueHeadCache),
+        row.getInt("size_bytes"),
+        row.getString("properties"),
+        null);
+  }
+
+  private void readRows(GroupOverlay groupOverlay, String table, Set<Bytes> keys) {
+    for (Bytes key : keys) {
+      groupOverlay.rows.put(new RowKey(table, key), new RowState(Mutation.Require.ABSENT, null));
+    }
+    byte[][] values = keys.stream().map(Bytes::toArray).toArray(byte[][]::new);
+    sqlDialect
+        .bindOneOf(handle.select(ROWS, table), 1, "row_key", ColumnType.BYTES, values)
+        .reduceResultSet(
+            groupOverlay.rows,
+            (rows, row, _) -> {
+              byte[] lease = row.getBytes("lease");
+              rows.put(
+                  new RowKey(table, Bytes.wrap(row.getBytes("row_key"))),
+                  new RowState(row.getLong("version"), lease == null ? null : Bytes.wrap(lease)));
+              return rows;
+            });
+  }
+}

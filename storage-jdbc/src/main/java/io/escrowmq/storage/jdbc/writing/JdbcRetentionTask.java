@@ -1,0 +1,175 @@
+package io.escrowmq.storage.jdbc.writing;
+
+import io.escrowmq.spi.storage.RetentionClock;
+import io.escrowmq.spi.storage.RetentionPolicy;
+import io.escrowmq.spi.storage.ToldReaders;
+import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
+import io.escrowmq.storage.jdbc.buckets.BucketSummary;
+import io.escrowmq.storage.jdbc.buckets.JdbcBucket;
+import io.escrowmq.storage.jdbc.database.ReaderPool;
+import io.escrowmq.storage.jdbc.database.SqlFailure;
+import java.sql.SQLException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs retention: first drops whole buckets, then deletes individual messages, then their remaining
+ * data. Buckets are examined on the caller's thread, so that the writer only has to drop them.
+ * Thread-safe.
+ */
+public final class JdbcRetentionTask {
+
+  private static final Logger LOG = LoggerFactory.getLogger(JdbcRetentionTask.class);
+
+  private static final String BLOCKING_SESSION =
+      "select a.pid, coalesce(a.usename, ''), a.application_name, coalesce(a.state, ''),"
+          + " a.xact_start from pg_locks l join pg_stat_activity a on a.pid = l.pid where l.granted"
+          + " and l.locktype = 'relation' and l.relation in ('mq_message'::regclass,"
+          + " 'mq_message_key'::regclass, ?::regclass, ?::regclass)"
+          + " and a.application_name <> 'escrowmq-writer'"
+          + " order by a.xact_start fetch first 1 rows only";
+
+  private final ReaderPool readerPool;
+  private final JobQueue jobs;
+  private final BucketRegistry bucketRegistry;
+  private final RetentionDeleter retentionDeleter;
+  private final StoreCondition condition;
+  private final RetentionClock clock;
+  private final ToldReaders queueReaders = new ToldReaders();
+  private @Nullable BucketSummary counted;
+  private @Nullable JdbcBucket lastWarnedBucket;
+
+  public JdbcRetentionTask(
+      ReaderPool readerPool,
+      JobQueue jobs,
+      BucketRegistry bucketRegistry,
+      RetentionDeleter retentionDeleter,
+      StoreCondition condition,
+      RetentionClock clock) {
+    this.readerPool = readerPool;
+    this.jobs = jobs;
+    this.bucketRegistry = bucketRegistry;
+    this.retentionDeleter = retentionDeleter;
+    this.condition = condition;
+    this.clock = clock;
+    // Decisions that expired before a restart may still be in the database.
+    RetentionDeleter.RetentionCutoffs _ = retentionDeleter.cutoffs(clock);
+  }
+
+  public RetentionClock clock() {
+    return clock;
+  }
+
+  public ToldReaders queueReaders() {
+    return queueReaders;
+  }
+
+  /** Deletes everything that has expired. Waits for a concurrent run to finish. */
+  public synchronized void retain() {
+    clock.look();
+    RetentionDeleter.RetentionCutoffs cutoffs = retentionDeleter.cutoffs(clock);
+    boolean more = true;
+    while (more) {
+      more = dropOldest(cutoffs);
+    }
+    more = true;
+    while (more) {
+      more = jobs.run(session -> retentionDeleter.deleteMessages(session, cutoffs));
+    }
+    jobs.run(session -> retentionDeleter.deleteOrphans(session, cutoffs));
+    queueReaders.forgotten(retentionDeleter.takeForgotten());
+  }
+
+  /**
+   * Drops the oldest bucket if it has expired. Returns true if the next bucket should be examined.
+   */
+  private boolean dropOldest(RetentionDeleter.RetentionCutoffs cutoffs) {
+    StoreCounters storeCounters = condition.storeCounters();
+    Optional<JdbcBucket> oldest = bucketRegistry.oldestSealed(storeCounters.lastPosition);
+    if (oldest.isEmpty()
+        || !bucketRegistry.changeable()
+        || !isExpired(oldest.get(), storeCounters, cutoffs)) {
+      return false;
+    }
+    BucketSummary summary = count(oldest.get());
+    RetentionDeleter.Drop[] outcome = {new RetentionDeleter.Drop.Stale()};
+    jobs.run(session -> {
+      outcome[0] = retentionDeleter.drop(session, summary);
+      return false;
+    });
+    if (outcome[0] instanceof RetentionDeleter.Drop.Refused(SQLException reason)) {
+      warnNotDropped(summary.jdbcBucket(), reason);
+      return false;
+    }
+    return true;
+  }
+
+  private boolean isExpired(
+      JdbcBucket jdbcBucket,
+      StoreCounters storeCounters,
+      RetentionDeleter.RetentionCutoffs cutoffs) {
+    RetentionPolicy policy = bucketRegistry.limits().policy();
+    Optional<Long> newestMs =
+        readerPool.read(handle ->
+            handle
+                .select(
+                    "select store_ms from %s order by position desc fetch first 1 rows only"
+                        .formatted(jdbcBucket.messages()))
+                .mapTo(long.class)
+                .findFirst());
+    return newestMs.isEmpty()
+        || newestMs.get() < cutoffs.messagesMs()
+        || (storeCounters.visibleBytes > policy.maxBytes()
+            && storeCounters.visibleBytes - count(jdbcBucket).bytes() >= policy.maxBytes());
+  }
+
+  private BucketSummary count(JdbcBucket jdbcBucket) {
+    BucketSummary known = counted;
+    long deletions = bucketRegistry.deletions();
+    if (known == null || !known.jdbcBucket().equals(jdbcBucket) || known.deletions() != deletions) {
+      known = BucketSummary.read(readerPool, jdbcBucket, deletions);
+      counted = known;
+    }
+    return known;
+  }
+
+  /** Logs once per bucket why it cannot be dropped. */
+  private void warnNotDropped(JdbcBucket jdbcBucket, SQLException reason) {
+    if (jdbcBucket.equals(lastWarnedBucket)) {
+      return;
+    }
+    lastWarnedBucket = jdbcBucket;
+    if (SqlFailure.of(reason) != SqlFailure.RETRY) {
+      LOG.warn(
+          "table {} is past the retention but cannot be dropped: {}. Remove what is in the way;"
+              + " this is tried again at every run of the retention, and messages that wait too"
+              + " long are deleted one by one",
+          jdbcBucket.messages(),
+          SqlFailure.firstLine(reason));
+      return;
+    }
+    String blocker =
+        readerPool
+            .read(handle ->
+                handle
+                    .select(BLOCKING_SESSION, jdbcBucket.messages(), jdbcBucket.keys())
+                    .map((row, _) ->
+                        "session %s of user %s (%s, %s, in a transaction since %s)"
+                            .formatted(
+                                row.getString(1),
+                                row.getString(2),
+                                row.getString(3),
+                                row.getString(4),
+                                row.getString(5)))
+                    .findFirst())
+            .orElse("a session that has ended meanwhile");
+    LOG.warn(
+        "table {} is past the retention but cannot be dropped while it is in use by {}; this is"
+            + " tried again at every run of the retention. End a session that stays in a"
+            + " transaction: select pg_terminate_backend(pid)",
+        jdbcBucket.messages(),
+        blocker);
+  }
+}

@@ -1,0 +1,107 @@
+package io.escrowmq.storage.jdbc.writing;
+
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.storage.jdbc.buckets.BucketTables;
+import io.escrowmq.storage.jdbc.buckets.JdbcBucket;
+import io.escrowmq.storage.jdbc.database.SqlDialect;
+import io.escrowmq.storage.jdbc.rows.ColumnType;
+import io.escrowmq.storage.jdbc.rows.QueueHead;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jdbi.v3.core.Handle;
+
+/** Loads the heads of all queues from the database, for a server that takes over the store. */
+public final class QueueHeadLoader {
+
+  /** Avoids {@code max(queue_offset)}, for which MariaDB scans every message. */
+  private static final String ALL =
+      "select q.queue_id, q.topic, q.queue_no, q.min_offset, coalesce((select"
+          + " m.queue_offset + 1 from mq_message m where m.queue_id = q.queue_id order by"
+          + " m.queue_offset desc fetch first 1 rows only), q.next_if_empty) as next_offset"
+          + " from mq_queue q";
+
+  private static final String QUEUES =
+      "select queue_id, topic, queue_no, min_offset, next_if_empty as next_offset from mq_queue";
+
+  private final Handle handle;
+  private final Map<Integer, QueueId> names = new HashMap<>();
+  private final Map<Integer, QueueHead> heads = new HashMap<>();
+
+  private QueueHeadLoader(Handle handle) {
+    this.handle = handle;
+  }
+
+  /** Loads the buckets and queues of a snapshot into its cache. */
+  public static void publish(Handle handle, SqlDialect sqlDialect, OwnerCache snapshot) {
+    List<JdbcBucket> jdbcBuckets =
+        sqlDialect.partitions() ? new BucketTables(handle).read() : List.<JdbcBucket>of();
+    snapshot.bucketRegistry().publish(jdbcBuckets, true);
+    snapshot.queueHeadCache().publish(read(handle, jdbcBuckets));
+  }
+
+  /** Reads all heads. A queue without messages has its next offset in its own row. */
+  static Map<QueueId, QueueHead> read(Handle handle, List<JdbcBucket> jdbcBuckets) {
+    QueueHeadLoader ends = new QueueHeadLoader(handle);
+    if (jdbcBuckets.isEmpty()) {
+      ends.queues(ALL);
+    } else {
+      ends.queues(QUEUES);
+      ends.searchIn(jdbcBuckets);
+    }
+    Map<QueueId, QueueHead> found = new HashMap<>();
+    ends.heads.forEach((id, head) -> found.put(ends.names.get(id), head));
+    return found;
+  }
+
+  private void queues(String select) {
+    handle
+        .select(select)
+        .reduceResultSet(
+            heads,
+            (found, row, _) -> {
+              int id = row.getInt("queue_id");
+              names.put(id, new QueueId(row.getString("topic"), row.getInt("queue_no")));
+              found.put(
+                  id, new QueueHead(id, row.getLong("min_offset"), row.getLong("next_offset")));
+              return found;
+            });
+  }
+
+  /**
+   * Searches the buckets from newest to oldest. The newest bucket with messages of a queue has its
+   * last message, so most queues are found immediately.
+   */
+  private void searchIn(List<JdbcBucket> jdbcBuckets) {
+    List<Integer> queueIds = List.copyOf(heads.keySet());
+    for (JdbcBucket jdbcBucket : jdbcBuckets.reversed()) {
+      if (queueIds.isEmpty()) {
+        return;
+      }
+      queueIds = searchIn(jdbcBucket, queueIds);
+    }
+  }
+
+  private List<Integer> searchIn(JdbcBucket jdbcBucket, List<Integer> queueIds) {
+    // One index lookup per queue.
+    String select =
+        ("select q.queue_id, (select max(m.queue_offset) + 1 from %s m where m.queue_id ="
+                + " q.queue_id) from unnest(?) as q(queue_id)")
+            .formatted(jdbcBucket.messages());
+    return handle
+        .select(select, ColumnType.INT.array(queueIds.toArray()))
+        .reduceResultSet(
+            new ArrayList<>(),
+            (missing, row, _) -> {
+              int id = row.getInt(1);
+              long next = row.getLong(2);
+              if (row.wasNull()) {
+                missing.add(id);
+              } else {
+                heads.computeIfPresent(id, (key, head) -> new QueueHead(key, head.min(), next));
+              }
+              return missing;
+            });
+  }
+}

@@ -1,0 +1,249 @@
+package io.escrowmq.storage.jdbc.writing;
+
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.RetentionClock;
+import io.escrowmq.spi.storage.RetentionPolicy;
+import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
+import io.escrowmq.storage.jdbc.buckets.BucketSummary;
+import io.escrowmq.storage.jdbc.buckets.BucketTables;
+import io.escrowmq.storage.jdbc.buckets.JdbcBucket;
+import io.escrowmq.storage.jdbc.database.SqlFailure;
+import io.escrowmq.storage.jdbc.database.StoreTakenOver;
+import io.escrowmq.storage.jdbc.rows.BulkStatement;
+import io.escrowmq.storage.jdbc.rows.QueueHead;
+import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.JdbiException;
+import org.jdbi.v3.core.statement.Query;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the oldest messages in the order in which they became visible, either by dropping their
+ * bucket or one page per transaction. Then deletes the index rows of deleted messages, and expired
+ * decisions. Runs on the writer thread, between groups.
+ */
+public final class RetentionDeleter {
+
+  private static final Logger LOG = LoggerFactory.getLogger(RetentionDeleter.class);
+  private static final int PAGE = 2_000;
+
+  private final RetentionPolicy policy;
+  private final BucketRegistry bucketRegistry;
+  private final StoredDecisions storedDecisions;
+  private final Duration decisionRetention;
+  private final QueueHeadCache queueHeadCache;
+
+  // The progress so far. Scans start here, so that they skip deleted rows, which the database
+  // cannot remove while an old snapshot is open.
+  private long messagesGone = -1;
+  private long keysGone = -1;
+  private long decisionsGoneMs = Long.MIN_VALUE;
+  private Map<QueueId, QueueBounds> forgotten = new HashMap<>();
+
+  /**
+   * The store times before which data has expired. Overdue messages are deleted without waiting for
+   * their bucket.
+   */
+  public record RetentionCutoffs(long messagesMs, long overdueMs, long decisionsMs) {}
+
+  /** Creates a deleter that removes decisions after the given retention. */
+  public RetentionDeleter(OwnerCache cache, Duration decisionRetention) {
+    this.policy = cache.bucketRegistry().limits().policy();
+    this.bucketRegistry = cache.bucketRegistry();
+    this.storedDecisions = cache.storedDecisions();
+    this.decisionRetention = decisionRetention;
+    this.queueHeadCache = cache.queueHeadCache();
+  }
+
+  /** Returns the current cutoff times, and marks older decisions as expired. */
+  RetentionCutoffs cutoffs(RetentionClock clock) {
+    RetentionCutoffs cutoffs =
+        new RetentionCutoffs(
+            clock.storedBefore(policy.maxAge()),
+            clock.storedBefore(Duration.ofMillis(bucketRegistry.limits().overdueMs())),
+            clock.storedBefore(decisionRetention));
+    storedDecisions.forgetBefore(cutoffs.decisionsMs());
+    return cutoffs;
+  }
+
+  /**
+   * Returns the offset ranges that were deleted since the last call. Must not be called while a
+   * step is running.
+   */
+  Map<QueueId, QueueBounds> takeForgotten() {
+    Map<QueueId, QueueBounds> taken = forgotten;
+    forgotten = new HashMap<>();
+    return taken;
+  }
+
+  /** The result of an attempt to drop a bucket. */
+  public sealed interface Drop {
+    /** The bucket was dropped. */
+    record Done() implements Drop {}
+
+    /** The bucket's summary is out of date. */
+    record Stale() implements Drop {}
+
+    /**
+     * The database refused to drop the bucket, because a session uses it or an object depends on
+     * it.
+     */
+    record Refused(SQLException reason) implements Drop {}
+  }
+
+  /** Drops the oldest bucket with all its contents. */
+  public Drop drop(WriterSession session, BucketSummary summary) throws SQLException {
+    JdbcBucket jdbcBucket = summary.jdbcBucket();
+    List<JdbcBucket> all = bucketRegistry.all();
+    if (summary.deletions() != bucketRegistry.deletions()
+        || all.isEmpty()
+        || !all.getFirst().equals(jdbcBucket)) {
+      session.rollback();
+      return new Drop.Stale();
+    }
+    StoreCounters storeCounters = session.storeCounters().copy();
+    storeCounters.visibleMessages -= summary.messages();
+    storeCounters.visibleBytes -= summary.bytes();
+    Map<QueueId, QueueHead> raised = raise(session, summary.next());
+    session.write(storeCounters);
+    try {
+      new BucketTables(session.handle()).drop(jdbcBucket);
+    } catch (JdbiException e) {
+      if (SqlFailure.of(e) == SqlFailure.LOST) {
+        throw e;
+      }
+      session.rollback();
+      return new Drop.Refused(SqlFailure.unwrap(e));
+    }
+    session.commit(storeCounters);
+    bucketRegistry.publish(all.subList(1, all.size()), true);
+    publish(raised);
+    messagesGone = Math.max(messagesGone, jdbcBucket.end() - 1);
+    keysGone = Math.max(keysGone, jdbcBucket.end());
+    LOG.info("dropped {} with {} messages", jdbcBucket.messages(), summary.messages());
+    return new Drop.Done();
+  }
+
+  /** Deletes one page of messages. Returns true if there may be more. */
+  public boolean deleteMessages(WriterSession session, RetentionCutoffs cutoffs)
+      throws SQLException {
+    StoreCounters storeCounters = session.storeCounters().copy();
+    Map<Integer, Long> minimums = new HashMap<>();
+    long cut = oldest(session, cutoffs, storeCounters, minimums);
+    if (minimums.isEmpty()) {
+      session.rollback();
+      return false;
+    }
+    session
+        .handle()
+        .execute("delete from mq_message where position > ? and position <= ?", messagesGone, cut);
+    Map<QueueId, QueueHead> raised = raise(session, minimums);
+    session.write(storeCounters);
+    session.commit(storeCounters);
+    bucketRegistry.deleted();
+    publish(raised);
+    messagesGone = cut;
+    return true;
+  }
+
+  /** Deletes orphaned index rows and expired decisions. This is always the last step. */
+  public boolean deleteOrphans(WriterSession session, RetentionCutoffs cutoffs)
+      throws SQLException {
+    Handle handle = session.handle();
+    // The position of the oldest message or, if there is none, the position after the newest.
+    long oldest =
+        handle
+            .select(
+                "select coalesce(min(position), ?) from mq_message where position > ?",
+                session.storeCounters().lastPosition + 1,
+                messagesGone)
+            .mapTo(long.class)
+            .one();
+    handle.execute(
+        "delete from mq_message_key where position >= ? and position < ?", keysGone, oldest);
+    handle.execute(
+        "delete from mq_decision where decided_ms >= ? and decided_ms < ?",
+        decisionsGoneMs,
+        cutoffs.decisionsMs());
+    StoreCounters storeCounters = session.storeCounters().copy();
+    session.write(storeCounters);
+    session.commit(storeCounters);
+    keysGone = oldest;
+    decisionsGoneMs = cutoffs.decisionsMs();
+    return false;
+  }
+
+  private long oldest(
+      WriterSession session,
+      RetentionCutoffs cutoffs,
+      StoreCounters storeCounters,
+      Map<Integer, Long> minimums) {
+    // Messages in a bucket that will be dropped as a whole are left alone, unless they are overdue.
+    boolean whole =
+        bucketRegistry.changeable()
+            && bucketRegistry.oldestSealed(session.storeCounters().lastPosition).isPresent();
+    long oldMs = whole ? cutoffs.overdueMs() : cutoffs.messagesMs();
+    long maxBytes = whole ? bucketRegistry.limits().overdueBytes() : policy.maxBytes();
+    String select =
+        "select queue_id, queue_offset, position, store_ms, size_bytes from mq_message"
+            + " where position > ? order by position fetch first ? rows only";
+    try (Query query = session.handle().select(select, messagesGone, PAGE)) {
+      return query.scanResultSet((result, _) -> {
+        ResultSet row = result.get();
+        long cut = -1;
+        while (row.next()
+            && (row.getLong("store_ms") < oldMs || storeCounters.visibleBytes > maxBytes)) {
+          cut = row.getLong("position");
+          storeCounters.visibleMessages--;
+          storeCounters.visibleBytes -= row.getInt("size_bytes");
+          minimums.put(row.getInt("queue_id"), row.getLong("queue_offset") + 1);
+        }
+        return cut;
+      });
+    }
+  }
+
+  private Map<QueueId, QueueHead> raise(WriterSession session, Map<Integer, Long> minimums)
+      throws SQLException {
+    Map<QueueId, QueueHead> raised = new HashMap<>();
+    List<@Nullable Object[]> rows = new ArrayList<>();
+    for (Map.Entry<Integer, Long> entry : minimums.entrySet()) {
+      QueueId queue = queueHeadCache.name(entry.getKey()).orElseThrow();
+      QueueHead before = queueHeadCache.find(queue);
+      if (before != null && entry.getValue() > before.min()) {
+        QueueHead after = new QueueHead(before.id(), entry.getValue(), before.next());
+        raised.put(queue, after);
+        rows.add(new @Nullable Object[] {after.min(), after.next(), after.id()});
+      }
+    }
+    if (!rows.isEmpty()
+        && session.sqlDialect().execute(session.handle(), BulkStatement.TRIM_QUEUE, rows)
+            != rows.size()) {
+      throw new StoreTakenOver("the retention found other heads than its own");
+    }
+    return raised;
+  }
+
+  /** Publishes the raised heads after the commit. */
+  private void publish(Map<QueueId, QueueHead> raised) {
+    raised.forEach((queue, after) -> {
+      QueueHead before = Objects.requireNonNull(queueHeadCache.find(queue));
+      forgotten.merge(
+          queue,
+          new QueueBounds(before.min(), after.min()),
+          (first, next) -> new QueueBounds(first.min(), next.max()));
+    });
+    queueHeadCache.publish(raised);
+  }
+}

@@ -1,0 +1,42 @@
+package io.escrowmq.storage.jdbc.writing;
+
+import io.escrowmq.spi.storage.HoldStatus;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+
+/** Defines how decided holds are stored, and which decisions count as expired. Thread-safe. */
+public final class StoredDecisions {
+
+  public static final int RELEASED = 1;
+  public static final int DISCARDED = 2;
+
+  private volatile long forgottenBeforeMs;
+
+  /** Treats decisions made before the given time as expired from now on. */
+  void forgetBefore(long timeMs) {
+    forgottenBeforeMs = timeMs;
+  }
+
+  /** Returns the earliest decision time that is still retained. */
+  public long sinceMs() {
+    return forgottenBeforeMs;
+  }
+
+  /** Returns the decision, or {@code UNKNOWN} if it has expired. */
+  public HoldStatus remembered(HoldStatus decision) {
+    return decision.decidedAtMs() < forgottenBeforeMs ? HoldStatus.UNKNOWN : decision;
+  }
+
+  public static int codeOf(HoldStatus decision) {
+    return decision.state() == HoldStatus.State.RELEASED ? RELEASED : DISCARDED;
+  }
+
+  /** Reads a row of {@code mq_decision}. */
+  public static HoldStatus read(ResultSet row) throws SQLException {
+    return new HoldStatus(
+        row.getInt("state") == RELEASED ? HoldStatus.State.RELEASED : HoldStatus.State.DISCARDED,
+        row.getLong("queue_offset"),
+        row.getLong("position"),
+        row.getLong("decided_ms"));
+  }
+}

@@ -1,0 +1,109 @@
+package io.escrowmq.storage.jdbc.writing;
+
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.jdbc.database.SqlFailure;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fails writes at their deadline while the database hangs because it is stopped, unreachable or
+ * blocked by another session's lock. Queued writes are removed and certainly did not happen. Writes
+ * that the writer has sent to the database fail with an unknown outcome, which the writer then
+ * determines for itself. New writes are rejected until the database responds again. Thread-safe.
+ */
+public final class WriteDeadlineWatchdog implements AutoCloseable {
+
+  private static final int CHECKS_PER_DEADLINE = 50;
+
+  private final JobQueue jobs;
+  private final ReceiptDispatcher receiptDispatcher;
+  private final StoreCondition condition;
+  private final TimeSource time;
+  private final long deadlineNs;
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().daemon().name("jdbc-storage-watchdog").factory());
+  private @Nullable Work work;
+  private long lastCheckNs;
+
+  public WriteDeadlineWatchdog(
+      JobQueue jobs,
+      ReceiptDispatcher receiptDispatcher,
+      StoreCondition condition,
+      TimeSource time,
+      long deadlineMs) {
+    this.jobs = jobs;
+    this.receiptDispatcher = receiptDispatcher;
+    this.condition = condition;
+    this.time = time;
+    this.deadlineNs = TimeUnit.MILLISECONDS.toNanos(deadlineMs);
+    this.lastCheckNs = time.nanos();
+  }
+
+  /** The jobs that the writer is currently processing. */
+  private record Work(List<WriterJob> writerJobs, long sinceNs) {}
+
+  public void start() {
+    long everyNs = Math.max(1_000_000, deadlineNs / CHECKS_PER_DEADLINE);
+    var _ = thread.scheduleWithFixedDelay(this::check, everyNs, everyNs, TimeUnit.NANOSECONDS);
+  }
+
+  /**
+   * Records that the writer starts to process these jobs; none if it only checks the connection.
+   */
+  public synchronized void workStarted(List<WriterJob> writerJobs) {
+    work = new Work(writerJobs, time.nanos());
+  }
+
+  /** Records that the writer has finished. */
+  public synchronized void workFinished() {
+    work = null;
+    condition.onResponse();
+  }
+
+  /** Runs one check. The thread does this many times per deadline. */
+  public synchronized void check() {
+    long now = time.nanos();
+    boolean slept = now - lastCheckNs > deadlineNs / 5;
+    lastCheckNs = now;
+    if (slept) {
+      // This process was paused, so the database's response may already have arrived. The next
+      // check decides.
+      return;
+    }
+    // Reserves a fifth of the deadline for the database, so that a write that is sent to it has a
+    // chance to complete.
+    List<WriterJob.Write> waiting = jobs.removeAcceptedBefore(now - deadlineNs / 5 * 4);
+    if (!waiting.isEmpty()) {
+      receiptDispatcher.fail(
+          waiting,
+          SqlFailure.notWritten(
+              condition.isDown() ? condition.reason() : "the database does not keep up"));
+    }
+    Work current = work;
+    if (current == null || now - current.sinceNs < deadlineNs / 5) {
+      return;
+    }
+    if (now - current.sinceNs > deadlineNs) {
+      condition.onHang(Duration.ofNanos(now - current.sinceNs));
+    }
+    List<WriterJob.Write> overdue =
+        current.writerJobs.stream()
+            .filter(WriterJob.Write.class::isInstance)
+            .map(WriterJob.Write.class::cast)
+            .filter(job -> now - job.acceptedNs() > deadlineNs && !job.isCompleted())
+            .toList();
+    if (!overdue.isEmpty()) {
+      receiptDispatcher.fail(overdue, SqlFailure.unanswered(Duration.ofNanos(deadlineNs)));
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}

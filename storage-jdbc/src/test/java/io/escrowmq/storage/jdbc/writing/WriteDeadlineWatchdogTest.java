@@ -1,0 +1,63 @@
+package io.escrowmq.storage.jdbc.writing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.testkit.ManualTimeSource;
+import io.escrowmq.storage.jdbc.database.CommitDurability;
+import io.escrowmq.storage.jdbc.database.JdbcOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** When a silent database is called silent. */
+class WriteDeadlineWatchdogTest {
+
+  private static final long DEADLINE_MS = 1_000;
+
+  private final ManualTimeSource time = new ManualTimeSource();
+  private final StoreCondition condition =
+      new StoreCondition(
+          new CommitDurability(Set.of(), Set.of(), Optional.empty()), new StoreCounters());
+  private final WriteDeadlineWatchdog writeDeadlineWatchdog =
+      new WriteDeadlineWatchdog(
+          new JobQueue(JdbcOptions.of(Map.of("url", "jdbc:postgresql://nowhere/none"))),
+          new ReceiptDispatcher(),
+          condition,
+          time,
+          DEADLINE_MS);
+
+  @AfterEach
+  void close() {
+    writeDeadlineWatchdog.close();
+  }
+
+  @Test
+  void aDatabaseThatStaysSilentHangsUntilItAnswers() {
+    writeDeadlineWatchdog.workStarted(List.of());
+    for (int look = 0; look <= 10; look++) {
+      assertThat(condition.isDown()).isFalse();
+      time.advanceMs(DEADLINE_MS / 10);
+      writeDeadlineWatchdog.check();
+    }
+    assertThat(condition.isDown()).isTrue();
+    assertThat(condition.reason()).contains("has not answered for 1100 ms");
+    writeDeadlineWatchdog.workFinished();
+    assertThat(condition.health()).isEqualTo(StorageHealth.UP);
+  }
+
+  @Test
+  void aServerThatStoodStillDoesNotBlameTheDatabase() {
+    writeDeadlineWatchdog.workStarted(List.of());
+    time.advance(Duration.ofHours(2));
+    writeDeadlineWatchdog.check();
+    assertThat(condition.isDown()).as("right after the pause").isFalse();
+    time.advanceMs(DEADLINE_MS / 10);
+    writeDeadlineWatchdog.check();
+    assertThat(condition.isDown()).as("when the answer had time to arrive").isTrue();
+  }
+}

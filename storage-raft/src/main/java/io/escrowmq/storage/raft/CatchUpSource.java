@@ -1,0 +1,176 @@
+package io.escrowmq.storage.raft;
+
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.commitlog.replica.LogChunk;
+import io.escrowmq.storage.commitlog.replica.ReplicaStore;
+import io.escrowmq.storage.raft.library.FolderTree;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves a shard's log to other members, and one copy of its files at a time, which belongs to the
+ * latest requester. An unused copy is deleted, because it pins the disk space of data that expires
+ * in the meantime. Thread-safe.
+ */
+final class CatchUpSource {
+
+  private static final Logger log = LoggerFactory.getLogger(CatchUpSource.class);
+
+  /** The maximum size of one response. */
+  private static final int MAX_RESPONSE_BYTES = 16 << 20;
+
+  /**
+   * A copy counts as unused after this time, because an active requester fetches parts
+   * continuously.
+   */
+  private static final Duration COPY_IDLE_TIMEOUT = Duration.ofMinutes(5);
+
+  private final Path folder;
+  private final TimeSource clock;
+  private @Nullable CopyList current;
+  private long copies;
+
+  private volatile long usedNanos;
+
+  /** Initially true, because an earlier process may have left a copy behind. */
+  private volatile boolean exists = true;
+
+  /** The folder holds the copy, and must be in the store's file system. */
+  CatchUpSource(Path folder, TimeSource clock) {
+    this.folder = folder;
+    this.clock = clock;
+    this.usedNanos = clock.nanos() - COPY_IDLE_TIMEOUT.toNanos();
+  }
+
+  /**
+   * Reads the log from the requested position. If the log starts later, returns an empty chunk at
+   * the log's start.
+   */
+  byte[] read(ReplicaStore store, MemberCall.ReadLog call) {
+    long first = store.first();
+    ByteBuffer piece =
+        LogChunkCodec.encode(
+            call.from() < first
+                ? new LogChunk(0, 0, first, first, List.of())
+                : store.read(call.from(), Math.clamp(call.bytes(), 1, MAX_RESPONSE_BYTES)));
+    byte[] bytes = new byte[piece.remaining()];
+    piece.get(bytes);
+    return bytes;
+  }
+
+  /** Creates a copy of the store's files. */
+  synchronized CopyList begin(ReplicaStore store) throws IOException {
+    delete();
+    try {
+      var _ = store.snapshots().write(folder);
+      copies++;
+      CopyList made = new CopyList(copies, FolderTree.sizes(folder));
+      current = made;
+      return made;
+    } finally {
+      usedNanos = clock.nanos();
+      exists = true;
+    }
+  }
+
+  synchronized byte[] read(MemberCall.ReadCopy call) throws IOException {
+    CopyList made = current;
+    if (made == null || made.copy() != call.copy()) {
+      throw new IOException(
+          "the copy no longer exists, because another member has requested a new one");
+    }
+    Long size = made.files().get(call.file());
+    if (size == null || call.bytes() < 0 || call.bytes() > MAX_RESPONSE_BYTES) {
+      throw new IOException("there is no such part of the copy: " + call);
+    }
+    usedNanos = clock.nanos();
+    ByteBuffer part = ByteBuffer.allocate(call.bytes());
+    try (FileChannel in = FileChannel.open(folder.resolve(call.file()), StandardOpenOption.READ)) {
+      while (part.hasRemaining() && in.read(part, call.offset() + part.position()) > 0) {
+        // keep reading
+      }
+    }
+    if (part.hasRemaining()) {
+      throw new IOException("the copied file " + call.file() + " is shorter than it was");
+    }
+    return part.array();
+  }
+
+  /** Deletes the copy if it is still the current copy. */
+  synchronized void end(long copy) throws IOException {
+    CopyList made = current;
+    if (made != null && made.copy() == copy) {
+      delete();
+    }
+  }
+
+  /** Deletes a copy that has not been read for a long time. Returns immediately. */
+  void endUnused() {
+    if (exists && isUnused()) {
+      var _ = Thread.ofVirtual().name("unused-copy").start(this::deleteUnused);
+    }
+  }
+
+  private boolean isUnused() {
+    return clock.nanos() - usedNanos >= COPY_IDLE_TIMEOUT.toNanos();
+  }
+
+  private synchronized void deleteUnused() {
+    if (exists && isUnused()) {
+      try {
+        delete();
+      } catch (IOException e) {
+        usedNanos = clock.nanos();
+        log.warn("the copy in {} is not needed any more and cannot be deleted", folder, e);
+      }
+    }
+  }
+
+  private void delete() throws IOException {
+    current = null;
+    FolderTree.delete(folder);
+    exists = false;
+  }
+
+  /**
+   * A copy of a shard's files: its number, and the file sizes by relative path with forward
+   * slashes.
+   */
+  record CopyList(long copy, Map<String, Long> files) {
+
+    CopyList {
+      files = Map.copyOf(files);
+    }
+
+    byte[] encode() {
+      ByteWriter out = new ByteWriter().int64(copy).int32(files.size());
+      files.forEach((path, size) -> out.modifiedUtf8(path).int64(size));
+      return out.toArray();
+    }
+
+    static CopyList decode(byte[] bytes) throws IOException {
+      return MemberCall.decode(bytes, CopyList::read);
+    }
+
+    private static CopyList read(ByteReader in) {
+      long copy = in.int64();
+      Map<String, Long> files = new TreeMap<>();
+      for (int left = in.int32(); left > 0; left--) {
+        files.put(in.modifiedUtf8(), in.int64());
+      }
+      return new CopyList(copy, files);
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package io.escrowmq.storage.raft;
+
+import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import io.escrowmq.storage.raft.library.LeaderStickyNode;
+import io.escrowmq.storage.raft.library.MajorityLease;
+import io.escrowmq.storage.raft.library.MemberTimers;
+import io.escrowmq.storage.raft.library.SyncTimes;
+
+/**
+ * Adapts this member's election timeout. The timeout never drops below the configured value, on
+ * which other members rely. A member whose own thread wakes up late cannot distinguish a failed
+ * leader from a busy machine, so it waits longer, both for a leader and for its majority. Without a
+ * leader, the next election starts soon; but the longer connected members fail to elect one, the
+ * wider the random delay becomes, so that split votes do not repeat forever. A member with a full
+ * or slow disk lets other members start elections first. Used only by the member's maintenance
+ * thread.
+ */
+final class ElectionTimeoutTuner {
+
+  private static final int MIN_JITTER_MS = 300;
+  private static final int MAX_JITTER_MS = 2_000;
+  private static final int MAX_TIMEOUT_FACTOR = 3;
+
+  /**
+   * The number of heartbeats per election timeout. The requests of a {@link MajorityLease} count as
+   * heartbeats too.
+   */
+  private static final int HEARTBEATS = 5;
+
+  /**
+   * The number of scheduling delays that a response is assumed to meet, each as long as this
+   * member's own.
+   */
+  private static final int DELAYS = 4;
+
+  /** The decay of a recorded delay per round, which leaves a tenth after ten seconds. */
+  private static final double DECAY = 0.97;
+
+  private final LeaderStickyNode node;
+  private final NodeOptions options;
+  private final SyncTimes syncs;
+  private final int minTimeoutMs;
+  private double longestDelayMs;
+
+  /**
+   * The second-longest delay. A single long delay indicates a pause of this process rather than
+   * general slowness.
+   */
+  private double delayMs;
+
+  ElectionTimeoutTuner(LeaderStickyNode node, NodeOptions options, SyncTimes syncs) {
+    this.node = node;
+    this.options = options;
+    this.syncs = syncs;
+    this.minTimeoutMs = options.getElectionTimeoutMs();
+    options.getRaftOptions().setMaxElectionDelayMs(MIN_JITTER_MS);
+    options.getRaftOptions().setElectionHeartbeatFactor(HEARTBEATS);
+  }
+
+  SyncTimes syncs() {
+    return syncs;
+  }
+
+  /**
+   * Adjusts the timeouts, given that this thread woke up {@code lateMs} late. A member that cannot
+   * lead lets other members start elections first.
+   */
+  void adapt(long lateMs, boolean canLead) {
+    recordDelay((double) lateMs);
+    boolean hasLeader = node.getLeaderId() != null;
+    RaftOptions raft = options.getRaftOptions();
+    int extendedMs =
+        (int)
+            Math.clamp(
+                minTimeoutMs + DELAYS * delayMs, minTimeoutMs, MAX_TIMEOUT_FACTOR * minTimeoutMs);
+    int targetMs = hasLeader ? extendedMs : minTimeoutMs;
+    int current = options.getElectionTimeoutMs();
+    if (targetMs > current * 1.25 || targetMs < current * 0.75) {
+      raft.setElectionHeartbeatFactor(HEARTBEATS * targetMs / minTimeoutMs);
+      node.resetElectionTimeoutMs(targetMs); // restarts the election timer
+    }
+    MemberTimers.setCandidacyDelayed(node.getNodeId(), !canLead || syncs.areSlow());
+    long leaderlessMs = node.leaderless().toMillis();
+    raft.setMaxElectionDelayMs(Math.clamp(leaderlessMs / 4, MIN_JITTER_MS, MAX_JITTER_MS));
+  }
+
+  private void recordDelay(double lateMs) {
+    delayMs *= DECAY;
+    longestDelayMs *= DECAY;
+    if (lateMs > longestDelayMs) {
+      delayMs = longestDelayMs;
+      longestDelayMs = lateMs;
+    } else {
+      delayMs = Math.max(delayMs, lateMs);
+    }
+  }
+}

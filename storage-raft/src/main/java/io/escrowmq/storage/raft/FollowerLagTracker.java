@@ -1,0 +1,130 @@
+package io.escrowmq.storage.raft;
+
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.util.Endpoint;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the lag of the other members in the shards that this member leads. A follower counts as
+ * caught up at one heartbeat if, at the next heartbeat, it has everything that the leader had at
+ * the first. Thread-safe.
+ */
+final class FollowerLagTracker {
+
+  /** Used only for reporting. JRaft detects failures independently. */
+  private static final Duration DISCONNECTED_AFTER = Duration.ofSeconds(6);
+
+  private static final long UNKNOWN = -1;
+
+  private final List<ShardGroup> groups;
+  private final MemberList members;
+  private final Endpoint self;
+  private final TimeSource clock;
+  private final Map<Key, Progress> known = new ConcurrentHashMap<>();
+
+  private record Key(int shard, String member) {}
+
+  /**
+   * A follower's last reported log end in this leadership, or {@link #UNKNOWN} if it has not
+   * reported, and the leader's log end at that time. Also the time at which the follower was last
+   * caught up, or else the start of the leadership.
+   */
+  private record Progress(
+      long epoch, long end, long leaderEnd, long heardNanos, long currentNanos) {
+
+    static Progress beginning(long epoch, long now) {
+      return new Progress(epoch, UNKNOWN, Long.MAX_VALUE, now, now);
+    }
+
+    Progress next(long newEnd, long newLeaderEnd, long now) {
+      long current = newEnd >= leaderEnd ? heardNanos : currentNanos;
+      return new Progress(epoch, newEnd, newLeaderEnd, now, newEnd >= newLeaderEnd ? now : current);
+    }
+  }
+
+  FollowerLagTracker(List<ShardGroup> groups, MemberList members, Endpoint self, TimeSource clock) {
+    this.groups = groups;
+    this.members = members;
+    this.self = self;
+    this.clock = clock;
+  }
+
+  void onHeartbeat(MemberState other) {
+    long now = clock.nanos();
+    for (MemberState.ShardStatus part : other.shards()) {
+      if (part.shard() >= 0 && part.shard() < groups.size()) {
+        ShardGroup group = groups.get(part.shard());
+        group
+            .leaderProposer()
+            .ifPresent(leading ->
+                known.compute(
+                    new Key(part.shard(), other.member()),
+                    (_, last) ->
+                        progressInEpoch(last, leading.epoch(), now)
+                            .next(part.end(), group.end(), now)));
+      }
+    }
+  }
+
+  private static Progress progressInEpoch(@Nullable Progress last, long epoch, long now) {
+    return last != null && last.epoch() == epoch ? last : Progress.beginning(epoch, now);
+  }
+
+  /** Whether a member was caught up within the given time, in a shard that this member leads. */
+  boolean isCaughtUp(ShardGroup group, Endpoint member, Duration within) {
+    Progress last = known.get(new Key(group.settings().shard(), member.toString()));
+    return last != null
+        && last.end() != UNKNOWN
+        && group.leaderProposer().filter(leading -> leading.epoch() == last.epoch()).isPresent()
+        && clock.nanos() - last.currentNanos() < within.toNanos();
+  }
+
+  /** Returns the shards that this member leads, as reported to the other members. */
+  List<MemberState.LedShard> ledShard() {
+    List<MemberState.LedShard> all = new ArrayList<>();
+    for (ShardGroup group : groups) {
+      Optional<ShardMember> open = group.member();
+      Optional<LeaderProposer> leading = group.leaderProposer();
+      if (open.isPresent() && leading.isPresent()) {
+        List<PeerId> voters = open.get().voterManager().current();
+        long epoch = leading.get().epoch();
+        all.add(
+            new MemberState.LedShard(
+                group.settings().shard(),
+                epoch,
+                others(voters).map(member -> follower(group, epoch, member, voters)).toList()));
+      }
+    }
+    return all;
+  }
+
+  /** Returns the other members, including removed members that still have a vote. */
+  private Stream<Endpoint> others(List<PeerId> voters) {
+    return Stream.concat(
+            members.current().members().stream(), voters.stream().map(PeerId::getEndpoint))
+        .distinct()
+        .filter(member -> !member.equals(self));
+  }
+
+  private MemberState.Follower follower(
+      ShardGroup group, long epoch, Endpoint member, List<PeerId> voters) {
+    long now = clock.nanos();
+    Key key = new Key(group.settings().shard(), member.toString());
+    Progress last = known.compute(key, (_, before) -> progressInEpoch(before, epoch, now));
+    boolean heard = last.end() != UNKNOWN;
+    boolean connected = heard && now - last.heardNanos() < DISCONNECTED_AFTER.toNanos();
+    long leaderEnd = connected ? last.leaderEnd() : group.end();
+    long bytes = heard ? Math.max(0, leaderEnd - last.end()) : UNKNOWN;
+    long ms = connected && bytes == 0 ? 0 : Duration.ofNanos(now - last.currentNanos()).toMillis();
+    return new MemberState.Follower(
+        member.toString(), voters.contains(GroupSettings.peer(member)), connected, bytes, ms);
+  }
+}

@@ -1,0 +1,104 @@
+package io.escrowmq.storage.raft;
+
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.raft.library.SyncTimes;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * How well a member can lead a shard, as reported to the other members: the reason why it rejects
+ * messages, if any; whether it has been accepting messages for a while; and its typical sync time,
+ * or 0 if unknown.
+ */
+record LeaderFitness(String refusalReason, boolean steady, int syncMs) {
+
+  /** No problem is known. */
+  static final LeaderFitness GOOD = new LeaderFitness("", true, 0);
+
+  private static final int MAX_REASON_LENGTH = 300;
+
+  /** Syncs up to this duration do not count as slow. */
+  private static final int SLOW_MS = 150;
+
+  private static final int SLOWDOWN_FACTOR = 4;
+
+  LeaderFitness {
+    refusalReason = refusalReason.substring(0, Math.min(refusalReason.length(), MAX_REASON_LENGTH));
+  }
+
+  boolean acceptsMessages() {
+    return refusalReason.isEmpty();
+  }
+
+  /** Returns false if no other member can be better. */
+  boolean mayBeWorse() {
+    return !acceptsMessages() || syncMs > SLOW_MS;
+  }
+
+  /** Whether the other member would serve senders that this member rejects or delays. */
+  boolean isWorseThan(LeaderFitness other) {
+    return other.acceptsMessages()
+        && (!acceptsMessages()
+            || (syncMs > SLOW_MS && other.syncMs > 0 && syncMs > SLOWDOWN_FACTOR * other.syncMs));
+  }
+
+  /**
+   * Whether a shard can move back to this member from the other member without having to move again
+   * soon.
+   */
+  boolean isSteadilyAsGoodAs(LeaderFitness other) {
+    return acceptsMessages() && steady && (syncMs <= SLOW_MS || syncMs <= 2 * other.syncMs);
+  }
+
+  /** Returns a rank; lower is better. */
+  int rank() {
+    return acceptsMessages() ? steady ? 0 : 1 : 2;
+  }
+
+  void write(ByteWriter out) {
+    out.modifiedUtf8(refusalReason).bool(steady).int32(syncMs);
+  }
+
+  static LeaderFitness read(ByteReader in) {
+    return new LeaderFitness(in.modifiedUtf8(), in.bool(), in.int32());
+  }
+
+  /**
+   * Tracks this member's fitness. A member that was recently full may soon be full again and does
+   * not count as steady, so that a shard does not flap between members. One thread updates the
+   * fitness, and any thread may read it.
+   */
+  static final class Monitor {
+
+    private static final Duration STEADY_AFTER = Duration.ofMinutes(5);
+
+    private final SyncTimes syncs;
+    private final TimeSource clock;
+    private boolean hasRefused;
+    private long refusedNanos;
+    private volatile LeaderFitness current = LeaderFitness.GOOD;
+
+    Monitor(SyncTimes syncs, TimeSource clock) {
+      this.syncs = syncs;
+      this.clock = clock;
+    }
+
+    /** Updates the fitness. The argument is the reason why the member rejects messages, if any. */
+    void update(Optional<? extends StorageException> reason) {
+      if (reason.isPresent()) {
+        hasRefused = true;
+        refusedNanos = clock.nanos();
+      }
+      boolean steady = !hasRefused || clock.nanos() - refusedNanos > STEADY_AFTER.toNanos();
+      String refuses = reason.map(why -> String.valueOf(why.getMessage())).orElse("");
+      current = new LeaderFitness(refuses, steady, syncs.typicalMs());
+    }
+
+    LeaderFitness current() {
+      return current;
+    }
+  }
+}

@@ -1,0 +1,223 @@
+package io.escrowmq.storage.raft;
+
+import com.alipay.sofa.jraft.Closure;
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.entity.Task;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.util.Endpoint;
+import io.escrowmq.spi.storage.Mishap;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.commitlog.replica.LogChunk;
+import io.escrowmq.storage.commitlog.replica.LogConsensus;
+import io.escrowmq.storage.raft.library.MajorityLease;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Proposes the log chunks of the leader's store during one leadership. Every proposal completes:
+ * through its result, at the end of the leadership, or by a timeout in {@link #maintain}. A failed
+ * proposal also ends the leadership. Thread-safe, and never blocks.
+ */
+final class LeaderProposer implements LogConsensus {
+
+  /** A proposal that has not reached a majority within this time ends the leadership. */
+  private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final long POLL_NANOS = Duration.ofMillis(10).toNanos();
+
+  private final Node node;
+  private final long epoch;
+  private final MajorityLease lease;
+  private final TimeSource clock;
+  private final MemberList members;
+  private final Runnable onFailure;
+  private final Set<Proposal> pending = ConcurrentHashMap.newKeySet();
+  private final long beganNanos;
+  private volatile boolean ended;
+
+  /**
+   * {@code onFailure} is called when a proposal fails, after which this member must stop leading.
+   * It must not block.
+   */
+  LeaderProposer(
+      Node node,
+      long epoch,
+      MajorityLease lease,
+      TimeSource clock,
+      MemberList members,
+      Runnable onFailure) {
+    this.node = node;
+    this.epoch = epoch;
+    this.lease = lease;
+    this.clock = clock;
+    this.members = members;
+    this.onFailure = onFailure;
+    this.beganNanos = clock.nanos();
+  }
+
+  boolean hasLasted(Duration atLeast) {
+    return clock.nanos() - beganNanos > atLeast.toNanos();
+  }
+
+  long epoch() {
+    return epoch;
+  }
+
+  @Override
+  public CompletionStage<?> agree(LogChunk piece) {
+    return propose(LogChunkCodec.encode(piece));
+  }
+
+  /** Proposes an entry of any type. The returned stage behaves like that of {@link #agree}. */
+  CompletionStage<?> propose(ByteBuffer entry) {
+    Proposal proposal = new Proposal(clock.nanos(), new CompletableFuture<>());
+    if (ended || !node.isLeader(false)) {
+      refuse(proposal, "this member does not lead");
+      return proposal.stage();
+    }
+    pending.add(proposal);
+    try {
+      node.apply(new Task(entry, proposal, epoch));
+    } catch (IllegalStateException e) {
+      refuse(proposal, "the member is being closed");
+    }
+    if (ended) { // the proposal may have been added too late for end()
+      failWithUnknownOutcome(proposal, "the leadership ended");
+    }
+    return proposal.stage();
+  }
+
+  @Override
+  public boolean isCurrent() {
+    return !ended && lease.isCurrent();
+  }
+
+  /**
+   * Whether the lease is current, after waiting briefly for the majority if its last response is
+   * too old. A leader without a majority steps down after an election timeout.
+   */
+  boolean awaitCurrent(Duration timeout) {
+    long startNanos = clock.nanos();
+    while (!isCurrent()) {
+      if (ended || clock.nanos() - startNanos > timeout.toNanos() || Thread.interrupted()) {
+        return false;
+      }
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+    return true;
+  }
+
+  @Override
+  public Set<Mishap> survives() {
+    return members.current().members().size() > 2 && isReplicated()
+        ? Set.of(Mishap.SERVER_KILL, Mishap.POWER_CUT, Mishap.NODE_LOSS)
+        : Set.of(Mishap.SERVER_KILL, Mishap.POWER_CUT);
+  }
+
+  /**
+   * Returns false while no other store has all data: after a bootstrap from this member's own data,
+   * or as the only store next to a witness.
+   */
+  private boolean isReplicated() {
+    try {
+      List<Endpoint> stores = members.stores();
+      return node.listPeers().stream().filter(it -> stores.contains(it.getEndpoint())).count() > 1;
+    } catch (IllegalStateException e) {
+      return false; // this member has just lost the leadership
+    }
+  }
+
+  /** Ends the leadership. Pending proposals may or may not have been committed. */
+  void end() {
+    ended = true;
+    lease.revoke();
+    pending.forEach(proposal -> failWithUnknownOutcome(proposal, "the leadership ended"));
+  }
+
+  /** Called periodically. Renews the majority lease and fails proposals that have timed out. */
+  void maintain() {
+    lease.extend();
+    long now = clock.nanos();
+    for (Proposal proposal : pending) {
+      if (now - proposal.sinceNanos() > PROPOSAL_TIMEOUT.toNanos()) {
+        failWithUnknownOutcome(
+            proposal, "no majority answered within " + PROPOSAL_TIMEOUT.toSeconds() + " s");
+      }
+    }
+  }
+
+  /** Describes the pending proposals and the lease, for diagnostics. */
+  String describe() {
+    long now = clock.nanos();
+    long oldest = pending.stream().mapToLong(open -> now - open.sinceNanos()).max().orElse(0);
+    return "epoch "
+        + epoch
+        + (ended ? " (ended)" : "")
+        + ", "
+        + pending.size()
+        + " proposals open, the oldest for "
+        + Duration.ofNanos(oldest).toMillis()
+        + " ms, lease "
+        + (lease.isCurrent() ? "current" : "not current");
+  }
+
+  private void refuse(Proposal proposal, String reason) {
+    finish(proposal, new Refused(reason));
+  }
+
+  private void failWithUnknownOutcome(Proposal proposal, String reason) {
+    finish(proposal, new IOException(reason));
+  }
+
+  private void finish(Proposal proposal, Throwable reason) {
+    pending.remove(proposal);
+    if (proposal.stage().completeExceptionally(reason) && !ended) {
+      onFailure.run();
+    }
+  }
+
+  /** The callback that JRaft runs when the entry has been applied here, or has failed. */
+  private final class Proposal implements Closure {
+
+    private final long sinceNanos;
+    private final CompletableFuture<Void> stage;
+
+    Proposal(long sinceNanos, CompletableFuture<Void> stage) {
+      this.sinceNanos = sinceNanos;
+      this.stage = stage;
+    }
+
+    long sinceNanos() {
+      return sinceNanos;
+    }
+
+    CompletableFuture<Void> stage() {
+      return stage;
+    }
+
+    /**
+     * JRaft returns EBUSY only for an entry that was not queued. It returns EPERM for such an entry
+     * too, but also for an entry that was queued before the leader stepped down and may still be
+     * committed.
+     */
+    @Override
+    public void run(Status status) {
+      if (status.isOk()) {
+        pending.remove(this);
+        stage.complete(null);
+      } else if (status.getRaftError() == RaftError.EBUSY) {
+        refuse(this, status.getErrorMsg());
+      } else {
+        failWithUnknownOutcome(this, status.toString());
+      }
+    }
+  }
+}

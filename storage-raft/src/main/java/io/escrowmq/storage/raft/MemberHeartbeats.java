@@ -1,0 +1,302 @@
+package io.escrowmq.storage.raft;
+
+import com.alipay.sofa.jraft.util.Endpoint;
+import io.escrowmq.spi.storage.ServerRegister;
+import io.escrowmq.spi.storage.ShardLeases.ShardState;
+import io.escrowmq.spi.storage.TimeSource;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Exchanges member state between the servers. Each server sends a heartbeat directly to all others,
+ * twice a second and on every change. This works between any two running servers, regardless of
+ * shard leadership. Thread-safe.
+ */
+final class MemberHeartbeats implements ServerRegister, AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(MemberHeartbeats.class);
+  private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(500);
+  private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration WARN_AFTER = Duration.ofSeconds(15);
+  private static final ServerState NO_SERVER = new ServerState("", "", "", false);
+
+  private final MemberTransport memberTransport;
+  private final TimeSource clock;
+  private final Supplier<List<MemberState.ShardStatus>> shards;
+  private final FollowerLagTracker followerLagTracker;
+  private final Runnable onMove;
+  private final Map<String, LastHeartbeat> lastHeartbeats = new ConcurrentHashMap<>();
+  private final MemberList list;
+  private final Map<Endpoint, HeartbeatSender> senders = new ConcurrentHashMap<>();
+  private volatile boolean running;
+  private volatile ServerState self = NO_SERVER;
+  private volatile long timeToLiveNanos = Duration.ofSeconds(6).toNanos();
+
+  /**
+   * A member's last heartbeat. The member has been continuously reachable since {@code sinceNanos}.
+   */
+  private record LastHeartbeat(MemberState state, long atNanos, long sinceNanos) {}
+
+  /**
+   * {@code shards} returns this member's status in each shard, and must be cheap. {@code onMove} is
+   * called as soon as another member starts or stops serving a shard, so that name servers can
+   * publish the change. It must not block.
+   */
+  MemberHeartbeats(
+      MemberTransport memberTransport,
+      MemberList list,
+      TimeSource clock,
+      Supplier<List<MemberState.ShardStatus>> shards,
+      FollowerLagTracker followerLagTracker,
+      Runnable onMove) {
+    this.memberTransport = memberTransport;
+    this.clock = clock;
+    this.shards = shards;
+    this.followerLagTracker = followerLagTracker;
+    this.onMove = onMove;
+    this.list = list;
+    list.onChange(this::updateSenders);
+  }
+
+  /** Starts sending heartbeats. The port must already be open. */
+  void start() {
+    running = true;
+    updateSenders();
+  }
+
+  private synchronized void updateSenders() {
+    List<Endpoint> targets = running ? list.current().members() : List.of();
+    senders.forEach((member, heartbeatSender) -> {
+      if (!targets.contains(member)) {
+        senders.remove(member);
+        heartbeatSender.end();
+      }
+    });
+    for (Endpoint member : targets) {
+      if (!member.equals(memberTransport.self()) && !senders.containsKey(member)) {
+        HeartbeatSender heartbeatSender = new HeartbeatSender(member);
+        senders.put(member, heartbeatSender);
+        Thread _ = Thread.ofVirtual().name("greeter").start(heartbeatSender);
+      }
+    }
+    sendNow();
+  }
+
+  @Override
+  public List<ServerState> servers() {
+    return states().stream()
+        .map(MemberState::server)
+        .filter(server -> !server.name().isEmpty())
+        .sorted(Comparator.comparing(ServerState::name))
+        .toList();
+  }
+
+  @Override
+  public void announce(ServerState state, Duration timeToLive) {
+    timeToLiveNanos = timeToLive.toNanos();
+    if (!state.equals(self)) {
+      self = state;
+      sendNow();
+    }
+  }
+
+  @Override
+  public void leave(String server) {
+    if (self.name().equals(server)) {
+      self = NO_SERVER;
+      sendNow();
+    }
+  }
+
+  /** Sends heartbeats immediately, after a change that the other members should know. */
+  void sendNow() {
+    senders.values().forEach(heartbeatSender -> heartbeatSender.trigger.release());
+  }
+
+  byte[] onHeartbeatRequest(MemberState other) throws IOException {
+    if (other.member().equals(memberTransport.self().toString())) {
+      return own()
+          .encode(); // the sender claims this member's address; the response lets it detect the
+                     // conflict
+    }
+    recordState(other);
+    return own().encode();
+  }
+
+  /**
+   * Returns the last states of all members whose reports have not expired, with this member's
+   * first.
+   */
+  List<MemberState> states() {
+    long now = clock.nanos();
+    List<MemberState> states = new ArrayList<>();
+    states.add(own());
+    lastHeartbeats.values().stream()
+        .filter(other -> now - other.atNanos() < timeToLiveNanos)
+        .map(LastHeartbeat::state)
+        .forEach(states::add);
+    return states;
+  }
+
+  /**
+   * Returns true unless this member and the members that it has just heard from form a majority.
+   */
+  @Override
+  public boolean isCutOff() {
+    long now = clock.nanos();
+    List<Endpoint> all = list.current().members();
+    long there =
+        all.stream()
+            .filter(member -> member.equals(memberTransport.self()) || isReachable(member, now))
+            .count();
+    return 2 * there <= all.size();
+  }
+
+  private boolean isReachable(Endpoint member, long now) {
+    LastHeartbeat last = lastHeartbeats.get(member.toString());
+    return last != null && now - last.atNanos() < HEARTBEAT_TIMEOUT.toNanos();
+  }
+
+  /**
+   * Returns a member's state if the member has been continuously reachable for at least the given
+   * time.
+   */
+  Optional<MemberState> steady(Endpoint member, Duration atLeast) {
+    LastHeartbeat last = lastHeartbeats.get(member.toString());
+    long now = clock.nanos();
+    return last != null
+            && now - last.atNanos() < HEARTBEAT_TIMEOUT.toNanos()
+            && now - last.sinceNanos() > atLeast.toNanos()
+        ? Optional.of(last.state())
+        : Optional.empty();
+  }
+
+  /**
+   * Returns the smallest log end among the stores, reachable or not, or {@link
+   * GroupSettings.WitnessRetention#NOT_REPORTED} if one is unknown.
+   */
+  long minStoreEnd(int shard) {
+    return list.stores().stream()
+        .mapToLong(store ->
+            Optional.ofNullable(lastHeartbeats.get(store.toString())).stream()
+                .flatMap(last -> last.state().shards().stream())
+                .filter(part -> part.shard() == shard)
+                .mapToLong(MemberState.ShardStatus::end)
+                .findFirst()
+                .orElse(GroupSettings.WitnessRetention.NOT_REPORTED))
+        .min()
+        .orElse(GroupSettings.WitnessRetention.NOT_REPORTED);
+  }
+
+  /** Returns the state that this member sends to the other members. */
+  MemberState own() {
+    ServerState server = self;
+    MemberState own =
+        new MemberState(
+            memberTransport.self().toString(),
+            server,
+            shards.get(),
+            followerLagTracker.ledShard(),
+            list.current());
+    return own.isWitness() && server.takesShards() ? own.withoutShards() : own;
+  }
+
+  void recordState(MemberState other) {
+    list.offer(other.members());
+    list.recordWitnessFlag(other.member(), other.isWitness());
+    followerLagTracker.onHeartbeat(other);
+    long now = clock.nanos();
+    LastHeartbeat before = lastHeartbeats.get(other.member());
+    lastHeartbeats.compute(
+        other.member(),
+        (_, last) ->
+            new LastHeartbeat(
+                other,
+                now,
+                last == null || now - last.atNanos() > HEARTBEAT_TIMEOUT.toNanos()
+                    ? now
+                    : last.sinceNanos()));
+    if (before == null || !served(before.state()).equals(served(other))) {
+      onMove.run();
+    }
+  }
+
+  private static List<ShardState> served(MemberState member) {
+    return member.shards().stream()
+        .map(it ->
+            new ShardState(it.shard(), member.server().name(), it.epoch(), it.address(), true))
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    running = false;
+    updateSenders();
+  }
+
+  private final class HeartbeatSender implements Runnable {
+
+    private final Endpoint member;
+    private final Semaphore trigger = new Semaphore(0);
+    private long heardNanos = clock.nanos();
+    private boolean missed;
+    private volatile boolean stopped;
+
+    HeartbeatSender(Endpoint member) {
+      this.member = member;
+    }
+
+    void end() {
+      stopped = true;
+      trigger.release();
+    }
+
+    @Override
+    public void run() {
+      try {
+        while (!stopped) {
+          sendHeartbeat();
+          boolean _ = trigger.tryAcquire(HEARTBEAT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+          int _ = trigger.drainPermits();
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+
+    private void sendHeartbeat() {
+      try {
+        byte[] answer =
+            memberTransport.request(member, new MemberCall.Heartbeat(own()), HEARTBEAT_TIMEOUT);
+        recordState(MemberState.decode(answer));
+        heardNanos = clock.nanos();
+        if (missed) {
+          missed = false;
+          log.info("member {} answers again", member);
+        }
+      } catch (IOException e) {
+        if (!missed && !stopped && clock.nanos() - heardNanos > WARN_AFTER.toNanos()) {
+          missed = true;
+          log.warn(
+              "{}; for {} s. Check that its server is up, that its port is open to this"
+                  + " server, and that both can authenticate each other: with certificates signed"
+                  + " by the authority in storage.raft.tls-authority, or without certificates by"
+                  + " running under one account on one machine",
+              e.getMessage(),
+              WARN_AFTER.toSeconds());
+        }
+      }
+    }
+  }
+}

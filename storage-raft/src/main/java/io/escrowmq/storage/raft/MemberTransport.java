@@ -1,0 +1,242 @@
+package io.escrowmq.storage.raft;
+
+import com.alipay.remoting.config.BoltServerOption;
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
+import com.alipay.sofa.jraft.rpc.RpcClient;
+import com.alipay.sofa.jraft.rpc.RpcContext;
+import com.alipay.sofa.jraft.rpc.RpcProcessor;
+import com.alipay.sofa.jraft.rpc.impl.BoltRpcServer;
+import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
+import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
+import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
+import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
+import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
+import com.alipay.sofa.jraft.util.Endpoint;
+import com.alipay.sofa.jraft.util.RpcFactoryHelper;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.storage.raft.library.CallMessage;
+import io.escrowmq.storage.raft.library.InstallSnapshotProcessor;
+import io.escrowmq.storage.raft.library.MemberAuthentication;
+import io.escrowmq.storage.raft.library.MemberOptions;
+import io.escrowmq.storage.raft.library.MemberTls;
+import io.escrowmq.storage.raft.library.ThreadSignal;
+import io.escrowmq.storage.raft.library.UnorderedAppendProcessor;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A member's single port, for JRaft's protocol and for {@link MemberCall}, and its connections to
+ * the other members. No request is read from a connection until the peer has authenticated as a
+ * member. JRaft's administrative commands are not served. Thread-safe.
+ */
+final class MemberTransport implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(MemberTransport.class);
+  private static final int CONNECT_TIMEOUT_MS = 500;
+  private static final int BIND_ATTEMPTS = 30;
+  private static final long BIND_RETRY_NANOS = Duration.ofMillis(100).toNanos();
+  private static final long REFRESH_SECONDS = 5;
+  private static final byte DONE = 0;
+  private static final byte FAILED = 1;
+
+  private final Endpoint self;
+  private final Optional<MemberAuthentication> proof;
+  private final RpcClient client;
+  private final ExecutorService callers;
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private final UnorderedAppendProcessor appends = new UnorderedAppendProcessor();
+  private @Nullable BoltRpcServer server;
+
+  /** Handles the requests of other members. May block. */
+  @FunctionalInterface
+  interface CallHandler {
+    byte[] handle(MemberCall call) throws IOException;
+  }
+
+  /**
+   * The transport can send requests immediately, and serves requests after {@link #listen}. A
+   * server always passes a non-empty proof.
+   */
+  MemberTransport(Endpoint self, Optional<? extends MemberAuthentication> proof) {
+    this.self = self;
+    this.proof = proof.map(MemberAuthentication.class::cast);
+    boolean _ = ThreadSignal.keep();
+    ProtobufMsgFactory.load();
+    this.callers = Executors.newVirtualThreadPerTaskExecutor();
+    this.client = newClient(this.proof);
+    this.proof.ifPresent(known -> callers.execute(() -> refresh(known)));
+  }
+
+  /** Opens the port, with retries because a server that has just stopped may still hold it. */
+  void listen(CallHandler callHandler) {
+    for (int attempt = 1; server == null; attempt++) {
+      BoltRpcServer next = new BoltRpcServer(listener());
+      proof.ifPresent(known ->
+          next.getServer()
+              .option(BoltServerOption.EXTENDED_NETTY_CHANNEL_HANDLER, known.accepting()));
+      addProcessors(next, callHandler);
+      try {
+        if (next.init(null)) {
+          server = next;
+        }
+      } catch (IllegalStateException e) {
+        if (attempt == BIND_ATTEMPTS) {
+          throw StorageException.fatal(
+              "members cannot reach this one: port " + self.getPort() + " is taken",
+              "Stop what listens there, or choose another port in storage.raft.members everywhere.",
+              e);
+        }
+        LockSupport.parkNanos(BIND_RETRY_NANOS);
+      }
+    }
+    NodeManager.getInstance().addAddress(self);
+  }
+
+  Endpoint self() {
+    return self;
+  }
+
+  /** Returns the options for a node that uses these connections. */
+  MemberOptions nodeOptions() {
+    MemberOptions options = new MemberOptions(proof);
+    options.setRpcConnectTimeoutMs(CONNECT_TIMEOUT_MS);
+    return options;
+  }
+
+  /**
+   * Sends a request to another member. Blocks. Throws if the member does not respond in time or
+   * reports an error.
+   */
+  byte[] request(Endpoint member, MemberCall call, Duration timeout) throws IOException {
+    Object answer;
+    try {
+      answer = client.invokeSync(member, new CallMessage(call.encode()), timeout.toMillis());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted while waiting for " + member, e);
+    } catch (RemotingException e) {
+      throw new IOException("member " + member + " does not answer: " + reason(e), e);
+    }
+    if (!(answer instanceof CallMessage(byte[] bytes)) || bytes.length == 0) {
+      throw new IOException("member " + member + " sent an unexpected response: " + answer);
+    }
+    byte[] body = Arrays.copyOfRange(bytes, 1, bytes.length);
+    if (bytes[0] != DONE) {
+      throw new IOException(
+          "member " + member + " reported an error: " + new String(body, StandardCharsets.UTF_8));
+    }
+    return body;
+  }
+
+  /** Returns the connection's underlying failure, which JRaft wraps. */
+  private static String reason(RemotingException failure) {
+    for (@Nullable Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof IOException && cause.getMessage() != null) {
+        return cause.getMessage();
+      }
+    }
+    return String.valueOf(failure.getMessage());
+  }
+
+  /**
+   * Reloads the credentials periodically, so that renewed certificates take effect within seconds.
+   */
+  private void refresh(MemberAuthentication known) {
+    try {
+      while (!closed.await(REFRESH_SECONDS, TimeUnit.SECONDS)) {
+        known.refresh();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static RpcClient newClient(Optional<MemberAuthentication> proof) {
+    MemberOptions options = new MemberOptions(proof);
+    options.setRpcConnectTimeoutMs(CONNECT_TIMEOUT_MS);
+    var factory = RpcFactoryHelper.rpcFactory();
+    RpcClient client = factory.createRpcClient(factory.defaultJRaftClientConfigHelper(options));
+    client.init(options);
+    return client;
+  }
+
+  /**
+   * Creates the listener. A member with a loopback address listens only on that address. However,
+   * many machines map their own name to a loopback address in {@code /etc/hosts}, so with
+   * certificates such a name listens on all interfaces.
+   */
+  private com.alipay.remoting.rpc.RpcServer listener() {
+    return RaftOptions.isLoopback(self)
+            && (proof.filter(MemberTls.class::isInstance).isEmpty()
+                || RaftOptions.isWrittenAsLocal(self))
+        ? new com.alipay.remoting.rpc.RpcServer(self.getIp(), self.getPort(), true)
+        : new com.alipay.remoting.rpc.RpcServer(self.getPort(), true);
+  }
+
+  private void addProcessors(BoltRpcServer next, CallHandler callHandler) {
+    next.registerProcessor(appends);
+    next.registerProcessor(new GetFileRequestProcessor(null));
+    next.registerProcessor(new InstallSnapshotProcessor());
+    next.registerProcessor(new RequestVoteRequestProcessor(null));
+    next.registerProcessor(new PingRequestProcessor(null));
+    next.registerProcessor(new TimeoutNowRequestProcessor(null));
+    next.registerProcessor(new ReadIndexRequestProcessor(null));
+    next.registerProcessor(new CallProcessor(callHandler, callers));
+  }
+
+  @Override
+  public void close() {
+    closed.countDown();
+    NodeManager.getInstance().removeAddress(self);
+    BoltRpcServer open = server;
+    if (open != null) {
+      open.shutdown();
+    }
+    appends.destroy();
+    client.shutdown();
+    callers.shutdown();
+  }
+
+  private record CallProcessor(CallHandler callHandler, Executor executor)
+      implements RpcProcessor<CallMessage> {
+
+    @Override
+    public void handleRequest(RpcContext context, CallMessage message) {
+      byte[] answer;
+      try {
+        answer = callHandler.handle(MemberCall.decode(message.bytes()));
+        context.sendResponse(framed(DONE, answer));
+      } catch (IOException | RuntimeException e) {
+        log.debug("a request from a member failed", e);
+        context.sendResponse(framed(FAILED, e.toString().getBytes(StandardCharsets.UTF_8)));
+      }
+    }
+
+    private static CallMessage framed(byte status, byte[] body) {
+      ByteArrayOutputStream out = new ByteArrayOutputStream(body.length + 1);
+      out.write(status);
+      out.writeBytes(body);
+      return new CallMessage(out.toByteArray());
+    }
+
+    @Override
+    public String interest() {
+      return CallMessage.class.getName();
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package io.escrowmq.storage.raft;
+
+import com.alipay.sofa.jraft.util.Endpoint;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StoreMembers.Warning;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Detects another server that claims this member's address, in which case both would vote as this
+ * member, or that has different values for settings that must be equal on all servers.
+ */
+record PeerSettingsCheck(
+    MemberTransport memberTransport, MemberList list, Supplier<MemberState> own) {
+
+  /** Long enough for a running server. The other servers are checked when they start. */
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
+
+  /** The response from a member's address, which may come from a different server than expected. */
+  private record Answer(Endpoint asked, MemberState state) {}
+
+  /**
+   * Queries all members before this member participates. Throws if one of them contradicts this
+   * server's settings.
+   */
+  void check(Consumer<MemberState> heard) {
+    for (Answer answer : answers()) {
+      Optional<Warning> wrong =
+          duplicateAddress(answer).or(() -> difference(own.get(), answer.state()));
+      if (wrong.isPresent()) {
+        throw StorageException.refused(wrong.get().text(), wrong.get().remedy());
+      }
+      heard.accept(answer.state());
+    }
+  }
+
+  private List<Answer> answers() {
+    List<Callable<Optional<Answer>>> requests =
+        list.current().members().stream()
+            .filter(member -> !member.equals(memberTransport.self()))
+            .<Callable<Optional<Answer>>>map(member -> () -> query(member))
+            .toList();
+    List<Answer> answers = new ArrayList<>();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (Future<Optional<Answer>> answer : threads.invokeAll(requests)) {
+        answer.resultNow().ifPresent(answers::add);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return answers;
+  }
+
+  private Optional<Answer> query(Endpoint member) {
+    try {
+      byte[] answer =
+          memberTransport.request(member, new MemberCall.Heartbeat(own.get()), REQUEST_TIMEOUT);
+      return Optional.of(new Answer(member, MemberState.decode(answer)));
+    } catch (IOException e) {
+      return Optional.empty(); // not running yet
+    }
+  }
+
+  private Optional<Warning> duplicateAddress(Answer answer) {
+    String name = answer.state().member();
+    if (!name.equals(memberTransport.self().toString())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Warning(
+            "the server that answers at "
+                + answer.asked()
+                + " says that it is member "
+                + name
+                + ", as this one does: two servers have one address",
+            "Set escrowmq.advertised-address (or escrowmq.storage.raft.address) of each server to"
+                + " its own host in escrowmq.storage.raft.members."));
+  }
+
+  /**
+   * Returns the configuration conflicts between this member, whose state comes first, and the other
+   * members.
+   */
+  static List<Warning> warnings(List<MemberState> states) {
+    return states.stream()
+        .skip(1)
+        .flatMap(other -> difference(states.getFirst(), other).stream())
+        .toList();
+  }
+
+  /** Returns a warning if a setting that must be equal on both members differs. */
+  private static Optional<Warning> difference(MemberState own, MemberState other) {
+    int here = own.shards().size();
+    int there = other.shards().size();
+    if (here != there && here > 0 && there > 0) {
+      return Optional.of(
+          new Warning(
+              "escrowmq.cluster.shards is "
+                  + here
+                  + " on server "
+                  + own.member()
+                  + " and "
+                  + there
+                  + " on server "
+                  + other.member(),
+              "Set the same number on all servers. To raise it, stop all of them, change it"
+                  + " everywhere, and start them again."));
+    }
+    return isAnotherList(own.members(), other.members())
+        ? Optional.of(
+            new Warning(
+                "escrowmq.storage.raft.members is "
+                    + own.members().names()
+                    + " on server "
+                    + own.member()
+                    + " and "
+                    + other.members().names()
+                    + " on server "
+                    + other.member(),
+                "Set the same text on all servers."))
+        : Optional.empty();
+  }
+
+  /**
+   * Whether the configured lists conflict. An agreed list overrides the settings everywhere, and a
+   * list of a different size may belong to a joining server.
+   */
+  private static boolean isAnotherList(
+      MemberList.VersionedList own, MemberList.VersionedList other) {
+    return own.version() == 0
+        && other.version() == 0
+        && own.members().size() == other.members().size()
+        && !Set.copyOf(own.members()).equals(Set.copyOf(other.members()));
+  }
+}

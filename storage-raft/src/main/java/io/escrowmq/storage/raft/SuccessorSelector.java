@@ -1,0 +1,169 @@
+package io.escrowmq.storage.raft;
+
+import com.alipay.sofa.jraft.entity.PeerId;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Selects the next leader of the shards that this member leads. A shard returns to its preferred
+ * leader once that member is stable and caught up, so that the load stays balanced. A member that
+ * rejects messages or has a slow disk transfers its shards to a fitter member. Thread-safe.
+ */
+final class SuccessorSelector {
+
+  private static final Logger log = LoggerFactory.getLogger(SuccessorSelector.class);
+  private static final Duration STABLE_PERIOD = Duration.ofSeconds(20);
+  private static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);
+
+  /**
+   * How long a disk must be slow before a shard moves, because every disk is occasionally slow for
+   * a moment.
+   */
+  private static final Duration SLOW_DISK_PERIOD = Duration.ofMinutes(1);
+
+  /** The maximum lag of a successor in bytes, which it can fetch quickly. */
+  private static final long MAX_LAG_BYTES = 16 << 20;
+
+  /**
+   * The maximum lag of a successor in time. With small messages, even a few bytes are many entries
+   * to apply.
+   */
+  private static final Duration MAX_LAG = Duration.ofSeconds(2);
+
+  private final MemberHeartbeats memberHeartbeats;
+  private final FollowerLagTracker followerLagTracker;
+  private final TimeSource clock;
+  private final PeerId self;
+  private final Map<Integer, Long> attempts = new ConcurrentHashMap<>();
+
+  /** By shard, the time since which another member has been a fitter leader. */
+  private final Map<Integer, Long> worseSince = new ConcurrentHashMap<>();
+
+  private record Candidate(PeerId member, LeaderFitness leaderFitness) {}
+
+  SuccessorSelector(
+      MemberHeartbeats memberHeartbeats,
+      FollowerLagTracker followerLagTracker,
+      TimeSource clock,
+      PeerId self) {
+    this.memberHeartbeats = memberHeartbeats;
+    this.followerLagTracker = followerLagTracker;
+    this.clock = clock;
+    this.self = self;
+  }
+
+  /**
+   * Whether another member should lead a shard instead of this member, and can do so immediately.
+   * Any member qualifies if this member is about to stop or has been removed.
+   */
+  boolean isWantedElsewhere(ShardGroup group, boolean leaving) {
+    if (group.leadership().isEmpty()) {
+      return false;
+    }
+    if (leaving || !group.settings().list().includes(self.getEndpoint())) {
+      return next(group).isPresent();
+    }
+    return isBetterElsewhere(group) || shouldReturnToPreferred(group);
+  }
+
+  /** Whether this member rejects messages or has a slow disk, and another member is fitter. */
+  private boolean isBetterElsewhere(ShardGroup group) {
+    int shard = group.settings().shard();
+    LeaderFitness own = group.leaderFitness();
+    Optional<PeerId> better =
+        own.mayBeWorse()
+            ? candidates(group, Duration.ZERO)
+                .filter(other -> own.isWorseThan(other.leaderFitness()))
+                .map(Candidate::member)
+                .findFirst()
+            : Optional.empty();
+    if (better.isEmpty()) {
+      worseSince.remove(shard);
+      return false;
+    }
+    long now = clock.nanos();
+    long since = worseSince.computeIfAbsent(shard, _ -> now);
+    boolean transfer = !own.acceptsMessages() || now - since > SLOW_DISK_PERIOD.toNanos();
+    if (transfer) {
+      worseSince.remove(shard);
+      log.warn(
+          "{} goes to {}: {}",
+          group.settings().group(),
+          better.get(),
+          own.acceptsMessages()
+              ? "a sync takes " + own.syncMs() + " ms here, and much less there"
+              : own.refusalReason());
+    }
+    return transfer;
+  }
+
+  private boolean shouldReturnToPreferred(ShardGroup group) {
+    int shard = group.settings().shard();
+    PeerId preferred = group.settings().preferred();
+    long now = clock.nanos();
+    Long last = attempts.get(shard);
+    boolean transfer =
+        !preferred.equals(self)
+            && (last == null || now - last > RETRY_INTERVAL.toNanos())
+            && group
+                .leaderProposer()
+                .filter(leading -> leading.hasLasted(STABLE_PERIOD))
+                .isPresent()
+            && candidates(group, STABLE_PERIOD)
+                .filter(other -> other.member().equals(preferred))
+                .anyMatch(other -> other.leaderFitness().isSteadilyAsGoodAs(group.leaderFitness()));
+    if (transfer) {
+      attempts.put(shard, now);
+      log.info("{} goes back to {}", group.settings().group(), preferred);
+    }
+    return transfer;
+  }
+
+  /**
+   * Returns the preferred leader, or else the first member that can lead immediately. Members that
+   * reject messages come last.
+   */
+  Optional<PeerId> next(ShardGroup group) {
+    return candidates(group, Duration.ZERO).findFirst().map(Candidate::member);
+  }
+
+  /** Returns the members that can lead immediately, fittest first. */
+  private Stream<Candidate> candidates(ShardGroup group, Duration steady) {
+    return Stream.concat(
+            Stream.of(group.settings().preferred()),
+            group.settings().list().stores().stream().map(GroupSettings::peer))
+        .distinct()
+        .filter(member -> !member.equals(self))
+        .flatMap(member ->
+            eligibleStatus(group, member, steady)
+                .map(part -> new Candidate(member, part.leaderFitness()))
+                .stream())
+        .sorted(Comparator.comparingInt(candidate -> candidate.leaderFitness().rank()));
+  }
+
+  /** Returns a member's status in the shard if the member can lead immediately. */
+  private Optional<MemberState.ShardStatus> eligibleStatus(
+      ShardGroup group, PeerId member, Duration steady) {
+    long end = group.member().map(open -> open.store().end()).orElse(Long.MAX_VALUE);
+    List<PeerId> voters =
+        group.member().map(open -> open.voterManager().current()).orElse(List.of());
+    return Optional.of(member)
+        .filter(voters::contains)
+        .filter(it -> followerLagTracker.isCaughtUp(group, it.getEndpoint(), MAX_LAG))
+        .flatMap(it -> memberHeartbeats.steady(it.getEndpoint(), steady))
+        .filter(state -> state.server().takesShards())
+        .flatMap(state ->
+            state.shards().stream()
+                .filter(part -> part.shard() == group.settings().shard())
+                .findFirst())
+        .filter(part -> part.end() > 0 && part.end() >= end - MAX_LAG_BYTES);
+  }
+}

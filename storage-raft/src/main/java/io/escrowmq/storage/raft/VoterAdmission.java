@@ -1,0 +1,325 @@
+package io.escrowmq.storage.raft;
+
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.util.Endpoint;
+import io.escrowmq.spi.storage.OwnCommand;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.raft.MemberCall.History;
+import io.escrowmq.storage.raft.library.SmallFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether this member may vote. An empty member may have lost its disk, together with
+ * entries that it acknowledged and votes that it cast, so it must not vote as if it were new. A
+ * group is therefore bootstrapped only if all members report that they have no data. Otherwise the
+ * leader removes the empty member, and adds it again once it has the log.
+ */
+final class VoterAdmission {
+
+  private static final Logger log = LoggerFactory.getLogger(VoterAdmission.class);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration JOIN_RETRY_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(15);
+
+  private final GroupSettings settings;
+  private final MemberTransport memberTransport;
+  private final TimeSource clock;
+  private final Path file;
+  private long lastRequestNanos;
+
+  /**
+   * Member lists up to this version may lack this member only because they predate its admission.
+   */
+  private long admittedVersion;
+
+  private volatile boolean ready;
+  private volatile boolean joining;
+  private volatile @Nullable Exclusion exclusion;
+  private volatile String waitsFor = "";
+
+  /** The member's status, as recorded in its file. */
+  private enum MemberStatus {
+    /** The member bootstrapped the group, or was added to it. */
+    VOTER,
+    /** The member is new or was removed by the leader, and has not been added yet. */
+    JOINING,
+    /** The member has been removed from the group. */
+    REMOVED
+  }
+
+  /** The reason why a member does not participate in the group. */
+  enum Exclusion {
+    /** The other members have a store, and this member has not been added to them. */
+    NOT_ADDED,
+    /** The member was removed, but still has its store. */
+    REMOVED
+  }
+
+  VoterAdmission(GroupSettings settings, MemberTransport memberTransport, TimeSource clock) {
+    this.settings = settings;
+    this.clock = clock;
+    this.memberTransport = memberTransport;
+    this.file = settings.directory().resolve("member");
+  }
+
+  /** Whether this member has been in the group before, or has decided to bootstrap it. */
+  boolean isReady() {
+    return ready || Files.exists(file);
+  }
+
+  boolean hasMemberFile() {
+    return Files.exists(file);
+  }
+
+  /**
+   * Returns the condition that this member is waiting for, or an empty string if there is none. For
+   * diagnostics.
+   */
+  String waitsFor() {
+    return waitsFor;
+  }
+
+  /**
+   * Queries the other members once and returns the initial Raft configuration: all members, or none
+   * for a joining member. Returns empty if the query must be repeated. Throws if this member cannot
+   * be a witness as configured.
+   */
+  Optional<Configuration> tryAdmit() throws IOException {
+    checkWitness();
+    if (!hasMemberFile()) {
+      Optional<MemberStatus> given =
+          settings.members().size() == 1 ? bootstrap() : queryOtherMembers();
+      if (given.isEmpty()) {
+        return Optional.empty();
+      }
+      write(given.get());
+    }
+    MemberStatus memberStatus = read();
+    if (memberStatus == MemberStatus.REMOVED) {
+      markRemoved();
+      return Optional.empty();
+    }
+    waitsFor = "";
+    exclusion = null;
+    joining = memberStatus == MemberStatus.JOINING;
+    return Optional.of(joining ? new Configuration() : settings.configuration());
+  }
+
+  /** Checks the witness setting. A member with a store always passes. */
+  private void checkWitness() {
+    if (!settings.isWitness()) {
+      return;
+    }
+    String remedy = " Or remove escrowmq.storage.raft.witness from this server's settings.";
+    if (PreparedStore.isIn(settings)) {
+      throw StorageException.refused(
+          settings.group() + " has a store here, and a witness has none",
+          "If the other members have everything: stop this server, delete "
+              + settings.store().directory().toAbsolutePath().getParent()
+              + " and start it again."
+              + remedy);
+    }
+    settings
+        .list()
+        .witness()
+        .filter(other -> !other.equals(memberTransport.self()))
+        .ifPresent(other -> {
+          throw StorageException.refused(
+              "member " + other + " is a witness already, and a store has one at most",
+              "Remove that member first, or make it one with a store." + remedy);
+        });
+  }
+
+  /** Records a reason for waiting other than the other members' responses. */
+  void waitFor(String reason) {
+    waitsFor = reason;
+  }
+
+  /** Records that this member has bootstrapped the group alone, with its existing data. */
+  void markBootstrapped() throws IOException {
+    write(MemberStatus.VOTER);
+  }
+
+  Optional<Exclusion> exclusion() {
+    return Optional.ofNullable(exclusion);
+  }
+
+  private void markRemoved() {
+    if (exclusion != Exclusion.REMOVED) {
+      exclusion = Exclusion.REMOVED;
+      joining = false;
+      waitsFor = "nothing: this member was removed";
+      log.warn("{} continues without this member, which was removed", settings.group());
+    }
+  }
+
+  /**
+   * Whether this member was removed and must close. Once the member is off the list, this method
+   * periodically queries the leader, because the member's vote may be needed until the others have
+   * completed the change.
+   */
+  boolean isRemoved() throws IOException {
+    boolean listed = settings.list().current().version() <= admittedVersion || includesSelf();
+    if (!listed && isRequestDue() && sendJoin(false) == VoterManager.JoinAnswer.NO_MEMBER) {
+      write(MemberStatus.REMOVED);
+      markRemoved();
+    }
+    return exclusion == Exclusion.REMOVED;
+  }
+
+  private boolean includesSelf() {
+    return settings.list().includes(memberTransport.self());
+  }
+
+  private boolean isRequestDue() {
+    long now = clock.nanos();
+    boolean due = now - lastRequestNanos > JOIN_RETRY_INTERVAL.toNanos();
+    if (due) {
+      lastRequestNanos = now;
+    }
+    return due;
+  }
+
+  /** Whether this member is not yet among the group's voters. */
+  boolean isJoining() {
+    return joining;
+  }
+
+  /**
+   * Periodically asks the leader to add this member as a voter, which may take the leader some
+   * time.
+   */
+  void requestVoterStatus() throws IOException {
+    if (includesSelf() && isRequestDue()) {
+      waitsFor = "the leader to add this member";
+      if (sendJoin(false) == VoterManager.JoinAnswer.VOTER) {
+        write(MemberStatus.VOTER);
+        joining = false;
+        waitsFor = "";
+        log.info("{} has this member as a voter", settings.group());
+      }
+    }
+  }
+
+  private Optional<MemberStatus> queryOtherMembers() {
+    if (exclusion == Exclusion.NOT_ADDED && !isRequestDue()) {
+      return Optional.empty(); // waiting for an operator
+    }
+    List<String> unreachable = new ArrayList<>();
+    List<History> others = histories(unreachable);
+    checkWitness();
+    boolean entries = others.stream().anyMatch(History::entries);
+    if (entries && !ready) {
+      return rejoin();
+    }
+    if (!unreachable.isEmpty() && !entries) {
+      waitsFor = "members that must be reachable to bootstrap the group: " + unreachable;
+      return Optional.empty();
+    }
+    ready = true; // no member had data, and none starts without this member
+    boolean allReady = others.stream().allMatch(other -> other.ready() || other.entries());
+    waitsFor = allReady ? "" : "the others to be ready";
+    return allReady ? bootstrap() : Optional.empty();
+  }
+
+  /**
+   * Returns the other members' histories, and adds the members that do not respond to the given
+   * list.
+   */
+  private List<History> histories(List<String> unreachable) {
+    List<History> histories = new ArrayList<>();
+    for (Endpoint member : settings.members()) {
+      if (!member.equals(memberTransport.self())) {
+        try {
+          MemberCall call = new MemberCall.AskHistory(settings.shard());
+          History history = History.decode(memberTransport.request(member, call, REQUEST_TIMEOUT));
+          settings.list().recordWitnessFlag(member.toString(), history.witness());
+          histories.add(history);
+        } catch (IOException e) {
+          unreachable.add(member.toString());
+        }
+      }
+    }
+    return histories;
+  }
+
+  private Optional<MemberStatus> bootstrap() {
+    log.info("{} is bootstrapped by {}", settings.group(), settings.members());
+    return Optional.of(MemberStatus.VOTER);
+  }
+
+  private Optional<MemberStatus> rejoin() {
+    waitsFor = "the leader to remove this member's former incarnation";
+    VoterManager.JoinAnswer answer = sendJoin(true);
+    if (answer == VoterManager.JoinAnswer.NO_MEMBER) {
+      waitToBeAdded();
+    }
+    if (answer != VoterManager.JoinAnswer.NO_VOTE) {
+      return Optional.empty();
+    }
+    admittedVersion = settings.list().current().version();
+    log.warn(
+        "{} exists and this member has none of its data: it fetches everything from the"
+            + " other members",
+        settings.group());
+    return Optional.of(MemberStatus.JOINING);
+  }
+
+  private void waitToBeAdded() {
+    waitsFor = "an operator to add this member";
+    boolean isFirstTime =
+        exclusion == null && settings.shard() == 0; // the same for all shards, so log it only once
+    exclusion = Exclusion.NOT_ADDED;
+    if (isFirstTime) {
+      log.warn(
+          OwnCommand.in(
+              "this server waits to be added to the members: type './mq cluster member add {}' on"
+                  + " one of their servers"),
+          memberTransport.self());
+    }
+  }
+
+  /**
+   * Sends a join request to the other members, of which only the leader responds. Returns null if
+   * none does.
+   */
+  private VoterManager.@Nullable JoinAnswer sendJoin(boolean empty) {
+    String self = GroupSettings.peer(memberTransport.self()).toString();
+    MemberCall call = new MemberCall.Join(settings.shard(), self, empty);
+    for (Endpoint member : settings.members()) {
+      if (!member.equals(memberTransport.self())) {
+        try {
+          return VoterManager.JoinAnswer.decode(
+              memberTransport.request(member, call, REMOVAL_TIMEOUT));
+        } catch (IOException e) {
+          log.debug("not the leader", e);
+        }
+      }
+    }
+    return null;
+  }
+
+  private MemberStatus read() throws IOException {
+    String text = Files.readString(file).strip();
+    for (MemberStatus memberStatus : MemberStatus.values()) {
+      if (memberStatus.name().equals(text)) {
+        return memberStatus;
+      }
+    }
+    throw new IOException(file + " contains an unknown status: " + text);
+  }
+
+  private void write(MemberStatus memberStatus) throws IOException {
+    SmallFile.write(file, memberStatus.name());
+  }
+}

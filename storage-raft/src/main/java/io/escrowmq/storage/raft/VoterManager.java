@@ -1,0 +1,181 @@
+package io.escrowmq.storage.raft;
+
+import com.alipay.sofa.jraft.Closure;
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.entity.PeerId;
+import io.escrowmq.spi.storage.TimeSource;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Manages the voters of a shard's group. The leader follows the {@link MemberList}: a member
+ * becomes a voter when it asks to and has the log, and a removed member loses its vote.
+ * Thread-safe.
+ */
+final class VoterManager {
+
+  private static final Logger log = LoggerFactory.getLogger(VoterManager.class);
+  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration RETRY_BACKOFF = Duration.ofSeconds(2);
+
+  private final GroupSettings settings;
+  private final Node node;
+  private final TimeSource clock;
+
+  /** JRaft allows only one configuration change at a time. */
+  private final AtomicBoolean changing = new AtomicBoolean();
+
+  private volatile long failedNanos;
+
+  /** A leader's response to {@link MemberCall.Join}. */
+  enum JoinAnswer {
+    /** The caller is not a voter. It may ask to become one when it has the log. */
+    NO_VOTE(0),
+    /** The caller is a voter. */
+    VOTER(1),
+    /** The caller is not on the member list: not yet, or not any more. */
+    NO_MEMBER(2);
+
+    private final byte code;
+
+    JoinAnswer(int code) {
+      this.code = (byte) code;
+    }
+
+    byte[] encode() {
+      return new byte[] {code};
+    }
+
+    static JoinAnswer decode(byte[] bytes) throws IOException {
+      for (JoinAnswer answer : values()) {
+        if (bytes.length > 0 && bytes[0] == answer.code) {
+          return answer;
+        }
+      }
+      throw new IOException("the leader sent an unknown response");
+    }
+  }
+
+  VoterManager(GroupSettings settings, Node node, TimeSource clock) {
+    this.settings = settings;
+    this.node = node;
+    this.clock = clock;
+    this.failedNanos = clock.nanos() - RETRY_BACKOFF.toNanos();
+  }
+
+  /** Returns the voters as the leader knows them, or an empty list if another member leads. */
+  List<PeerId> current() {
+    try {
+      return node.listPeers();
+    } catch (IllegalStateException e) {
+      return List.of(); // this member has just lost the leadership
+    }
+  }
+
+  /**
+   * Removes a member that has lost its data, or starts adding a member. Throws if that is not
+   * possible now.
+   */
+  JoinAnswer admit(MemberCall.Join call) throws IOException {
+    PeerId peer = new PeerId();
+    if (!node.isLeader(false) || !peer.parse(call.peer())) {
+      throw new IOException("this member does not lead " + settings.group());
+    }
+    boolean present = current().contains(peer);
+    if (call.empty() && present) {
+      CompletableFuture<Void> removed = new CompletableFuture<>();
+      node.removePeer(peer, completing(removed));
+      await(removed);
+      present = false;
+    }
+    if (present) {
+      return JoinAnswer.VOTER;
+    }
+    if (!settings.list().includes(peer.getEndpoint())) {
+      return JoinAnswer.NO_MEMBER;
+    }
+    if (!call.empty()) {
+      change("give " + peer + " a vote", done -> node.addPeer(peer, done));
+    }
+    return JoinAnswer.NO_VOTE;
+  }
+
+  /** Starts removing a voter that is no longer a member. The change completes asynchronously. */
+  void removeFormer() {
+    if (settings.list().current().version() == 0
+        || clock.nanos() - failedNanos < RETRY_BACKOFF.toNanos()) {
+      return;
+    }
+    current().stream()
+        .filter(peer -> !settings.list().includes(peer.getEndpoint()))
+        .filter(peer ->
+            !peer.equals(node.getNodeId().getPeerId())) // the leader transfers its leadership first
+        .filter(this::isDispensable)
+        .findFirst()
+        .ifPresent(peer -> change("take the vote of " + peer, done -> node.removePeer(peer, done)));
+  }
+
+  /**
+   * Whether the remaining voters can commit the removal. An uncommitted configuration change would
+   * block all later writes.
+   */
+  private boolean isDispensable(PeerId former) {
+    try {
+      int staying = node.listPeers().size() - 1;
+      long alive = node.listAlivePeers().stream().filter(peer -> !peer.equals(former)).count();
+      return alive > staying / 2;
+    } catch (IllegalStateException e) {
+      return false; // this member has just lost the leadership
+    }
+  }
+
+  private void change(String description, Consumer<Closure> change) {
+    if (!changing.compareAndSet(false, true)) {
+      return;
+    }
+    log.info("{} will {}", settings.group(), description);
+    try {
+      change.accept(status -> changed(description, status.isOk() ? "" : status.getErrorMsg()));
+    } catch (IllegalArgumentException e) {
+      changed(description, String.valueOf(e.getMessage())); // the change has just been made
+    }
+  }
+
+  private void changed(String description, String failure) {
+    if (!failure.isEmpty()) {
+      failedNanos = clock.nanos();
+      log.info("{} could not {} yet: {}", settings.group(), description, failure);
+    }
+    changing.set(false);
+  }
+
+  private static Closure completing(CompletableFuture<Void> stage) {
+    return status -> {
+      if (status.isOk()) {
+        stage.complete(null);
+      } else {
+        stage.completeExceptionally(new IOException(status.toString()));
+      }
+    };
+  }
+
+  private static void await(CompletableFuture<Void> change) throws IOException {
+    try {
+      var _ = change.get(CHANGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
+    } catch (ExecutionException | TimeoutException e) {
+      throw new IOException("the group did not agree: " + e.getMessage(), e);
+    }
+  }
+}

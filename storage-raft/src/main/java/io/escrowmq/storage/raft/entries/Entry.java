@@ -1,7 +1,0 @@
-package io.escrowmq.storage.raft.entries;
-
-/**
- * The bytes of an entry, which must not be modified, and whether {@link EntryLog#marked} should list the entry.
- */
-@SuppressWarnings("ArrayRecordComponent") // Entries are never compared.
-public record Entry(byte[] bytes, boolean marked) {}

@@ -1,0 +1,98 @@
+package io.escrowmq.storage.raft.library;
+
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Tracks whether this member has just reconnected after a network partition. Until its leader
+ * reaches it, such a member should not take part in elections: with its vote, a member that missed
+ * one heartbeat could depose a healthy leader. This grace period is granted only once per
+ * leaderless phase. Otherwise, members without a leader might send requests so rarely that each one
+ * seems to end a partition, and never elect a leader. Thread-safe.
+ */
+final class IsolationTracker {
+
+  /** Silence for this many election timeouts counts as a partition rather than a delay. */
+  private static final int PARTITION_TIMEOUTS = 3;
+
+  /** The length of the grace period, in election timeouts. */
+  private static final int GRACE_TIMEOUTS = 2;
+
+  private final TimeSource clock;
+
+  /** The members that have requested a vote since the partition ended. */
+  private final Set<String> candidates = ConcurrentHashMap.newKeySet();
+
+  private boolean hadContact;
+  private boolean wasCutOff;
+  private long heardNanos;
+
+  /**
+   * The last time at which there was a leader. This may have been this member, which then receives
+   * no requests.
+   */
+  private long ledNanos;
+
+  /**
+   * The time since which this member has heard from other members, after a partition or for the
+   * first time.
+   */
+  private long endedNanos;
+
+  /** Whether the grace period has been used since there last was a leader. */
+  private boolean graceUsed;
+
+  IsolationTracker(TimeSource clock) {
+    this.clock = clock;
+    this.ledNanos = clock.nanos();
+  }
+
+  /** Records that there is a leader. */
+  synchronized void onLeaderKnown() {
+    ledNanos = clock.nanos();
+    graceUsed = false;
+  }
+
+  synchronized void onContact(Duration election) {
+    long now = clock.nanos();
+    long silence = PARTITION_TIMEOUTS * election.toNanos();
+    boolean isBack = hadContact && now - heardNanos > silence && now - ledNanos > silence;
+    if (isBack && !graceUsed) {
+      wasCutOff = true;
+      graceUsed = true;
+      endedNanos = now;
+      candidates.clear();
+    } else if (!hadContact) {
+      endedNanos = now;
+    }
+    hadContact = true;
+    heardNanos = now;
+  }
+
+  /** Returns how long there has been no leader although members can reach each other. */
+  synchronized Duration leaderless(Duration election) {
+    long now = clock.nanos();
+    boolean silent = now - heardNanos > PARTITION_TIMEOUTS * election.toNanos();
+    if (!hadContact || silent && !graceUsed) {
+      return Duration.ZERO;
+    }
+    return Duration.ofNanos(Math.min(now - ledNanos, now - endedNanos));
+  }
+
+  /** Records that another member requested this member's vote. */
+  void onVoteRequest(String member) {
+    candidates.add(member);
+  }
+
+  /**
+   * Whether a leader that this member has not heard from may still exist. False if all {@code
+   * others} are candidates.
+   */
+  synchronized boolean hasJustEnded(Duration election, int others) {
+    return wasCutOff
+        && clock.nanos() - endedNanos < GRACE_TIMEOUTS * election.toNanos()
+        && candidates.size() < others;
+  }
+}

@@ -1,0 +1,131 @@
+package io.escrowmq.storage.raft.library;
+
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node that votes to replace its leader only if it has not heard from the leader for an election
+ * timeout, on which a {@link MajorityLease} relies. JRaft checks this for a pre-vote but not for
+ * the actual vote request, although the leader may have been heard from in between.
+ */
+public class LeaderStickyNode extends NodeImpl {
+
+  /**
+   * Bound while this member starts an election at its leader's request, for a leadership transfer.
+   */
+  private static final ScopedValue<Boolean> INVITED = ScopedValue.newInstance();
+
+  /**
+   * The number of a field in the vote request that is unknown to JRaft, and marks a leadership
+   * transfer.
+   */
+  private static final int INVITED_FIELD = 9870;
+
+  private final IsolationTracker isolationTracker;
+
+  public LeaderStickyNode(String group, PeerId self, TimeSource clock) {
+    super(group, self);
+    this.isolationTracker = new IsolationTracker(clock);
+  }
+
+  /**
+   * Returns how long there has been no leader although members can reach each other. Must be called
+   * periodically.
+   */
+  public Duration leaderless() {
+    if (getLeaderId() != null) {
+      isolationTracker.onLeaderKnown();
+    }
+    return isolationTracker.leaderless(electionTimeout());
+  }
+
+  /**
+   * Returns the request to send, adding the transfer mark to a vote request during a leadership
+   * transfer.
+   */
+  public static Object marked(Object request) {
+    return request instanceof RequestVoteRequest vote && INVITED.isBound()
+        ? invited(vote)
+        : request;
+  }
+
+  public static RequestVoteRequest invited(RequestVoteRequest request) {
+    UnknownFieldSet.Field yes = UnknownFieldSet.Field.newBuilder().addVarint(1).build();
+    return request.toBuilder()
+        .setUnknownFields(UnknownFieldSet.newBuilder().addField(INVITED_FIELD, yes).build())
+        .build();
+  }
+
+  @Override
+  public @Nullable Message handleTimeoutNowRequest(
+      TimeoutNowRequest request, RpcRequestClosure done) {
+    return ScopedValue.where(INVITED, true)
+        .call(() -> super.handleTimeoutNowRequest(request, done));
+  }
+
+  @Override
+  public Message handleAppendEntriesRequest(
+      AppendEntriesRequest request, RpcRequestClosure answer) {
+    isolationTracker.onContact(electionTimeout());
+    return super.handleAppendEntriesRequest(request, answer);
+  }
+
+  @Override
+  public Message handlePreVoteRequest(RequestVoteRequest request) {
+    isolationTracker.onContact(electionTimeout());
+    isolationTracker.onVoteRequest(request.getServerId());
+    return getLeaderId() == null && hasJustReconnected()
+        ? RequestVoteResponse.newBuilder().setTerm(request.getTerm() - 1).setGranted(false).build()
+        : super.handlePreVoteRequest(request);
+  }
+
+  private boolean hasJustReconnected() {
+    return isolationTracker.hasJustEnded(electionTimeout(), getCurrentConf().size() - 1);
+  }
+
+  private Duration electionTimeout() {
+    return Duration.ofMillis(getOptions().getElectionTimeoutMs());
+  }
+
+  /**
+   * Ignores the response if this member has found a leader since it sent the pre-vote request, or
+   * has just reconnected.
+   */
+  @Override
+  public void handlePreVoteResponse(PeerId peer, long epoch, RequestVoteResponse answer) {
+    isolationTracker.onContact(electionTimeout());
+    if (getLeaderId() == null && !hasJustReconnected()) {
+      super.handlePreVoteResponse(peer, epoch, answer);
+    }
+  }
+
+  @Override
+  public Message handleRequestVoteRequest(RequestVoteRequest request) {
+    PeerId leader = getLeaderId();
+    boolean follows = leader != null && !leader.equals(getNodeId().getPeerId());
+    if (follows && !request.getUnknownFields().hasField(INVITED_FIELD)) {
+      // A candidate with such a log can be denied only because the leader was heard from recently.
+      Message answer =
+          handlePreVoteRequest(
+              request.toBuilder()
+                  .setPreVote(true)
+                  .setLastLogTerm(Long.MAX_VALUE)
+                  .setLastLogIndex(Long.MAX_VALUE)
+                  .build());
+      if (answer instanceof RequestVoteResponse vote && !vote.getGranted()) {
+        return answer;
+      }
+    }
+    return super.handleRequestVoteRequest(request);
+  }
+}

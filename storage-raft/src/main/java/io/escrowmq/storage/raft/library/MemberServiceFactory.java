@@ -1,0 +1,44 @@
+package io.escrowmq.storage.raft.library;
+
+import com.alipay.sofa.jraft.Lifecycle;
+import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.LogStorage;
+import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import java.nio.file.Path;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Gives JRaft its default components, except for the log and vote storage, whose syncs it waits
+ * for.
+ */
+public final class MemberServiceFactory extends DefaultJRaftServiceFactory {
+
+  private final SyncTimes syncs;
+  private final Queue<Lifecycle<?>> files = new ConcurrentLinkedQueue<>();
+
+  public MemberServiceFactory(SyncTimes syncs) {
+    this.syncs = syncs;
+  }
+
+  @Override
+  public LogStorage createLogStorage(String directory, RaftOptions options) {
+    return keep(new EntryLogStorage(Path.of(directory), syncs));
+  }
+
+  @Override
+  public RaftMetaStorage createRaftMetaStorage(String directory, RaftOptions options) {
+    return keep(new VoteFile(Path.of(directory), syncs));
+  }
+
+  private <T extends Lifecycle<?>> T keep(T part) {
+    files.add(part);
+    return part;
+  }
+
+  /** Closes the files of a member that does not stop by itself, so that it can no longer write. */
+  public void closeFiles() {
+    files.forEach(Lifecycle::shutdown);
+  }
+}

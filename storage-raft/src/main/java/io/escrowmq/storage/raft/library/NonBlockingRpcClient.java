@@ -1,0 +1,202 @@
+package io.escrowmq.storage.raft.library;
+
+import com.alipay.remoting.LifeCycleException;
+import com.alipay.remoting.rpc.exception.InvokeTimeoutException;
+import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.option.RpcOptions;
+import com.alipay.sofa.jraft.rpc.InvokeCallback;
+import com.alipay.sofa.jraft.rpc.InvokeContext;
+import com.alipay.sofa.jraft.rpc.RpcClient;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.util.Endpoint;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An RPC client that never blocks JRaft while connecting. JRaft would retry while holding its
+ * node's lock, and because a lost machine never responds, no vote, entry or heartbeat would get
+ * through. Here a request without a connection waits, and fails, on its own thread. Vote requests
+ * get a longer timeout, because a voter first persists its vote, which stays valid for the whole
+ * election.
+ */
+final class NonBlockingRpcClient implements RpcClient {
+
+  private static final Logger log = LoggerFactory.getLogger(NonBlockingRpcClient.class);
+
+  private static final ErrorResponse CONNECTED = ErrorResponse.newBuilder().setErrorCode(0).build();
+
+  /** The timeout of a vote request, in election timeouts. */
+  private static final int VOTE_TIMEOUT_FACTOR = 4;
+
+  /** A connection attempt is restarted after this time, which exceeds the connect timeout. */
+  private static final long CONNECT_RESTART_NANOS = Duration.ofMillis(900).toNanos();
+
+  /**
+   * A member that has not responded for this time is reconnected. After a network outage, a
+   * connection can stay silent for as long again because of retransmission backoff. A member with a
+   * slow disk responds within 3 s, and its vote must not be lost.
+   */
+  private static final long RECONNECT_AFTER_NANOS = Duration.ofSeconds(4).toNanos();
+
+  private final RpcClient client;
+  private final TimeSource clock;
+
+  /** By endpoint, the time since which connection attempts have been failing. */
+  private final Map<Endpoint, Long> connectingSince = new ConcurrentHashMap<>();
+
+  /** By endpoint, the time of the last response or connection. */
+  private final Map<Endpoint, Long> lastResponse = new ConcurrentHashMap<>();
+
+  NonBlockingRpcClient(RpcClient client, TimeSource clock) {
+    this.client = client;
+    this.clock = clock;
+  }
+
+  /**
+   * Answers a ping locally, because JRaft pings only to get a connection. The next real request
+   * finds out whether connecting works.
+   */
+  @Override
+  public Object invokeSync(
+      Endpoint endpoint, Object request, @Nullable InvokeContext context, long timeoutMs)
+      throws InterruptedException, RemotingException {
+    return request instanceof PingRequest
+        ? CONNECTED
+        : client.invokeSync(endpoint, request, context, timeoutMs);
+  }
+
+  @Override
+  public void invokeAsync(
+      Endpoint endpoint,
+      Object request,
+      @Nullable InvokeContext context,
+      InvokeCallback callback,
+      long timeoutMs)
+      throws InterruptedException, RemotingException {
+    boolean votes = request instanceof RequestVoteRequest vote && !vote.getPreVote();
+    long effectiveTimeoutMs = votes ? VOTE_TIMEOUT_FACTOR * timeoutMs : timeoutMs;
+    Object marked = LeaderStickyNode.marked(request);
+    if (client.checkConnection(endpoint)) {
+      client.invokeAsync(
+          endpoint, marked, context, listening(endpoint, callback), effectiveTimeoutMs);
+    } else {
+      var _ =
+          Thread.ofVirtual()
+              .name("connecting")
+              .start(
+                  () -> connectAndInvoke(endpoint, marked, context, callback, effectiveTimeoutMs));
+    }
+  }
+
+  private InvokeCallback listening(Endpoint endpoint, InvokeCallback callback) {
+    long _ = lastResponse.computeIfAbsent(endpoint, _ -> clock.nanos());
+    return new InvokeCallback() {
+      @Override
+      public void complete(@Nullable Object result, @Nullable Throwable failure) {
+        if (failure == null) {
+          lastResponse.put(endpoint, clock.nanos());
+        } else if (failure instanceof InvokeTimeoutException) {
+          reconnectIfSilent(endpoint);
+        }
+        callback.complete(result, failure);
+      }
+
+      @Override
+      public Executor executor() {
+        return callback.executor();
+      }
+    };
+  }
+
+  private void reconnectIfSilent(Endpoint endpoint) {
+    Long last = lastResponse.get(endpoint);
+    if (last != null
+        && clock.nanos() - last > RECONNECT_AFTER_NANOS
+        && lastResponse.remove(endpoint, last)) {
+      client.closeConnection(endpoint);
+    }
+  }
+
+  private void connectAndInvoke(
+      Endpoint endpoint,
+      Object request,
+      @Nullable InvokeContext context,
+      InvokeCallback callback,
+      long timeoutMs) {
+    try {
+      client.invokeAsync(endpoint, request, context, callback, timeoutMs);
+    } catch (InterruptedException | RemotingException | LifeCycleException e) {
+      fail(callback, e);
+    }
+  }
+
+  private static void fail(InvokeCallback callback, Exception cause) {
+    Executor executor = callback.executor();
+    if (executor == null) {
+      callback.complete(null, cause);
+      return;
+    }
+    try {
+      executor.execute(() -> callback.complete(null, cause));
+    } catch (RejectedExecutionException e) {
+      log.debug("dropping a connection failure, because this member was closed", e);
+    }
+  }
+
+  @Override
+  public boolean init(RpcOptions options) {
+    return client.init(options);
+  }
+
+  @Override
+  public boolean checkConnection(Endpoint endpoint) {
+    return client.checkConnection(endpoint);
+  }
+
+  /**
+   * Resets a stuck connection attempt. The transport may keep an empty pool for a member whose
+   * connection was lost while it was being established, and then never connects to that member
+   * again.
+   */
+  @Override
+  public boolean checkConnection(Endpoint endpoint, boolean createIfAbsent) {
+    boolean connected = client.checkConnection(endpoint, createIfAbsent);
+    if (connected) {
+      connectingSince.remove(endpoint);
+    } else if (createIfAbsent) {
+      Long since = connectingSince.putIfAbsent(endpoint, clock.nanos());
+      if (since != null
+          && clock.nanos() - since > CONNECT_RESTART_NANOS
+          && connectingSince.remove(endpoint, since)) {
+        client.closeConnection(endpoint);
+        return client.checkConnection(endpoint, true);
+      }
+    }
+    return connected;
+  }
+
+  @Override
+  public void closeConnection(Endpoint endpoint) {
+    client.closeConnection(endpoint);
+  }
+
+  @Override
+  public void registerConnectEventListener(ReplicatorGroup replicators) {
+    client.registerConnectEventListener(replicators);
+  }
+
+  @Override
+  public void shutdown() {
+    client.shutdown();
+  }
+}

@@ -1,0 +1,28 @@
+package io.escrowmq.storage.raft.library;
+
+import com.alipay.sofa.jraft.rpc.RaftServerService;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
+import com.google.protobuf.Message;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Responds to a leader's entries and heartbeats immediately. JRaft's own processor orders responses
+ * by request sequence number, and restarts the numbering when a connection closes. It may then wait
+ * for a response that was sent long ago, and the leader hears nothing for about 15 s. The leader
+ * orders the responses itself.
+ */
+public final class UnorderedAppendProcessor extends AppendEntriesRequestProcessor {
+
+  /** Handles each leader's requests on a dedicated thread, until {@link #destroy}. */
+  public UnorderedAppendProcessor() {
+    super(null);
+  }
+
+  @Override
+  public @Nullable Message processRequest0(
+      RaftServerService member, AppendEntriesRequest request, RpcRequestClosure answer) {
+    return member.handleAppendEntriesRequest(request, answer);
+  }
+}

@@ -1,0 +1,93 @@
+package io.escrowmq.storage.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.alipay.sofa.jraft.util.Endpoint;
+import io.escrowmq.spi.storage.ServerRegister.ServerState;
+import io.escrowmq.spi.storage.StorageException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What a server finds wrong with the others before it takes part. */
+final class PeerSettingsCheckTest {
+
+  private final List<Endpoint> members = FreePorts.find(3);
+  private final Endpoint self = members.getFirst();
+  private final Endpoint other = members.get(1);
+  private final MemberTransport here = new MemberTransport(self, Optional.empty());
+  private final MemberTransport there = new MemberTransport(other, Optional.empty());
+  private volatile MemberState answer = state(other, members, 3);
+
+  @BeforeEach
+  void listen() {
+    there.listen(_ -> answer.encode());
+  }
+
+  @AfterEach
+  void close() {
+    here.close();
+    there.close();
+  }
+
+  @Test
+  void anotherOneWithTheSameSettingsIsWelcome() {
+    assertThatCode(this::check).doesNotThrowAnyException();
+    assertThat(PeerSettingsCheck.warnings(List.of(state(self, members, 3), answer))).isEmpty();
+  }
+
+  @Test
+  void twoServersWithOneAddressAreNamed() {
+    answer = state(self, members, 3);
+    assertThatThrownBy(this::check)
+        .isInstanceOf(StorageException.Unavailable.class)
+        .hasMessageContaining(other.toString())
+        .hasMessageContaining(self + ", as this one does");
+  }
+
+  @Test
+  void anotherNumberOfShardsIsNamedWithBothServers() {
+    answer = state(other, members, 2);
+    assertThatThrownBy(this::check)
+        .isInstanceOf(StorageException.Unavailable.class)
+        .hasMessage(
+            "escrowmq.cluster.shards is 3 on server %s and 2 on server %s".formatted(self, other));
+    assertThat(PeerSettingsCheck.warnings(List.of(state(self, members, 3), answer))).hasSize(1);
+  }
+
+  @Test
+  void otherMembersAreNamed() {
+    answer = state(other, List.of(self, other, new Endpoint("127.0.0.1", 1)), 3);
+    assertThatThrownBy(this::check)
+        .isInstanceOf(StorageException.Unavailable.class)
+        .hasMessageContaining("storage.raft.members");
+  }
+
+  /** That is how a store begins with one member. */
+  @Test
+  void aServerMayKnowMoreMembersThanTheOneThatItIsToJoin() {
+    answer = state(other, List.of(other), 3);
+    assertThatCode(this::check).doesNotThrowAnyException();
+  }
+
+  private void check() {
+    new PeerSettingsCheck(here, new MemberList(members), () -> state(self, members, 3))
+        .check(_ -> {});
+  }
+
+  private static MemberState state(Endpoint member, List<Endpoint> members, int shards) {
+    return new MemberState(
+        member.toString(),
+        new ServerState("", "", "", false),
+        IntStream.range(0, shards)
+            .mapToObj(shard -> new MemberState.ShardStatus(shard, 0, "", 0))
+            .toList(),
+        List.of(),
+        new MemberList.VersionedList(0, members));
+  }
+}

@@ -1,0 +1,80 @@
+package io.escrowmq.storage.raft.library;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.option.RpcOptions;
+import com.alipay.sofa.jraft.rpc.InvokeCallback;
+import com.alipay.sofa.jraft.rpc.InvokeContext;
+import com.alipay.sofa.jraft.rpc.RpcClient;
+import com.alipay.sofa.jraft.util.Endpoint;
+import io.escrowmq.spi.storage.testkit.ManualTimeSource;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** A member that was started anew is connected to again. */
+final class NonBlockingRpcClientTest {
+
+  private static final Endpoint MEMBER = new Endpoint("b.bank", 9870);
+
+  @Test
+  void aConnectionThatDoesNotComeIsBegunAnew() {
+    ManualTimeSource clock = new ManualTimeSource();
+    StuckClient transport = new StuckClient();
+    RpcClient client = new NonBlockingRpcClient(transport, clock);
+    assertThat(client.checkConnection(MEMBER, true)).isFalse();
+    clock.advance(Duration.ofMillis(500)); // as long as connecting may take
+    assertThat(client.checkConnection(MEMBER, true)).isFalse();
+    assertThat(transport.stuck).isTrue();
+    clock.advance(Duration.ofMillis(500));
+    assertThat(client.checkConnection(MEMBER, true)).isTrue();
+  }
+
+  /** Keeps an empty pool for a member whose connection was lost while it was being made. */
+  private static final class StuckClient implements RpcClient {
+    private boolean stuck = true;
+
+    @Override
+    public boolean checkConnection(Endpoint endpoint) {
+      return !stuck;
+    }
+
+    @Override
+    public boolean checkConnection(Endpoint endpoint, boolean createIfAbsent) {
+      return !stuck;
+    }
+
+    @Override
+    public void closeConnection(Endpoint endpoint) {
+      stuck = false;
+    }
+
+    @Override
+    public void registerConnectEventListener(ReplicatorGroup replicators) {}
+
+    @Override
+    public Object invokeSync(
+        Endpoint endpoint, Object request, @Nullable InvokeContext context, long timeoutMs) {
+      throw new IllegalStateException("nobody asks");
+    }
+
+    @Override
+    public void invokeAsync(
+        Endpoint endpoint,
+        Object request,
+        @Nullable InvokeContext context,
+        InvokeCallback callback,
+        long timeoutMs) {
+      throw new IllegalStateException("nobody asks");
+    }
+
+    @Override
+    public boolean init(RpcOptions options) {
+      return true;
+    }
+
+    @Override
+    public void shutdown() {}
+  }
+}

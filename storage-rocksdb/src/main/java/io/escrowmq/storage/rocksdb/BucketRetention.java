@@ -1,0 +1,266 @@
+package io.escrowmq.storage.rocksdb;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.rocksdb.files.RowKeys;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.HardLinks;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.RetentionClock;
+import io.escrowmq.spi.storage.RetentionPolicy;
+import io.escrowmq.spi.storage.ToldReaders;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Drops the oldest buckets. First the minimum offsets of the queues in a bucket are raised; then
+ * the bucket's row is deleted, after which the bucket is dropped even across a crash. Holds and
+ * their messages are stored outside the buckets. One run at a time.
+ */
+final class BucketRetention {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BucketRetention.class);
+  private static final int DECISIONS_PER_STEP = 1000;
+  private static final int QUEUES_PER_STEP = 1000;
+
+  private final RocksDbDatabase rocksDbDatabase;
+  private final GroupCommitter groupCommitter;
+  private final MutationApplier mutationApplier;
+  private final RocksDbClock rocksDbClock;
+  private final RetentionClock clock;
+  private final ToldReaders readers = new ToldReaders();
+  private final RocksDbDiskPressure pressure;
+  private final Limits limits;
+  private boolean stuck;
+
+  record Limits(RetentionPolicy policy, Duration decisions) {}
+
+  private record Member(int uid, QueueId queue, long firstOffset) {}
+
+  BucketRetention(
+      RocksDbDatabase rocksDbDatabase,
+      GroupCommitter groupCommitter,
+      MutationApplier mutationApplier,
+      RetentionClock clock,
+      RocksDbDiskPressure pressure,
+      Limits limits) {
+    this.rocksDbDatabase = rocksDbDatabase;
+    this.groupCommitter = groupCommitter;
+    this.mutationApplier = mutationApplier;
+    this.rocksDbClock = mutationApplier.clock();
+    this.clock = clock;
+    this.pressure = pressure;
+    this.limits = limits;
+    // A decision that expired before a restart may be restored again from another store.
+    rocksDbClock.expireBefore(clock.storedBefore(limits.decisions()));
+  }
+
+  RetentionClock clock() {
+    return clock;
+  }
+
+  ToldReaders readers() {
+    return readers;
+  }
+
+  synchronized void run() {
+    clock.look();
+    long decisionCutoffMs = clock.storedBefore(limits.decisions());
+    rocksDbClock.expireBefore(decisionCutoffMs);
+    Optional<Bytes> next = Optional.of(Bytes.EMPTY);
+    while (next.isPresent()) {
+      Bytes from = next.get();
+      next = groupCommitter.call(() -> deleteDecisions(decisionCutoffMs, from));
+    }
+    List<MessageBucket> messageBuckets = rocksDbDatabase.messageBuckets();
+    boolean diskPressure =
+        pressure.isHigh() && !messageBuckets.isEmpty() && mayDropEarly(messageBuckets.getFirst());
+    long oldMs = clock.storedBefore(limits.policy().maxAge());
+    for (MessageBucket messageBucket : messageBuckets) {
+      if (!mayDrop(messageBucket, oldMs, diskPressure)) {
+        return;
+      }
+      diskPressure = false;
+      drop(messageBucket, oldMs);
+    }
+  }
+
+  /**
+   * A bucket is dropped early only if all its messages have been consumed and dropping it frees
+   * space.
+   */
+  private boolean mayDropEarly(MessageBucket oldest) {
+    Map<QueueId, Long> next = new HashMap<>();
+    messagesIn(oldest).forEach((queue, messages) -> next.put(queue, messages.max()));
+    boolean unread = !readers.haveRead(next);
+    if (unread && !stuck) {
+      LOG.warn(
+          "the disk is nearly full, and the oldest messages are kept because not all"
+              + " consumers have read them: free disk space, or let their consumers catch up");
+    }
+    stuck = unread;
+    return !unread && freesSpace(oldest);
+  }
+
+  /** Returns the readable offset ranges in the oldest bucket, by queue. */
+  private Map<QueueId, QueueBounds> messagesIn(MessageBucket oldest) {
+    QueueReader queues = new QueueReader(rocksDbDatabase);
+    Map<QueueId, QueueBounds> messages = new HashMap<>();
+    Optional<Bytes> cursor = Optional.of(Bytes.wrap(RocksDbKeys.queuesInBucket()));
+    while (cursor.isPresent()) {
+      List<Member> members = members(oldest, cursor.get().toArray());
+      for (Member member : members) {
+        QueueBounds all = queues.head(member.queue()).orElseThrow().bounds();
+        long end = Math.min(all.max(), queues.endInBucket(member.uid(), member.firstOffset()));
+        if (end > all.min()) {
+          messages.put(member.queue(), new QueueBounds(all.min(), end));
+        }
+      }
+      cursor = after(members);
+    }
+    return messages;
+  }
+
+  /**
+   * Dropping a bucket that is hard-linked into a backup would lose its messages without freeing
+   * space.
+   */
+  private boolean freesSpace(MessageBucket oldest) {
+    try {
+      for (LiveFileMetaData file : rocksDbDatabase.withBucketLock(RocksDB::getLiveFilesMetaData)) {
+        Path path = Path.of(file.path(), file.fileName());
+        if (MessageBucket.ordinalOf(new String(file.columnFamilyName(), UTF_8)) == oldest.ordinal()
+            && HardLinks.isShared(path)) {
+          LOG.warn(
+              "the disk is nearly full, and {} is in a backup: delete old backups to free"
+                  + " its space",
+              path);
+          return false;
+        }
+      }
+      return true;
+    } catch (RocksDBException e) {
+      throw RocksDbFailures.reading("inspecting the files", e);
+    } catch (IOException e) {
+      throw new UncheckedIOException("inspecting the files", e);
+    }
+  }
+
+  private Optional<Bytes> deleteDecisions(long beforeMs, Bytes from) throws RocksDBException {
+    Optional<Bytes> next =
+        mutationApplier.holdWriter().deleteDecision(beforeMs, DECISIONS_PER_STEP, from);
+    groupCommitter.commitTask(false);
+    return next;
+  }
+
+  private boolean mayDrop(MessageBucket messageBucket, long oldMs, boolean diskPressure) {
+    if (messageBucket.stats().lastMs() < oldMs) {
+      return true;
+    }
+    boolean isLast = messageBucket.equals(rocksDbDatabase.messageBuckets().getLast());
+    return !isLast && (diskPressure || totalBytes() > limits.policy().maxBytes());
+  }
+
+  private long totalBytes() {
+    return rocksDbDatabase.messageBuckets().stream()
+        .mapToLong(messageBucket -> messageBucket.stats().bytes())
+        .sum();
+  }
+
+  private void drop(MessageBucket messageBucket, long oldMs) {
+    if (!groupCommitter.call(() -> begin(messageBucket, oldMs))) {
+      return;
+    }
+    Map<QueueId, QueueBounds> expired = messagesIn(messageBucket);
+    Optional<Bytes> cursor = Optional.of(Bytes.wrap(RocksDbKeys.queuesInBucket()));
+    while (cursor.isPresent()) {
+      byte[] from = cursor.get().toArray();
+      cursor = groupCommitter.call(() -> trimQueues(messageBucket, from));
+    }
+    groupCommitter.call(() -> finish(messageBucket));
+    readers.forgotten(expired);
+    LOG.info(
+        "dropped bucket {}: {} messages, {} bytes",
+        messageBucket.ordinal(),
+        messageBucket.stats().messages(),
+        messageBucket.stats().bytes());
+  }
+
+  /**
+   * Stops appending to the bucket. Returns false if the bucket has meanwhile received unexpired
+   * messages.
+   */
+  private boolean begin(MessageBucket messageBucket, long oldMs) {
+    if (mutationApplier.bucketRoller().isActive(messageBucket)
+        && !mayDrop(messageBucket, oldMs, false)) {
+      return false;
+    }
+    mutationApplier.bucketRoller().retire(messageBucket);
+    return true;
+  }
+
+  /** Raises the minimum offsets of some queues past the bucket, and returns where to continue. */
+  private Optional<Bytes> trimQueues(MessageBucket messageBucket, byte[] from)
+      throws RocksDBException {
+    List<Member> members = members(messageBucket, from);
+    for (Member member : members) {
+      mutationApplier
+          .queueAppender()
+          .leaveBucket(member.queue(), member.uid(), member.firstOffset(), messageBucket.ordinal());
+    }
+    groupCommitter.commitTask(false);
+    return after(members);
+  }
+
+  private static Optional<Bytes> after(List<Member> members) {
+    return members.size() < QUEUES_PER_STEP
+        ? Optional.empty()
+        : Optional.of(
+            Bytes.wrap(RowKeys.after(RocksDbKeys.queueInBucket(members.getLast().uid()))));
+  }
+
+  private List<Member> members(MessageBucket messageBucket, byte[] from) {
+    List<Member> members = new ArrayList<>();
+    rocksDbDatabase.scan(
+        messageBucket,
+        from,
+        (key, value) -> {
+          if (!RowKeys.startsWith(key, RocksDbKeys.queuesInBucket())) {
+            return false;
+          }
+          byte[] name = Arrays.copyOfRange(value, Long.BYTES, value.length);
+          members.add(
+              new Member(
+                  RocksDbKeys.uidOfQueueInBucket(key),
+                  RocksDbKeys.queueOf(name),
+                  ByteBuffer.wrap(value).getLong()));
+          return members.size() < QUEUES_PER_STEP;
+        });
+    return members;
+  }
+
+  private boolean finish(MessageBucket messageBucket) throws RocksDBException {
+    mutationApplier
+        .out()
+        .delete(
+            rocksDbDatabase.number(StoreFamily.STORE), RocksDbKeys.bucket(messageBucket.ordinal()));
+    groupCommitter.commitTask(true);
+    rocksDbDatabase.dropBucket(messageBucket);
+    return true;
+  }
+}

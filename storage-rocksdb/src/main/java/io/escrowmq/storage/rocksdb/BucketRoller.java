@@ -1,0 +1,113 @@
+package io.escrowmq.storage.rocksdb;
+
+import io.escrowmq.rocksdb.files.BatchBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Selects the bucket for new messages, and rolls to a new one when it is full or old. Confined to
+ * the committer.
+ */
+final class BucketRoller {
+
+  private final RocksDbDatabase rocksDbDatabase;
+  private final StoreState state;
+  private final RocksDbOptions options;
+  private final Set<MessageBucket> changed = new LinkedHashSet<>();
+  private final List<MessageBucket> finished = new ArrayList<>();
+  private @Nullable MessageBucket active;
+
+  /** The messages added to the active bucket since its statistics were updated. */
+  private long newMessages;
+
+  private long newBytes;
+  private long newestMs;
+
+  BucketRoller(RocksDbDatabase rocksDbDatabase, StoreState state, RocksDbOptions options) {
+    this.rocksDbDatabase = rocksDbDatabase;
+    this.state = state;
+    this.options = options;
+    List<MessageBucket> existing = rocksDbDatabase.messageBuckets();
+    this.active = existing.isEmpty() ? null : existing.getLast();
+  }
+
+  /**
+   * Returns the bucket for a message with this store time, starting a new one if the last is full
+   * or old.
+   */
+  MessageBucket current(long storeTimeMs) throws RocksDBException {
+    MessageBucket messageBucket = active;
+    if (messageBucket != null && !isFinished(messageBucket.stats(), storeTimeMs)) {
+      return messageBucket;
+    }
+    if (messageBucket != null) {
+      update(messageBucket);
+      finished.add(messageBucket);
+    }
+    MessageBucket.Stats none = new MessageBucket.Stats(storeTimeMs, storeTimeMs, 0, 0);
+    MessageBucket created = rocksDbDatabase.createBucket(state.nextBucket(), none);
+    active = created;
+    return created;
+  }
+
+  /** Counts a message that was added to the current bucket. */
+  void count(long storeTimeMs, int messageBytes) {
+    newMessages++;
+    newBytes += messageBytes;
+    newestMs = storeTimeMs;
+  }
+
+  /** Returns whether new messages go into this bucket. */
+  boolean isActive(MessageBucket messageBucket) {
+    return messageBucket == active;
+  }
+
+  /** Stops using a bucket that is about to be dropped. */
+  void retire(MessageBucket messageBucket) {
+    if (messageBucket == active) {
+      active = null;
+    }
+    changed.remove(messageBucket);
+    finished.remove(messageBucket);
+  }
+
+  /** Adds the changed rows to a group. */
+  void stage(BatchBuffer out) {
+    if (active != null) {
+      update(active);
+    }
+    for (MessageBucket messageBucket : changed) {
+      out.put(
+          rocksDbDatabase.number(StoreFamily.STORE),
+          RocksDbKeys.bucket(messageBucket.ordinal()),
+          messageBucket.stats().encode());
+    }
+    changed.clear();
+  }
+
+  /** Starts flushing the finished buckets. Called after each group. */
+  void flushFinished() throws RocksDBException {
+    for (MessageBucket messageBucket : finished) {
+      rocksDbDatabase.startFlush(messageBucket);
+    }
+    finished.clear();
+  }
+
+  private void update(MessageBucket messageBucket) {
+    if (newMessages > 0) {
+      messageBucket.stats(messageBucket.stats().with(newestMs, newMessages, newBytes));
+      changed.add(messageBucket);
+      newMessages = 0;
+      newBytes = 0;
+    }
+  }
+
+  private boolean isFinished(MessageBucket.Stats stats, long storeTimeMs) {
+    return stats.bytes() + newBytes >= options.bucketBytes()
+        || storeTimeMs - stats.firstMs() >= options.bucketMs();
+  }
+}

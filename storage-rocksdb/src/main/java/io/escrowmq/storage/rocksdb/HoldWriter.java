@@ -1,0 +1,313 @@
+package io.escrowmq.storage.rocksdb;
+
+import io.escrowmq.rocksdb.files.BatchBuffer;
+import io.escrowmq.rocksdb.files.HoldDecision;
+import io.escrowmq.rocksdb.files.RowKeys;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Escrow.HoldGroup;
+import io.escrowmq.spi.storage.HoldEntry;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldStatus;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Outcome;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.StorageException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Applies the changes of a group's batches to the live and decided holds. Confined to the
+ * committer.
+ */
+final class HoldWriter {
+
+  /** The stored code of a discard decision. */
+  private static final int DISCARDED = 2;
+
+  private final RocksDbDatabase rocksDbDatabase;
+  private final QueueAppender queueAppender;
+  private final RocksDbClock clock;
+  private final BatchBuffer out;
+
+  /** The state of the ids that this group has accessed. */
+  private final Map<HoldId, HoldState> holdState = new HashMap<>();
+
+  private final Map<HoldGroup, Long> counts;
+  private final Set<HoldGroup> recounted = new LinkedHashSet<>();
+
+  /** Deletions in the ordered families since the last {@link #resetDeletions()}. */
+  private final AtomicLong deletions = new AtomicLong();
+
+  private sealed interface HoldState {
+    /**
+     * A live hold. The message is set if it arrived with this group; otherwise it is in the
+     * database.
+     */
+    record Live(RocksDbHoldRow row, @Nullable Message message) implements HoldState {}
+
+    record Decided(HoldDecision holdDecision) implements HoldState {}
+
+    record Nothing() implements HoldState {}
+  }
+
+  HoldWriter(
+      RocksDbDatabase rocksDbDatabase,
+      QueueAppender queueAppender,
+      RocksDbClock clock,
+      BatchBuffer out) {
+    this.rocksDbDatabase = rocksDbDatabase;
+    this.queueAppender = queueAppender;
+    this.clock = clock;
+    this.out = out;
+    this.counts = new HashMap<>(counts(rocksDbDatabase));
+  }
+
+  /** Returns the stored counts of live holds, from one consistent scan. */
+  static Map<HoldGroup, Long> counts(RocksDbDatabase rocksDbDatabase) {
+    Map<HoldGroup, Long> counts = new HashMap<>();
+    byte[] prefix = RocksDbKeys.counts();
+    rocksDbDatabase.scan(
+        StoreFamily.STORE,
+        prefix,
+        (key, value) -> {
+          if (!RowKeys.startsWith(key, prefix)) {
+            return false;
+          }
+          HoldGroup group =
+              new HoldGroup(RocksDbKeys.kindOfCount(key), RocksDbKeys.topicOfCount(key));
+          counts.put(group, ByteBuffer.wrap(value).getLong());
+          return true;
+        });
+    return counts;
+  }
+
+  /** Returns {@code ifHeld} if the id is held, and otherwise the outcome for its actual status. */
+  Outcome stateOf(HoldId id, Outcome ifHeld) {
+    HoldStatus status = status(id);
+    return status.state() == HoldStatus.State.HELD ? ifHeld : Outcome.of(status);
+  }
+
+  /** Returns the status of the id; an expired decision counts as unknown. */
+  HoldStatus status(HoldId id) {
+    return switch (find(id)) {
+      case HoldState.Live ignored -> HoldStatus.HELD;
+      case HoldState.Decided(HoldDecision holdDecision) ->
+          clock.isExpired(holdDecision) ? HoldStatus.UNKNOWN : holdDecision.status();
+      case HoldState.Nothing ignored -> HoldStatus.UNKNOWN;
+    };
+  }
+
+  /** Returns the size of the message that a release of the id would make visible. */
+  long bodyBytes(HoldId id) {
+    return find(id) instanceof HoldState.Live live ? live.row().bodyBytes() : 0;
+  }
+
+  Outcome restore(Mutation.Restore.Decided decided) {
+    HoldId id = decided.id();
+    Outcome now = stateOf(id, Outcome.of(Outcome.Result.ALREADY_HELD));
+    if (now.result() != Outcome.Result.UNKNOWN) {
+      return now;
+    }
+    deleteExpired(id);
+    remember(id, HoldDecision.of(decided.status()));
+    return Outcome.APPLIED;
+  }
+
+  Outcome hold(HoldEntry entry, Message message) {
+    HoldId id = entry.id();
+    Outcome now = stateOf(id, Outcome.of(Outcome.Result.ALREADY_HELD));
+    if (now.result() != Outcome.Result.UNKNOWN) {
+      return now;
+    }
+    deleteExpired(id);
+    var _ = out.put(rocksDbDatabase.number(StoreFamily.BODIES), RowKeys.id(id), message.bytes());
+    put(new RocksDbHoldRow(entry, message.size()), message);
+    return Outcome.APPLIED;
+  }
+
+  Outcome release(HoldId id) throws RocksDBException {
+    if (!(find(id) instanceof HoldState.Live live)) {
+      return stateOf(id, Outcome.NOT_APPLIED);
+    }
+    Message message = live.message() == null ? body(id) : live.message();
+    QueueId queue = live.row().entry().queue();
+    long[] hashes = KeyHashes.of(queue.topic(), message);
+    Outcome visible = queueAppender.append(queue, message.bytes(), hashes, clock.lastMs());
+    HoldDecision holdDecision =
+        new HoldDecision(true, visible.queueOffset(), visible.position(), clock.lastMs());
+    decide(live.row().entry(), holdDecision);
+    return visible;
+  }
+
+  Outcome discard(HoldId id) {
+    if (!(find(id) instanceof HoldState.Live live)) {
+      return stateOf(id, Outcome.NOT_APPLIED);
+    }
+    decide(live.row().entry(), HoldDecision.discard(clock.lastMs()));
+    return Outcome.APPLIED;
+  }
+
+  Outcome reschedule(Mutation.Reschedule change) {
+    if (!(find(change.id()) instanceof HoldState.Live live)) {
+      return stateOf(change.id(), Outcome.NOT_APPLIED);
+    }
+    HoldEntry before = live.row().entry();
+    HoldEntry after = before.rescheduled(change.kind(), change.wakeAtMs(), change.attributes());
+    remove(before);
+    put(new RocksDbHoldRow(after, live.row().bodyBytes()), live.message());
+    return Outcome.APPLIED;
+  }
+
+  /**
+   * Deletes up to {@code limit} decisions made before the time.
+   *
+   * @param from where the previous step ended, or empty; this avoids scanning over the rows that
+   *     step deleted
+   * @return where the next step starts, if more decisions may remain
+   */
+  Optional<Bytes> deleteDecision(long beforeMs, int limit, Bytes from) {
+    int[] left = {limit};
+    byte[][] last = {new byte[0]};
+    rocksDbDatabase.scan(
+        StoreFamily.DECIDED_AT,
+        from.toArray(),
+        (key, value) -> {
+          long decidedAtMs = ByteBuffer.wrap(key).getLong();
+          if (left[0] == 0 || decidedAtMs >= beforeMs) {
+            return false;
+          }
+          deleteDecision(RowKeys.lastId(key), decidedAtMs);
+          left[0]--;
+          last[0] = key;
+          return true;
+        });
+    return left[0] == 0 ? Optional.of(Bytes.wrap(RowKeys.after(last[0]))) : Optional.empty();
+  }
+
+  /** Adds the changed counts to a group. */
+  void stage() {
+    int family = rocksDbDatabase.number(StoreFamily.STORE);
+    for (HoldGroup group : recounted) {
+      byte[] key = RocksDbKeys.count(group.kind(), group.topic());
+      long count = counts.getOrDefault(group, 0L);
+      if (count == 0) {
+        counts.remove(group);
+        out.delete(family, key);
+      } else {
+        out.put(family, key, ByteBuffer.allocate(Long.BYTES).putLong(count).array());
+      }
+    }
+    recounted.clear();
+    holdState.clear();
+  }
+
+  /** Returns the number of tombstones that scans must skip until a compaction. Thread-safe. */
+  long deletions() {
+    return deletions.get();
+  }
+
+  /** Resets the count when a compaction starts. Thread-safe. */
+  void resetDeletions() {
+    deletions.set(0);
+  }
+
+  private void decide(HoldEntry entry, HoldDecision holdDecision) {
+    remove(entry);
+    out.delete(rocksDbDatabase.number(StoreFamily.HOLDS), RowKeys.id(entry.id()));
+    out.delete(rocksDbDatabase.number(StoreFamily.BODIES), RowKeys.id(entry.id()));
+    remember(entry.id(), holdDecision);
+  }
+
+  private void remember(HoldId id, HoldDecision holdDecision) {
+    out.put(
+        rocksDbDatabase.number(StoreFamily.DECIDED),
+        RowKeys.id(id),
+        holdDecision.encode(DISCARDED));
+    out.mark(
+        rocksDbDatabase.number(StoreFamily.DECIDED_AT),
+        RowKeys.decidedAt(holdDecision.decidedAtMs(), id));
+    holdState.put(id, new HoldState.Decided(holdDecision));
+  }
+
+  /** Deletes the expired decision of an id that is being reused. */
+  private void deleteExpired(HoldId id) {
+    if (find(id) instanceof HoldState.Decided expired) {
+      deleteDecision(id, expired.holdDecision().decidedAtMs());
+    }
+  }
+
+  private void deleteDecision(HoldId id, long decidedAtMs) {
+    deletions.incrementAndGet();
+    out.delete(rocksDbDatabase.number(StoreFamily.DECIDED), RowKeys.id(id));
+    out.delete(rocksDbDatabase.number(StoreFamily.DECIDED_AT), RowKeys.decidedAt(decidedAtMs, id));
+  }
+
+  /** Writes the row and its index entries. */
+  private void put(RocksDbHoldRow row, @Nullable Message message) {
+    HoldEntry entry = row.entry();
+    HoldId id = entry.id();
+    out.put(rocksDbDatabase.number(StoreFamily.HOLDS), RowKeys.id(id), row.encode());
+    out.mark(rocksDbDatabase.number(StoreFamily.KINDS), RowKeys.ofKind(entry.kind(), id));
+    if (entry.wakeAtMs() != Mutation.Hold.NEVER) {
+      out.mark(
+          rocksDbDatabase.number(StoreFamily.DUE), RowKeys.due(entry.kind(), entry.wakeAtMs(), id));
+    }
+    holdState.put(id, new HoldState.Live(row, message));
+    count(entry, 1);
+  }
+
+  /** Removes the index entries of the row, but not the row itself. */
+  private void remove(HoldEntry entry) {
+    HoldId id = entry.id();
+    deletions.incrementAndGet();
+    out.delete(rocksDbDatabase.number(StoreFamily.KINDS), RowKeys.ofKind(entry.kind(), id));
+    if (entry.wakeAtMs() != Mutation.Hold.NEVER) {
+      out.delete(
+          rocksDbDatabase.number(StoreFamily.DUE), RowKeys.due(entry.kind(), entry.wakeAtMs(), id));
+    }
+    count(entry, -1);
+  }
+
+  private void count(HoldEntry entry, long difference) {
+    HoldGroup group = new HoldGroup(entry.kind(), entry.queue().topic());
+    counts.merge(group, difference, Long::sum);
+    recounted.add(group);
+  }
+
+  private Message body(HoldId id) {
+    byte[] body = rocksDbDatabase.get(StoreFamily.BODIES, RowKeys.id(id));
+    if (body == null) {
+      throw new StorageException.Corrupt("hold " + id + " has no message");
+    }
+    return Message.wrap(ByteBuffer.wrap(body));
+  }
+
+  private HoldState find(HoldId id) {
+    HoldState found = holdState.get(id);
+    if (found == null) {
+      found = load(id);
+      holdState.put(id, found);
+    }
+    return found;
+  }
+
+  private HoldState load(HoldId id) {
+    byte[] key = RowKeys.id(id);
+    byte[] row = rocksDbDatabase.get(StoreFamily.HOLDS, key);
+    if (row != null) {
+      return new HoldState.Live(RocksDbHoldRow.decode(id, row), null);
+    }
+    byte[] decided = rocksDbDatabase.get(StoreFamily.DECIDED, key);
+    return decided == null
+        ? new HoldState.Nothing()
+        : new HoldState.Decided(HoldDecision.decode(decided));
+  }
+}

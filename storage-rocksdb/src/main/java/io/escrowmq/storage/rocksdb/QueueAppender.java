@@ -1,0 +1,213 @@
+package io.escrowmq.storage.rocksdb;
+
+import io.escrowmq.rocksdb.files.BatchBuffer;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Outcome;
+import io.escrowmq.spi.storage.QueueId;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
+
+/** Assigns offsets and writes messages. Confined to the committer. */
+final class QueueAppender {
+
+  private static final int MAX_CACHED = 100_000;
+
+  private final RocksDbDatabase rocksDbDatabase;
+  private final StoreState state;
+  private final BucketRoller bucketRoller;
+  private final BatchBuffer out;
+
+  /** The recently used heads, least recently used first. */
+  private final LinkedHashMap<QueueId, Entry> cache = new LinkedHashMap<>(1024, 0.75f, true);
+
+  private final List<Entry> changed = new ArrayList<>();
+  private Map<QueueId, Long> grown = new HashMap<>();
+
+  private static final class Entry {
+    private final QueueId id;
+    private final byte[] key;
+    private @Nullable QueueHead head;
+    private boolean isChanged;
+    private boolean isGrown;
+
+    private Entry(QueueId id, byte[] key, @Nullable QueueHead head) {
+      this.id = id;
+      this.key = key;
+      this.head = head;
+    }
+  }
+
+  QueueAppender(
+      RocksDbDatabase rocksDbDatabase,
+      StoreState state,
+      BucketRoller bucketRoller,
+      BatchBuffer out) {
+    this.rocksDbDatabase = rocksDbDatabase;
+    this.state = state;
+    this.bucketRoller = bucketRoller;
+    this.out = out;
+  }
+
+  Outcome append(QueueId id, ByteBuffer message, long[] hashes, long storeTimeMs)
+      throws RocksDBException {
+    Entry entry = entry(id);
+    MessageBucket messageBucket = bucketRoller.current(storeTimeMs);
+    QueueHead head = prepare(entry, messageBucket);
+    long offset = head.max();
+    long position = MessagePositions.of(head.run(), offset - head.runStart());
+    int family = messageBucket.number();
+    int size = message.remaining();
+    ByteBuffer stored = out.put(family, RocksDbKeys.message(head.uid(), offset), message);
+    Message.stamp(stored, offset, position, storeTimeMs);
+    for (long hash : hashes) {
+      out.mark(family, RocksDbKeys.index(hash, storeTimeMs, offset, head.uid()));
+    }
+    bucketRoller.count(storeTimeMs, size);
+    change(entry, head.withMax(offset + 1));
+    entry.isGrown = true;
+    return Outcome.appended(offset, position);
+  }
+
+  /** Sets the first offset of a queue that has not begun. */
+  Outcome begin(QueueId id, long firstOffset) {
+    Entry entry = entry(id);
+    if (entry.head != null) {
+      return Outcome.NOT_APPLIED;
+    }
+    if (firstOffset > 0) {
+      change(entry, newHead(firstOffset));
+    }
+    return Outcome.APPLIED;
+  }
+
+  /** Raises a queue's minimum, at most to its maximum; never lowers it. */
+  void trim(QueueId id, long newMin) {
+    Entry entry = entry(id);
+    QueueHead head = entry.head;
+    if (head == null) {
+      return;
+    }
+    long min = Math.max(head.min(), Math.min(newMin, head.max()));
+    if (min > head.min()) {
+      change(entry, head.withMin(min));
+    }
+  }
+
+  /** Raises a queue's minimum offset past a bucket that is about to be dropped. */
+  void leaveBucket(QueueId id, int uid, long firstInBucket, long bucket) {
+    trim(id, new QueueReader(rocksDbDatabase).endInBucket(uid, firstInBucket));
+    Entry entry = entry(id);
+    QueueHead head = entry.head;
+    if (head != null && head.bucket() == bucket) {
+      change(entry, head.in(QueueHead.NO_BUCKET));
+    }
+    out.delete(rocksDbDatabase.number(StoreFamily.SPANS), RocksDbKeys.span(uid, firstInBucket));
+  }
+
+  /** Adds the changed heads to a group. */
+  void stage() {
+    for (Entry entry : changed) {
+      QueueHead head = entry.head;
+      if (head != null) {
+        out.put(rocksDbDatabase.number(StoreFamily.QUEUES), entry.key, head.encode());
+      }
+      if (head != null && entry.isGrown) {
+        grown.put(entry.id, head.max());
+      }
+      entry.isChanged = false;
+      entry.isGrown = false;
+    }
+    changed.clear();
+    trimCache();
+  }
+
+  /** Returns the queues that have new messages since the last call, with their new end offsets. */
+  Map<QueueId, Long> takeGrown() {
+    Map<QueueId, Long> taken = grown;
+    grown = new HashMap<>();
+    return taken;
+  }
+
+  /**
+   * Returns the head of the queue, after ensuring that the queue has a span in the bucket and space
+   * in a run.
+   */
+  private QueueHead prepare(Entry entry, MessageBucket messageBucket) {
+    QueueHead head = entry.head;
+    if (head == null) {
+      head = newHead(0);
+    }
+    boolean needsRun =
+        head.run() == 0 || head.max() - head.runStart() >= MessagePositions.RUN_LENGTH;
+    if (needsRun) {
+      head = withRun(head);
+    }
+    return head.bucket() == messageBucket.ordinal() ? head : withBucket(entry, head, messageBucket);
+  }
+
+  private QueueHead newHead(long firstOffset) {
+    return new QueueHead(state.nextUid(), firstOffset, firstOffset, 0, 0, QueueHead.NO_BUCKET, 0);
+  }
+
+  private QueueHead withRun(QueueHead head) {
+    int run = state.nextRun();
+    byte[] row =
+        ByteBuffer.allocate(Integer.BYTES + Long.BYTES)
+            .putInt(head.uid())
+            .putLong(head.max())
+            .array();
+    out.put(rocksDbDatabase.number(StoreFamily.RUNS), RocksDbKeys.run(run), row);
+    return head.inRun(run);
+  }
+
+  private QueueHead withBucket(Entry entry, QueueHead head, MessageBucket messageBucket) {
+    byte[] ordinal = ByteBuffer.allocate(Long.BYTES).putLong(messageBucket.ordinal()).array();
+    out.put(
+        rocksDbDatabase.number(StoreFamily.SPANS),
+        RocksDbKeys.span(head.uid(), head.max()),
+        ordinal);
+    byte[] member =
+        ByteBuffer.allocate(Long.BYTES + entry.key.length)
+            .putLong(head.max())
+            .put(entry.key)
+            .array();
+    out.put(messageBucket.number(), RocksDbKeys.queueInBucket(head.uid()), member);
+    return head.in(messageBucket.ordinal());
+  }
+
+  private void change(Entry entry, QueueHead head) {
+    entry.head = head;
+    if (!entry.isChanged) {
+      entry.isChanged = true;
+      changed.add(entry);
+    }
+  }
+
+  private Entry entry(QueueId id) {
+    Entry known = cache.get(id);
+    if (known != null) {
+      return known;
+    }
+    byte[] key = RocksDbKeys.queue(id);
+    byte[] row = rocksDbDatabase.get(StoreFamily.QUEUES, key);
+    Entry loaded = new Entry(id, key, row == null ? null : QueueHead.decode(row));
+    cache.put(id, loaded);
+    return loaded;
+  }
+
+  /** No entry has unwritten changes here, so any entry may be evicted. */
+  private void trimCache() {
+    Iterator<QueueId> eldest = cache.keySet().iterator();
+    while (cache.size() > MAX_CACHED) {
+      eldest.next();
+      eldest.remove();
+    }
+  }
+}

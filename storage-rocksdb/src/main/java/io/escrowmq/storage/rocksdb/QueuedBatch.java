@@ -1,0 +1,22 @@
+package io.escrowmq.storage.rocksdb;
+
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.WriteReceipt;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A queued batch, with its own copies of the messages.
+ *
+ * @param hashes for each mutation the index hashes of its message; empty if it appends none
+ * @param needsValidation whether any mutation can cause a rejection
+ * @param bytes the memory that the batch uses in the queue
+ * @param sync whether the receipt waits for a sync
+ */
+record QueuedBatch(
+    List<Mutation> mutations,
+    List<long[]> hashes,
+    boolean needsValidation,
+    long bytes,
+    boolean sync,
+    CompletableFuture<WriteReceipt> receipt) {}

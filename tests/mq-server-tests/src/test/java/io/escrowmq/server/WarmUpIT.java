@@ -1,0 +1,27 @@
+package io.escrowmq.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.storage.QueueId;
+import java.nio.file.Path;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a server does for its class cache is what applications have it do. */
+final class WarmUpIT {
+
+  @Test
+  void messagesGoEveryWay(@TempDir Path directory) throws Exception {
+    try (RunningServer server = RunningServer.start(directory)) {
+      WarmUp.runOn(server.node());
+
+      BrokerServices door = server.node().messageBroker();
+      assertThat(IntStream.range(0, 4).mapToObj(queue -> new QueueId("rehearsal", queue)))
+          .flatMap(queue -> door.offsets().look(queue, 0, 10))
+          .extracting(message -> message.uniqueKey().orElse(""))
+          .containsExactlyInAnyOrder("COMMIT", "half", "plain");
+    }
+  }
+}

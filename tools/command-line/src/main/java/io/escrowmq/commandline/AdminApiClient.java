@@ -1,0 +1,333 @@
+package io.escrowmq.commandline;
+
+import io.escrowmq.commandline.machine.LocalServer;
+import io.escrowmq.commandline.machine.PinningTrustManager;
+import io.escrowmq.spi.storage.TimeSource;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublisher;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Spec.Target;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The connection options common to all commands, and the REST client that uses them. */
+final class AdminApiClient {
+
+  private static final String DEFAULT_SERVER = "http://127.0.0.1:8080";
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+  private static final JsonMapper JSON = new JsonMapper();
+
+  @Option(
+      names = "--server",
+      paramLabel = "URL",
+      description =
+          "The server's REST API; default: the address in <data>/endpoints.json, otherwise "
+              + DEFAULT_SERVER)
+  @Nullable String server;
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      defaultValue = "./data",
+      description = "Data directory of a server on this machine (${DEFAULT-VALUE})")
+  Path data = Path.of("./data");
+
+  @Option(
+      names = "--ca",
+      paramLabel = "FILE",
+      description =
+          "PEM file with the TLS server's certificate or its issuer's; default: with --data"
+              + " the server's own certificate, otherwise Java's trust store")
+  @Nullable Path certificates;
+
+  @Option(names = "--json", description = "Print JSON, for scripts")
+  boolean json;
+
+  @Option(
+      names = "--broker",
+      paramLabel = "NAME",
+      description = "The broker to address, if servers share a store")
+  @Nullable String broker;
+
+  @Spec(Target.MIXEE)
+  CommandSpec command;
+
+  PrintWriter out() {
+    return command.commandLine().getOut();
+  }
+
+  JsonNode get(String path) {
+    return send("GET", path, null);
+  }
+
+  JsonNode get(String path, Map<String, Object> query) {
+    return get(path + queryString(query));
+  }
+
+  /** Builds a query string, omitting empty values. */
+  static String queryString(Map<String, Object> query) {
+    String text =
+        query.entrySet().stream()
+            .filter(entry -> !entry.getValue().toString().isEmpty())
+            .map(entry -> entry.getKey() + "=" + encode(entry.getValue().toString()))
+            .collect(Collectors.joining("&"));
+    return text.isEmpty() ? "" : "?" + text;
+  }
+
+  /**
+   * Streams a response that may be large.
+   *
+   * @return the response headers
+   * @throws CliException also if the response is truncated
+   */
+  HttpHeaders download(String path, Map<String, Object> query, BodyConsumer target) {
+    HttpRequest.Builder request = request(path + queryString(query)).GET();
+    try (HttpClient client = client()) {
+      HttpResponse<InputStream> response =
+          client.send(request.build(), BodyHandlers.ofInputStream());
+      try (InputStream body = response.body()) {
+        if (response.statusCode() / 100 != 2) {
+          parseResponse(
+              response.statusCode(), new String(body.readAllBytes(), StandardCharsets.UTF_8));
+        }
+        copy(body, target);
+      }
+      response.headers().firstValue("EscrowMQ-Left-Out").ifPresent(this::warnOmitted);
+      return response.headers();
+    } catch (IOException e) {
+      throw connectionFailure(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CliException(ExitCode.FAILED, "interrupted", "");
+    }
+  }
+
+  /**
+   * Sends a request.
+   *
+   * @return the response body, or a missing node if the body is empty
+   * @throws CliException with the exit code for the server's error or the network failure
+   */
+  JsonNode send(String method, String path, @Nullable Object body) {
+    BodyPublisher publisher =
+        body == null
+            ? BodyPublishers.noBody()
+            : BodyPublishers.ofString(JSON.writeValueAsString(body));
+    HttpRequest.Builder request =
+        request(path)
+            .header("Content-Type", "application/json")
+            .header("Accept", "application/json, application/problem+json")
+            .method(method, publisher);
+    try (HttpClient client = client()) {
+      HttpResponse<String> response = client.send(request.build(), BodyHandlers.ofString());
+      JsonNode answer = parseResponse(response.statusCode(), response.body());
+      answer.path("leftOut").stringValueOpt().ifPresent(this::warnOmitted);
+      return answer;
+    } catch (IOException e) {
+      throw connectionFailure(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CliException(ExitCode.FAILED, "interrupted", "");
+    }
+  }
+
+  private void warnOmitted(String reason) {
+    command.commandLine().getErr().println("mq: something is left out: " + reason);
+  }
+
+  /** Consumes a complete response body. */
+  interface BodyConsumer {
+    void accept(InputStream body) throws IOException;
+  }
+
+  private static void copy(InputStream body, BodyConsumer target) {
+    try {
+      target.accept(body);
+    } catch (IOException e) {
+      throw new CliException(
+          ExitCode.FAILED,
+          "the answer was not received and written to its end (" + e + ")",
+          "What there is of it is not the whole: ask again.");
+    }
+  }
+
+  private HttpRequest.Builder request(String path) {
+    String named =
+        broker == null ? "" : (path.contains("?") ? "&" : "?") + "broker=" + encode(broker);
+    String base = base();
+    HttpRequest.Builder request;
+    try {
+      request = HttpRequest.newBuilder(URI.create(base + path + named)).timeout(REQUEST_TIMEOUT);
+    } catch (IllegalArgumentException e) {
+      throw new CliException(
+          ExitCode.USAGE,
+          base + " is no address of a server (" + e.getMessage() + ")",
+          base.contains("_")
+              ? "No host name has an underscore: use another name of the host, or its address."
+              : "Write it like http://127.0.0.1:8080.");
+    }
+    authorization().ifPresent(user -> request.header("Authorization", user));
+    return request;
+  }
+
+  /** Uses HTTP/1.1, because some proxies reject an upgrade to HTTP/2. */
+  private HttpClient client() {
+    HttpClient.Builder client =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(REQUEST_TIMEOUT);
+    Collection<? extends Certificate> known =
+        server == null ? local().map(LocalServer::certificates).orElse(List.of()) : List.of();
+    try {
+      if (certificates != null) {
+        client.sslContext(PinningTrustManager.of(certificates));
+      } else if (!known.isEmpty()) {
+        client.sslContext(PinningTrustManager.of(known));
+      }
+    } catch (IOException | GeneralSecurityException e) {
+      throw new CliException(
+          ExitCode.USAGE,
+          "no certificates can be read from " + certificates + " (" + e + ")",
+          "Name a PEM file with --ca.");
+    }
+    return client.build();
+  }
+
+  private CliException connectionFailure(IOException e) {
+    if (e instanceof SSLException refusal) {
+      Instant now = Instant.ofEpochMilli(TimeSource.system().nowMs());
+      return CertificateDiagnosis.explain(URI.create(base()), refusal, now);
+    }
+    boolean closed = server == null && Files.isDirectory(data) && !Files.isExecutable(data);
+    return new CliException(
+        ExitCode.NO_CONNECTION,
+        "no server answers at " + base() + " (" + e + ")",
+        closed
+            ? data
+                + " belongs to another account: run this as that one, or name the server with"
+                + " --server URL."
+            : "Start one with './mq server', or name another with --server URL.");
+  }
+
+  /**
+   * Reads the credentials from the environment, because other users of this machine can see command
+   * lines.
+   */
+  private static Optional<String> authorization() {
+    String user = System.getenv("MQ_USER");
+    String secret = System.getenv("MQ_SECRET");
+    if (user == null || secret == null) {
+      return Optional.empty();
+    }
+    byte[] pair = (user + ":" + secret).getBytes(StandardCharsets.UTF_8);
+    return Optional.of("Basic " + Base64.getEncoder().encodeToString(pair));
+  }
+
+  /** Encodes a path segment or a query value. */
+  static String encode(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+
+  /** Prints a response, as complete JSON if requested and otherwise as text. */
+  int print(Object answer, Consumer<PrintWriter> text) {
+    if (json) {
+      print(answer);
+    } else {
+      text.accept(out());
+    }
+    return ExitCode.OK;
+  }
+
+  int print(Object answer, ConsoleTable consoleTable) {
+    return print(answer, consoleTable::print);
+  }
+
+  int print(Object answer, String line) {
+    return print(answer, out -> out.println(line));
+  }
+
+  /** Prints a confirmation for a request whose response has no body. */
+  int done(String line) {
+    if (!json) {
+      out().println(line);
+    }
+    return ExitCode.OK;
+  }
+
+  /** Prints the whole answer as JSON. */
+  void print(Object answer) {
+    out().println(JSON.writerWithDefaultPrettyPrinter().writeValueAsString(answer));
+  }
+
+  String base() {
+    if (server != null) {
+      return server.endsWith("/") ? server.substring(0, server.length() - 1) : server;
+    }
+    return local().map(LocalServer::url).orElse(DEFAULT_SERVER);
+  }
+
+  /**
+   * Whether the data directory contains a server's endpoint announcement that was never removed.
+   */
+  boolean isAnnounced() {
+    return local().isPresent();
+  }
+
+  private Optional<LocalServer> local() {
+    try {
+      return LocalServer.in(data);
+    } catch (IOException e) {
+      command.commandLine().getErr().println("mq: " + e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private static JsonNode parseResponse(int status, String body) {
+    boolean ok = status / 100 == 2;
+    JsonNode content;
+    try {
+      content = JSON.readTree(body);
+    } catch (JacksonException e) {
+      throw new CliException(
+          ExitCode.FAILED,
+          "the answer (HTTP " + status + ") is not JSON",
+          "Is --server the address of an EscrowMQ server? With TLS it begins with https://.");
+    }
+    if (!ok) {
+      throw new CliException(
+          ExitCode.ofHttpStatus(status),
+          content.path("detail").asString("HTTP " + status),
+          content.path("hint").asString(""));
+    }
+    return content;
+  }
+}

@@ -1,0 +1,29 @@
+package io.escrowmq.commandline;
+
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The operator's name, for servers without authentication. */
+final class OperatorOption {
+
+  private static final String HOSTNAME = "HOSTNAME";
+
+  @Option(
+      names = "--as",
+      paramLabel = "NAME@HOST",
+      description = "Your name, for servers without authentication (default: your user and host)")
+  @Nullable String operator;
+
+  /** Returns the name to send; empty if credentials identify the user. */
+  Optional<String> name() {
+    if (operator != null) {
+      return Optional.of(operator);
+    }
+    if (System.getenv("MQ_USER") != null) {
+      return Optional.empty();
+    }
+    String host = System.getenv(HOSTNAME);
+    return Optional.of(System.getProperty("user.name") + "@" + (host == null ? "localhost" : host));
+  }
+}

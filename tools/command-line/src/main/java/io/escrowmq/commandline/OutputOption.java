@@ -1,0 +1,48 @@
+package io.escrowmq.commandline;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.net.http.HttpHeaders;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The destination of an export. */
+final class OutputOption {
+
+  @Option(
+      names = "--output",
+      paramLabel = "FILE",
+      description = "Output file (default: standard output)")
+  @Nullable Path file;
+
+  /**
+   * Writes a response that may be large. A file is created or replaced only after the response is
+   * complete.
+   *
+   * @return the response headers
+   */
+  HttpHeaders write(AdminApiClient adminApiClient, String path, Map<String, Object> query)
+      throws IOException {
+    if (file == null) {
+      return adminApiClient.download(
+          path, query, body -> new InputStreamReader(body, UTF_8).transferTo(adminApiClient.out()));
+    }
+    Path part = file.resolveSibling(file.getFileName() + ".part");
+    HttpHeaders headers;
+    try (OutputStream out = Files.newOutputStream(part)) {
+      headers = adminApiClient.download(path, query, body -> body.transferTo(out));
+    } catch (CliException e) {
+      Files.deleteIfExists(part);
+      throw e;
+    }
+    Files.move(part, file, StandardCopyOption.REPLACE_EXISTING);
+    return headers;
+  }
+}

@@ -1,0 +1,71 @@
+package io.escrowmq.commandline;
+
+import io.escrowmq.spi.storage.TimeSource;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Reads lists that the server returns in pages. */
+final class PagedQueries {
+
+  private static final JsonMapper JSON = new JsonMapper();
+
+  /** The field with the cursor for the next page; absent at the end. */
+  private static final String NEXT = "nextCursor";
+
+  /** The field with the number of entries that the server scanned. */
+  private static final String SCANNED = "scanned";
+
+  /** After this time, a search stops and reports its position instead of continuing silently. */
+  private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(20);
+
+  private PagedQueries() {}
+
+  /**
+   * Reads pages until there are enough entries. A search that may scan an unbounded number of
+   * messages stops after a timeout; {@code backTo} in its responses gives the position reached.
+   *
+   * @param query the query without limit and cursor
+   * @param list the name of the field with the entries
+   * @param limit the maximum number of entries
+   * @param maxPage the server's maximum page size
+   * @return the last response, with the entries of all pages
+   */
+  static ObjectNode fetchAll(
+      AdminApiClient adminApiClient,
+      String path,
+      Map<String, Object> query,
+      String list,
+      int limit,
+      int maxPage) {
+    TimeSource time = TimeSource.system();
+    long endNanos = time.nanos() + SEARCH_TIMEOUT.toNanos();
+    Map<String, Object> request = new LinkedHashMap<>(query);
+    ArrayNode found = JSON.createArrayNode();
+    long scanned = 0;
+    ObjectNode answer;
+    boolean timedOut;
+    do {
+      request.put("limit", Math.clamp(limit - found.size(), 1, maxPage));
+      answer = (ObjectNode) adminApiClient.get(path, request);
+      answer.path(list).forEach(found::add);
+      scanned += answer.path(SCANNED).asLong(0);
+      request.put("cursor", answer.path(NEXT).asString(""));
+      timedOut = answer.has("backTo") && time.nanos() - endNanos >= 0;
+    } while (found.size() < limit && answer.hasNonNull(NEXT) && !timedOut);
+    answer.set(list, found);
+    return answer.has(SCANNED) ? answer.put(SCANNED, scanned) : answer;
+  }
+
+  /** Prints a hint if there are more entries. */
+  static void printMoreHint(PrintWriter out, JsonNode answer) {
+    if (answer.hasNonNull(NEXT)) {
+      out.println("There are more: raise --limit.");
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package io.escrowmq.commandline;
+
+import java.io.PrintWriter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The base class of a command that only groups subcommands. */
+abstract class ParentCommand implements Runnable {
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public final void run() {
+    throw usageError(
+        spec.parent() == null
+            ? "Which command?"
+            : "What to do: " + String.join(", ", spec.subcommands().keySet()) + "?");
+  }
+
+  /** Returns the output for commands that do not contact a server. */
+  final PrintWriter out() {
+    return spec.commandLine().getOut();
+  }
+
+  /** Creates a usage error for this command. */
+  final ParameterException usageError(String message) {
+    return new ParameterException(spec.commandLine(), message);
+  }
+}

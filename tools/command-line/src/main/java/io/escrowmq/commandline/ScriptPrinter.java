@@ -1,0 +1,21 @@
+package io.escrowmq.commandline;
+
+import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Spec.Target;
+
+/** A mixin for commands that print a script without contacting a server. */
+@Command
+final class ScriptPrinter {
+
+  @Spec(Target.MIXEE)
+  private CommandSpec command;
+
+  /** Prints a script, or reports invalid options as a usage error. */
+  int print(Supplier<String> text) {
+    command.commandLine().getOut().print(OptionParsing.parse(command, text));
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,66 @@
+package io.escrowmq.commandline;
+
+import io.escrowmq.server.files.PlainText;
+import java.io.Console;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * Obtains a user's new secret from the terminal or from a file. The secret is never an argument,
+ * because other users of this machine can see command lines and shells keep a history.
+ */
+final class SecretOptions {
+
+  @Option(names = "--secret", description = "Prompt for a new secret on this terminal")
+  boolean prompt;
+
+  @Option(
+      names = "--secret-file",
+      paramLabel = "FILE",
+      description = "Read the new secret from the first line of this file")
+  @Nullable Path file;
+
+  boolean isRequested() {
+    return prompt || file != null;
+  }
+
+  @SuppressWarnings("SystemConsoleNull") // the signature allows null
+  String read(String user) {
+    if (file != null) {
+      return fromFile(file);
+    }
+    Console console = System.console();
+    if (console == null || !console.isTerminal()) {
+      throw new CliException(
+          ExitCode.USAGE,
+          "there is no terminal to ask for the secret of " + user,
+          "Name a file with it: --secret-file FILE.");
+    }
+    char[] first = console.readPassword("New secret of %s: ", user);
+    char[] again = console.readPassword("Again: ");
+    if (first == null || !Arrays.equals(first, again)) {
+      throw new CliException(
+          ExitCode.USAGE, "these are two different secrets; nothing was changed", "Try again.");
+    }
+    return new String(first);
+  }
+
+  private static String fromFile(Path file) {
+    try {
+      String secret = PlainText.firstLine(file);
+      if (secret.isEmpty()) {
+        throw new CliException(
+            ExitCode.USAGE, file + " is empty", "Write the secret into its first line.");
+      }
+      return secret;
+    } catch (IOException e) {
+      throw new CliException(
+          ExitCode.USAGE,
+          "no secret can be read from " + file + " (" + e + ")",
+          "Name a text file.");
+    }
+  }
+}

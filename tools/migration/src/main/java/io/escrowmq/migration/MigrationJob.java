@@ -1,0 +1,230 @@
+package io.escrowmq.migration;
+
+import io.escrowmq.broker.InitialStateRows;
+import io.escrowmq.commandline.StoreOption;
+import io.escrowmq.migration.MigrationException.Reason;
+import io.escrowmq.node.OfflineStore;
+import io.escrowmq.node.StorageCopy;
+import io.escrowmq.node.StorageCopy.StoreLocation;
+import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.copy.CopyListener;
+import io.escrowmq.spi.storage.copy.CopyStep;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Copies a running cluster into the store of a new server. A migration may be repeated: each run
+ * resumes where the previous one stopped and copies new data. An instance is single-use and blocks.
+ */
+record MigrationJob(
+    SourceCluster source,
+    StoreLocation to,
+    MigrationPlanner.Filters choice,
+    StorageContext context) {
+
+  private static final int MAX_CONCURRENT_REQUESTS = 32;
+  private static final int ROWS_PER_BATCH = 1000;
+
+  /** The creation time of migrated groups is unknown. */
+  private static final long CREATED_UNKNOWN_MS = 0;
+
+  /**
+   * The result of a run.
+   *
+   * @param copied the messages copied in this run
+   * @param restamped the messages, over all runs, whose store time was raised
+   * @param queues the current progress of each queue, over all runs
+   * @param differences the differences between the target and the data read; empty on success
+   * @param newMessages the messages that the source received in these queues since this run began
+   * @param movedOffsets the offsets that groups have committed since this run began
+   */
+  record Result(
+      MigrationPlan plan,
+      long copied,
+      long restamped,
+      Map<QueueId, QueueProgress> queues,
+      Map<String, String> differences,
+      long newMessages,
+      long movedOffsets) {}
+
+  /** Returns the plan of a run without writing anything or creating a store. */
+  MigrationPlan plan() {
+    SourceSnapshot snapshot = source.snapshot();
+    if (!OfflineStore.exists(to)) {
+      return plan(snapshot, List.of());
+    }
+    try (TargetStore target = TargetStore.open(to, context)) {
+      target.check(nameOf(snapshot));
+      return plan(snapshot, target.progress().values());
+    }
+  }
+
+  /** Reports the plan, then copies and compares. */
+  Result run(StorageCopy.Progress listener, Consumer<MigrationPlan> planned) {
+    listener.onPhase("reading the cluster at " + source.name());
+    SourceSnapshot snapshot = source.snapshot();
+    String name = nameOf(snapshot);
+    MigrationPlan plan;
+    List<Mutation.Put> rows;
+    long copied;
+    StoreOption.createDirectory(to);
+    try (TargetStore target = TargetStore.open(to, context)) {
+      target.check(name);
+      plan = plan(snapshot, target.progress().values());
+      planned.accept(plan);
+      requireNoObstacles(plan.obstacles());
+      target.reserve(name, source.name());
+      listener.onPhase("copying into " + to.name());
+      copied = new MessageTransfer(source, target, listener).run(plan.queues());
+      rows = rows(plan);
+      write(target, rows, listener);
+      target.checkpoint();
+    }
+    // Reopen the target, so that the comparison sees the data that a server would see.
+    try (TargetStore target = TargetStore.open(to, context)) {
+      listener.onPhase("comparing " + to.name() + " with what was read");
+      Map<QueueId, QueueProgress> queues = target.progress();
+      Map<String, String> differences =
+          new TargetVerifier(target, listener).run(queues.values(), rows);
+      if (differences.isEmpty()) {
+        target.release();
+      }
+      SourceSnapshot now = source.snapshot();
+      long restamped = target.state().map(TargetState::restamped).orElse(0L);
+      return new Result(
+          plan,
+          copied,
+          restamped,
+          queues,
+          differences,
+          newMessages(plan),
+          movedOffsets(snapshot, now));
+    }
+  }
+
+  private static String nameOf(SourceSnapshot snapshot) {
+    return String.join(", ", snapshot.clusters());
+  }
+
+  private static void requireNoObstacles(List<String> obstacles) {
+    if (!obstacles.isEmpty()) {
+      throw new MigrationException(
+          Reason.NOT_POSSIBLE,
+          "nothing was copied: " + obstacles.size() + " obstacles, listed above",
+          "Remove them, or leave those topics out.");
+    }
+  }
+
+  private MigrationPlan plan(SourceSnapshot snapshot, Collection<QueueProgress> earlier) {
+    MigrationPlanner migrationPlanner = new MigrationPlanner(snapshot, choice, earlier);
+    List<MigrationPlanner.Candidate> candidates = migrationPlanner.candidates();
+    Map<SourceQueue, QueueBounds> bounds =
+        queryAll(
+            candidates.stream().flatMap(it -> it.mappings().stream()).toList(),
+            MigrationPlanner.Candidate.QueueMapping::source,
+            queueMapping ->
+                new QueueBounds(
+                    source.minOffset(queueMapping.broker(), queueMapping.source()),
+                    source.maxOffset(queueMapping.broker(), queueMapping.source())));
+    return migrationPlanner.plan(
+        candidates, queue -> Objects.requireNonNull(bounds.get(queue), queue::toString));
+  }
+
+  private static <T, K, V> Map<K, V> queryAll(
+      List<T> about, Function<T, K> key, Function<T, V> query) {
+    Map<K, V> answers = new ConcurrentHashMap<>();
+    Semaphore permits = new Semaphore(MAX_CONCURRENT_REQUESTS);
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      List<CompletableFuture<Void>> asked = new ArrayList<>();
+      for (T one : about) {
+        asked.add(
+            CompletableFuture.runAsync(
+                () -> {
+                  permits.acquireUninterruptibly();
+                  try {
+                    answers.put(key.apply(one), query.apply(one));
+                  } finally {
+                    permits.release();
+                  }
+                },
+                threads));
+      }
+      CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new)).join();
+      return answers;
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  /** Returns the rows for topics, groups and offsets. */
+  private static List<Mutation.Put> rows(MigrationPlan plan) {
+    List<Mutation.Put> rows = new ArrayList<>();
+    Set<String> topics = new HashSet<>();
+    for (MigrationPlan.Topic topic : plan.topics()) {
+      topics.add(topic.config().name());
+      rows.add(InitialStateRows.topic(topic.config()));
+    }
+    for (GroupConfig group : plan.groups()) {
+      rows.add(InitialStateRows.group(group, CREATED_UNKNOWN_MS));
+      String retry = SourceNames.RETRY + group.name();
+      if (topics.add(retry)) {
+        rows.add(InitialStateRows.topic(TopicConfig.of(retry, group.retryQueues())));
+      }
+    }
+    for (MigrationPlan.Offset offset : plan.offsets()) {
+      rows.add(InitialStateRows.offset(offset.group(), offset.queue(), offset.offset()));
+    }
+    return rows;
+  }
+
+  private static void write(TargetStore target, List<Mutation.Put> rows, CopyListener listener) {
+    for (int from = 0; from < rows.size(); from += ROWS_PER_BATCH) {
+      int end = Math.min(rows.size(), from + ROWS_PER_BATCH);
+      target.write(rows.subList(from, end));
+      listener.progress(CopyStep.ROWS, end, rows.size());
+    }
+  }
+
+  private long newMessages(MigrationPlan plan) {
+    Map<QueueId, Long> lacking =
+        queryAll(
+            plan.queues(),
+            MigrationPlan.Queue::target,
+            queue -> source.maxOffset(queue.broker(), queue.source()) - queue.end());
+    return lacking.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  private static long movedOffsets(SourceSnapshot before, SourceSnapshot now) {
+    Map<String, Map<SourceSnapshot.Position, Long>> known = new HashMap<>();
+    before.brokers().forEach(it -> known.put(it.broker().name(), it.offsets()));
+    return now.brokers().stream()
+        .mapToLong(broker ->
+            broker.offsets().entrySet().stream()
+                .filter(it -> !SourceNames.isSystemGroup(it.getKey().group()))
+                .filter(it ->
+                    !it.getValue()
+                        .equals(
+                            known.getOrDefault(broker.broker().name(), Map.of()).get(it.getKey())))
+                .count())
+        .sum();
+  }
+}

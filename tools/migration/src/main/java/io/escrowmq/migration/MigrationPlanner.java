@@ -1,0 +1,395 @@
+package io.escrowmq.migration;
+
+import io.escrowmq.migration.MigrationPlan.Queue;
+import io.escrowmq.migration.SourceNames.Kind;
+import io.escrowmq.migration.SourceSnapshot.BrokerSnapshot;
+import io.escrowmq.migration.SourceSnapshot.Position;
+import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/**
+ * Computes the plan of a run from the source's snapshot and the progress of earlier runs. Sends no
+ * requests itself. Single-use and not thread-safe.
+ */
+final class MigrationPlanner {
+
+  private static final int READABLE = TopicConfig.READ;
+
+  private final SourceSnapshot source;
+  private final SourceNames names;
+  private final Filters filters;
+  private final Map<SourceQueue, QueueProgress> known = new HashMap<>();
+  private final Map<SourceQueue, QueueId> targets = new HashMap<>();
+
+  /** The committed offsets by topic and group. */
+  private final Map<String, Map<String, Map<SourceQueue, Long>>> committed = new HashMap<>();
+
+  private final List<String> notes = new ArrayList<>();
+  private final List<String> obstacles = new ArrayList<>();
+
+  /** The operator's selection of topics, groups and messages. */
+  record Filters(NameFilter topics, NameFilter groups, MessageScope scope) {}
+
+  /** A topic and its source queues, before their bounds are known. */
+  record Candidate(TopicConfig config, Kind kind, List<Candidate.QueueMapping> mappings) {
+
+    /** A source queue and its target queue. */
+    record QueueMapping(QueueId target, SourceQueue source, SourceBroker broker) {}
+  }
+
+  MigrationPlanner(SourceSnapshot source, Filters filters, Iterable<QueueProgress> earlier) {
+    this.source = source;
+    this.names = new SourceNames(source);
+    this.filters = filters;
+    earlier.forEach(progress -> known.put(progress.source(), progress));
+    source.brokers().forEach(this::index);
+  }
+
+  /** Returns the topics to copy. The caller must query their bounds. */
+  List<Candidate> candidates() {
+    TreeSet<String> all = new TreeSet<>();
+    source.brokers().forEach(broker -> all.addAll(broker.topics().keySet()));
+    List<Candidate> candidates = new ArrayList<>();
+    for (String topic : all) {
+      Kind kind = names.kind(topic);
+      boolean chosen =
+          switch (kind) {
+            case Kind.Internal _ -> false;
+            case Kind.Plain _ -> filters.topics().contains(topic);
+            case Kind.OfGroup of -> filters.groups().contains(of.group());
+            case Kind.UnknownRetry _ -> {
+              notes.add(
+                  "topic "
+                      + topic
+                      + " is left out: it belongs to no group here (retries of consumers that take"
+                      + " by POP, or of a group that was deleted). Let such consumers empty it"
+                      + " before you switch over.");
+              yield false;
+            }
+          };
+      if (chosen) {
+        candidates.add(candidate(topic, kind));
+      }
+    }
+    return candidates;
+  }
+
+  /**
+   * Numbers the queues of the first broker first, then those of the next, which is the order that
+   * clients use.
+   */
+  private Candidate candidate(String topic, Kind kind) {
+    List<BrokerSnapshot> hosts =
+        source.brokers().stream().filter(it -> it.topics().containsKey(topic)).toList();
+    Map<Integer, Candidate.QueueMapping> queueMappings = new TreeMap<>();
+    List<Candidate.QueueMapping> added = new ArrayList<>();
+    for (BrokerSnapshot broker : hosts) {
+      TopicConfig config = config(broker, topic);
+      for (int number = 0; number < queues(config); number++) {
+        SourceQueue queue = new SourceQueue(broker.broker().name(), topic, number);
+        QueueProgress progress = known.get(queue);
+        if (progress == null) {
+          added.add(new Candidate.QueueMapping(new QueueId(topic, 0), queue, broker.broker()));
+        } else {
+          queueMappings.put(
+              progress.target().queue(),
+              new Candidate.QueueMapping(progress.target(), queue, broker.broker()));
+        }
+      }
+    }
+    for (Candidate.QueueMapping queueMapping : added) {
+      int number = nextFree(topic, queueMappings);
+      queueMappings.put(
+          number,
+          new Candidate.QueueMapping(
+              new QueueId(topic, number), queueMapping.source(), queueMapping.broker()));
+    }
+    queueMappings
+        .values()
+        .forEach(queueMapping -> targets.put(queueMapping.source(), queueMapping.target()));
+    int last = queueMappings.keySet().stream().mapToInt(Integer::intValue).max().orElse(-1);
+    return new Candidate(merged(topic, hosts, last + 1), kind, List.copyOf(queueMappings.values()));
+  }
+
+  private int nextFree(String topic, Map<Integer, Candidate.QueueMapping> queueMappings) {
+    int free = queueMappings.keySet().stream().mapToInt(Integer::intValue).max().orElse(-1);
+    for (QueueProgress progress : known.values()) {
+      if (progress.target().topic().equals(topic)) {
+        free = Math.max(free, progress.target().queue());
+      }
+    }
+    return free + 1;
+  }
+
+  private TopicConfig merged(String topic, List<BrokerSnapshot> hosts, int queues) {
+    TopicConfig first = config(hosts.getFirst(), topic);
+    int read = first.readQueues();
+    int write = first.writeQueues();
+    for (BrokerSnapshot broker : hosts.subList(1, hosts.size())) {
+      TopicConfig other = config(broker, topic);
+      read = queues;
+      write = queues;
+      boolean same =
+          other.permission() == first.permission()
+              && other.ordered() == first.ordered()
+              && other.attributes().equals(first.attributes());
+      if (!same) {
+        notes.add(
+            "topic %s is not configured alike on all brokers; it will be as on %s"
+                .formatted(topic, hosts.getFirst().broker().name()));
+      }
+    }
+    if (queues(first) < queues && hosts.size() == 1) {
+      // An earlier run saw more queues; their messages stay readable.
+      read = queues;
+    }
+    return new TopicConfig(
+        topic,
+        read,
+        write,
+        first.permission(),
+        first.systemFlag(),
+        first.ordered(),
+        first.attributes());
+  }
+
+  private static TopicConfig config(BrokerSnapshot broker, String topic) {
+    TopicConfig config = broker.topics().get(topic);
+    if (config == null) {
+      throw new IllegalStateException(broker.broker() + " does not have " + topic);
+    }
+    return config;
+  }
+
+  private static int queues(TopicConfig config) {
+    return Math.max(config.readQueues(), config.writeQueues());
+  }
+
+  /** Computes the plan. The bounds must have been queried after the snapshot was taken. */
+  MigrationPlan plan(List<Candidate> candidates, Function<SourceQueue, QueueBounds> bounds) {
+    List<MigrationPlan.Topic> topics = new ArrayList<>();
+    for (Candidate candidate : candidates) {
+      List<Queue> queues = new ArrayList<>();
+      for (Candidate.QueueMapping queueMapping : candidate.mappings()) {
+        queues.add(queue(candidate, queueMapping, bounds.apply(queueMapping.source())));
+      }
+      MigrationPlan.Topic topic = new MigrationPlan.Topic(candidate.config(), queues);
+      check(topic);
+      topics.add(topic);
+    }
+    List<GroupConfig> groups = groups(topics);
+    List<MigrationPlan.Offset> offsets = offsets(groups);
+    noteUnconsumed(topics);
+    noteWaiting();
+    return new MigrationPlan(topics, groups, offsets, notes, obstacles);
+  }
+
+  private Queue queue(
+      Candidate candidate, Candidate.QueueMapping queueMapping, QueueBounds bounds) {
+    QueueProgress progress = known.get(queueMapping.source());
+    long from;
+    if (progress == null) {
+      from =
+          Math.clamp(first(candidate, queueMapping.source(), bounds), bounds.min(), bounds.max());
+    } else {
+      from = progress.next();
+      if (from < bounds.min() || from > bounds.max()) {
+        String change =
+            from < bounds.min()
+                ? ": its retention removed messages in between. Migrate into a new store, and keep"
+                    + " messages longer at the source (fileReservedTime) meanwhile."
+                : ": it was emptied or is another queue. Migrate into a new store.";
+        obstacles.add(
+            "queue %s has offsets %s to %s now, and was copied up to %s%s"
+                .formatted(queueMapping.source(), bounds.min(), bounds.max(), from, change));
+        from = bounds.max();
+      }
+    }
+    return new Queue(
+        queueMapping.target(), queueMapping.source(), queueMapping.broker(), from, bounds.max());
+  }
+
+  private long first(Candidate candidate, SourceQueue queue, QueueBounds bounds) {
+    boolean deadLetters = candidate.kind() instanceof Kind.OfGroup of && of.deadLetters();
+    return switch (filters.scope()) {
+      case ALL -> bounds.min();
+      case NONE -> bounds.max();
+      case UNCONSUMED -> deadLetters ? bounds.min() : lowestCommitted(queue).orElse(bounds.min());
+    };
+  }
+
+  /**
+   * Returns empty if no group has consumed from the topic, or if one of its groups has never
+   * consumed from this queue.
+   */
+  private OptionalLong lowestCommitted(SourceQueue queue) {
+    Map<String, Map<SourceQueue, Long>> groups = committed.getOrDefault(queue.topic(), Map.of());
+    long lowest =
+        groups.values().stream()
+            .mapToLong(offsets -> offsets.getOrDefault(queue, -1L))
+            .min()
+            .orElse(-1);
+    return lowest < 0 ? OptionalLong.empty() : OptionalLong.of(lowest);
+  }
+
+  private void index(BrokerSnapshot broker) {
+    broker
+        .offsets()
+        .forEach((position, offset) -> {
+          if (isChosenGroup(position.group())) {
+            committed
+                .computeIfAbsent(position.topic(), _ -> new HashMap<>())
+                .computeIfAbsent(position.group(), _ -> new HashMap<>())
+                .put(
+                    new SourceQueue(broker.broker().name(), position.topic(), position.queue()),
+                    offset);
+          }
+        });
+  }
+
+  private boolean isChosenGroup(String group) {
+    return !SourceNames.isSystemGroup(group)
+        && filters.groups().contains(group)
+        && source.brokers().stream().anyMatch(broker -> broker.groups().containsKey(group));
+  }
+
+  private void check(MigrationPlan.Topic topic) {
+    if (topic.messages() == 0) {
+      return;
+    }
+    String name = topic.config().name();
+    String leaveOut = " Or leave it out: --topics '!" + name + "' (of retries: --groups).";
+    if ((topic.config().permission() & READABLE) == 0) {
+      obstacles.add(
+          ("topic %s has %s messages to copy and is not readable. Give it the permission 6 at "
+                  + "the source (mqadmin updateTopicPerm).%s")
+              .formatted(name, topic.messages(), leaveOut));
+    }
+    String queueType = topic.config().attributes().getOrDefault("queue.type", "SimpleCQ");
+    String cleanup = topic.config().attributes().getOrDefault("cleanup.policy", "DELETE");
+    if (!queueType.equals("SimpleCQ") || !cleanup.equals("DELETE")) {
+      obstacles.add(
+          ("topic %s has queue.type=%s and cleanup.policy=%s, whose offsets have gaps and "
+                  + "cannot be kept. Send its messages again by a program of yours.%s")
+              .formatted(name, queueType, cleanup, leaveOut));
+    }
+  }
+
+  private List<GroupConfig> groups(List<MigrationPlan.Topic> topics) {
+    Map<String, GroupConfig> groups = new TreeMap<>();
+    for (BrokerSnapshot broker : source.brokers()) {
+      broker
+          .groups()
+          .forEach((name, group) -> {
+            if (!isChosenGroup(name)) {
+              return;
+            }
+            GroupConfig before = groups.putIfAbsent(name, group);
+            if (before != null && !before.equals(group)) {
+              notes.add(
+                  "group %s is not configured alike on all brokers; the first one's counts"
+                      .formatted(name));
+            }
+          });
+    }
+    Map<String, Integer> retryQueues = new HashMap<>();
+    topics.forEach(topic -> retryQueues.put(topic.config().name(), topic.config().writeQueues()));
+    return groups.values().stream()
+        .map(group ->
+            withRetryQueues(
+                group,
+                retryQueues.getOrDefault(SourceNames.RETRY + group.name(), group.retryQueues())))
+        .toList();
+  }
+
+  private static GroupConfig withRetryQueues(GroupConfig group, int queues) {
+    return new GroupConfig(
+        group.name(),
+        group.consumes(),
+        group.broadcasts(),
+        group.ordered(),
+        group.notifies(),
+        Math.max(1, queues),
+        group.maxRetries(),
+        group.attributes(),
+        group.others(),
+        group.retryPolicy());
+  }
+
+  private List<MigrationPlan.Offset> offsets(List<GroupConfig> groups) {
+    List<MigrationPlan.Offset> offsets = new ArrayList<>();
+    TreeSet<String> without = new TreeSet<>();
+    groups.forEach(group -> without.add(group.name()));
+    for (BrokerSnapshot broker : source.brokers()) {
+      for (Map.Entry<Position, Long> entry : broker.offsets().entrySet()) {
+        Position at = entry.getKey();
+        QueueId target =
+            targets.get(new SourceQueue(broker.broker().name(), at.topic(), at.queue()));
+        if (isChosenGroup(at.group())) {
+          without.remove(at.group());
+          if (target != null && entry.getValue() >= 0) {
+            offsets.add(new MigrationPlan.Offset(at.group(), target, entry.getValue()));
+          }
+        }
+      }
+    }
+    if (!without.isEmpty()) {
+      notes.add(
+          "groups without committed offsets at the source, where a consumer begins as its own"
+              + " setting says (ConsumeFromWhere), as at the source: "
+              + String.join(", ", without));
+    }
+    return offsets;
+  }
+
+  private void noteUnconsumed(List<MigrationPlan.Topic> topics) {
+    List<String> unconsumed =
+        topics.stream()
+            .filter(topic -> filters.scope() == MessageScope.UNCONSUMED && topic.messages() > 0)
+            .map(topic -> topic.config().name())
+            .filter(topic -> !committed.containsKey(topic))
+            .filter(topic -> names.kind(topic) instanceof Kind.Plain)
+            .toList();
+    if (!unconsumed.isEmpty()) {
+      notes.add(
+          "no chosen group has committed an offset of these topics, so all their messages count as"
+              + " unconsumed: "
+              + String.join(", ", unconsumed));
+    }
+  }
+
+  private void noteWaiting() {
+    SourceSnapshot.PendingCounts pendingCounts = source.waiting();
+    String stay = " Keep the old cluster running until they are delivered; a later run takes them.";
+    if (pendingCounts.delayed() + pendingCounts.timed() > 0) {
+      notes.add(
+          "not copied: %s messages that wait for a delay level and %s that wait for a time.%s"
+              .formatted(pendingCounts.delayed(), pendingCounts.timed(), stay));
+    }
+    if (pendingCounts.half() > 0) {
+      notes.add(
+          "not copied: up to "
+              + pendingCounts.half()
+              + " half messages of transactions (decided ones count until the broker sweeps them"
+              + " up). Leave their producers connected to the old cluster until they are decided; a"
+              + " later run takes the committed ones.");
+    }
+    if (pendingCounts.givenUp() > 0) {
+      notes.add(
+          "not copied: "
+              + pendingCounts.givenUp()
+              + " half messages that the old cluster gave up asking about; they are in its topic"
+              + " TRANS_CHECK_MAX_TIME_TOPIC. Decide about them there.");
+    }
+  }
+}

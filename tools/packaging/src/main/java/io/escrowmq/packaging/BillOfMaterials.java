@@ -1,0 +1,140 @@
+package io.escrowmq.packaging;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The software bill of materials in CycloneDX format: all components of the programs, with their
+ * licences.
+ */
+final class BillOfMaterials {
+
+  /** The file name, both in an installation and beside the packages. */
+  static final String FILE = "sbom.cdx.json";
+
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final String REF = "bom-ref";
+
+  /** A shorter text is only a note that the licence text is unavailable. */
+  private static final int MIN_LICENCE_TEXT_BYTES = 100;
+
+  private final ObjectNode list;
+  private final Map<String, String> licenceTexts = new TreeMap<>();
+  private final List<String> rows = new ArrayList<>();
+
+  private BillOfMaterials(ObjectNode list) {
+    this.list = list;
+  }
+
+  /**
+   * Merges the lists that the build made for each program.
+   *
+   * @throws IOException if a list is missing or a component's licence is unknown
+   */
+  static BillOfMaterials of(SourceTree tree, List<String> programs) throws IOException {
+    ObjectNode list = JSON.createObjectNode();
+    ArrayNode components = JSON.createArrayNode();
+    ArrayNode dependencies = JSON.createArrayNode();
+    Set<String> known = new LinkedHashSet<>();
+    Set<String> resolved = new LinkedHashSet<>();
+    for (String program : programs) {
+      JsonNode part = read(tree.target(program).resolve("bom.json"));
+      if (list.isEmpty()) {
+        list.setAll((ObjectNode) part);
+      }
+      addNew(JSON.createArrayNode().add(part.at("/metadata/component")), REF, known, components);
+      addNew(part.path("components"), REF, known, components);
+      addNew(part.path("dependencies"), "ref", resolved, dependencies);
+    }
+    String name = "pkg:generic/escrowmq@" + tree.version();
+    ObjectNode product = JSON.createObjectNode();
+    product.put("type", "application").put(REF, name).put("name", "escrowmq");
+    product.put("version", tree.version()).put("purl", name);
+    ((ObjectNode) list.path("metadata")).set("component", product);
+    list.set("components", components);
+    list.set("dependencies", dependencies);
+    BillOfMaterials billOfMaterials = new BillOfMaterials(list);
+    for (JsonNode component : components) {
+      billOfMaterials.takeLicences(component);
+    }
+    return billOfMaterials;
+  }
+
+  private static JsonNode read(Path file) throws IOException {
+    if (!Files.exists(file)) {
+      throw new IOException(
+          file + " is missing: ./mq package builds it, but not in Maven's offline mode (-o)");
+    }
+    return JSON.readTree(Files.readString(file));
+  }
+
+  private static void addNew(JsonNode from, String key, Set<String> known, ArrayNode to) {
+    for (JsonNode one : from) {
+      if (known.add(one.path(key).asString())) {
+        to.add(one);
+      }
+    }
+  }
+
+  /**
+   * Records a component's licences, and stores each licence text once instead of with every
+   * component.
+   */
+  private void takeLicences(JsonNode component) throws IOException {
+    List<String> names = new ArrayList<>();
+    boolean known = false;
+    for (JsonNode entry : component.path("licenses")) {
+      JsonNode licence = entry.path("license");
+      names.add(licence.path("id").asString(licence.path("name").asString("")));
+      byte[] bytes = Base64.getDecoder().decode(licence.at("/text/content").asString(""));
+      if (bytes.length > MIN_LICENCE_TEXT_BYTES) {
+        known = true;
+        licenceTexts.put(names.getLast(), new String(bytes, StandardCharsets.UTF_8));
+      }
+      if (licence instanceof ObjectNode object) {
+        object.remove("text");
+      }
+    }
+    String name = component.path("name").asString() + " " + component.path("version").asString();
+    if (!known) {
+      throw new IOException("the licence of " + name + " is unknown: it cannot be shipped");
+    }
+    rows.add("| " + name + " | " + String.join(" or ", names) + " |");
+  }
+
+  /** Writes the list and the folder {@code licenses}. */
+  void write(Path installation) throws IOException {
+    Files.writeString(
+        installation.resolve(FILE), JSON.writerWithDefaultPrettyPrinter().writeValueAsString(list));
+    Path folder = Files.createDirectories(installation.resolve("licenses"));
+    for (Map.Entry<String, String> licence : licenceTexts.entrySet()) {
+      Files.writeString(folder.resolve(licence.getKey() + ".txt"), licence.getValue());
+    }
+    String table =
+        """
+        # What is inside, and its licences
+
+        Where a component has several licences, its users choose one. The texts are in this folder; notices of the
+        authors are in each jar below `META-INF`.
+
+        | component | licence |
+        |---|---|
+        """;
+    Files.writeString(
+        folder.resolve("README.md"),
+        table + String.join("\n", rows.stream().sorted().toList()) + "\n");
+  }
+}

@@ -1,0 +1,201 @@
+package io.escrowmq.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The archive and the Debian package, installed by the account that runs the tests. */
+final class InstallationLayoutIT {
+
+  private static final String BEFORE = "0.0.9";
+  private static final String SETTINGS = "conf/escrowmq.yaml";
+
+  @TempDir private static Path directory;
+  private static InstallationLayout installationLayout;
+
+  @BeforeAll
+  static void lay() throws IOException {
+    SourceTree tree = SourceTree.at(Commands.tree());
+    boolean listed =
+        Stream.of("mq-server", "migration", "storage-check")
+            .allMatch(program -> Files.exists(tree.target(program).resolve("bom.json")));
+    if (!listed) {
+      System.out.println("left out: InstallationIT needs a build without Maven's offline mode");
+    }
+    assumeTrue(listed, "no list of contents");
+    installationLayout = InstallationLayout.create(tree, directory.resolve("installation"));
+  }
+
+  @Test
+  void everythingInsideIsListedWithItsLicence() throws IOException {
+    String list = Files.readString(installationLayout.folder().resolve(BillOfMaterials.FILE));
+    String licences = Files.readString(installationLayout.folder().resolve("licenses/README.md"));
+    try (Stream<Path> jars = Files.list(installationLayout.folder().resolve("lib/lib"))) {
+      assertThat(jars.map(jar -> jar.getFileName().toString().replaceFirst("-\\d.*", "")))
+          .isNotEmpty()
+          .allSatisfy(name -> {
+            assertThat(list).contains("\"name\" : \"" + name + "\"");
+            assertThat(licences).contains("| " + name + " ");
+          });
+    }
+    assertThat(installationLayout.folder().resolve("licenses/Apache-2.0.txt")).isNotEmptyFile();
+  }
+
+  @Test
+  void whatRulesServersForTestsIsNotInstalled() throws IOException {
+    Path server = installationLayout.folder().resolve("lib/mq-server.jar");
+    try (JarFile jar = new JarFile(server.toFile())) {
+      assertThat(jar.stream().map(JarEntry::getName))
+          .contains("io/escrowmq/server/EscrowServer.class")
+          .doesNotContain("io/escrowmq/server/testing/TestServers.class");
+    }
+  }
+
+  @Test
+  void theStorageCheckIsInstalledAndItsLibrariesAreNotTheServers() throws Exception {
+    Path mq = installationLayout.folder().resolve("bin/mq");
+    Commands.Run help = Commands.run(Commands.java(), mq.toString(), "storage", "check", "--help");
+    assertThat(help.code()).isZero();
+    // It has the names of the suites from the kit.
+    assertThat(help.printed()).contains("--url", "Atomicity");
+    try (JarFile server =
+        new JarFile(installationLayout.folder().resolve("lib/mq-server.jar").toFile())) {
+      assertThat(server.getManifest().getMainAttributes().getValue("Class-Path"))
+          .contains("storage-jdbc")
+          .doesNotContain("junit", "assertj", "testkit", "storage-check");
+    }
+  }
+
+  /**
+   * The version before runs from its archive, which is upgraded as the manual says; the package of
+   * the version before is installed and upgraded around the same data.
+   */
+  @Test
+  void anUpgradeKeepsDataAndSettings() throws Exception {
+    Path root = directory.resolve("root");
+    Path data = Files.createDirectories(root.resolve("var/lib/escrowmq"));
+    upgradeArchive(data);
+    assumeTrue(hasDpkg(), "no dpkg");
+
+    install(root, debian(withoutPrograms()));
+    Path mq = root.resolve("usr/bin/mq");
+    assertThat(Commands.succeed(mq.toString(), "version")).isEqualTo("EscrowMQ " + BEFORE + "\n");
+    Path settings = root.resolve("etc/escrowmq/escrowmq.yaml");
+    String ours =
+        Files.readString(settings).replace("\nescrowmq.data-dir: /var/lib/escrowmq\n", "\n")
+            + "\nescrowmq.data-dir: "
+            + data
+            + "\nescrowmq.cluster.name: our-bank\n";
+    Files.writeString(settings, ours);
+
+    install(root, debian(installationLayout));
+    assertThat(settings).hasContent(ours);
+    try (InstalledServer after = InstalledServer.start(mq)) {
+      assertThat(after.ready()).contains("data=" + data, "version=");
+      assertThat(after.messages("orders", "k-1").toString()).contains("kept");
+      assertThat(Commands.run(Commands.java(), mq.toString(), "cluster", "info").printed())
+          .contains("our-bank");
+    }
+    dpkg(root, "--purge", "escrowmq");
+    assertThat(mq).doesNotExist();
+    assertThat(data.resolve("commitlog")).isNotEmptyDirectory();
+  }
+
+  /** The new version beside the old one, the old one's settings in it, and a link that moves. */
+  private static void upgradeArchive(Path data) throws Exception {
+    Path archive = directory.resolve("escrowmq.tar.gz");
+    TarArchive.write(installationLayout, "unpacked", archive);
+    Path link = directory.resolve("escrowmq");
+    Path mq = link.resolve("bin/mq");
+    Path old = unpacked(archive, BEFORE);
+    Files.writeString(old.resolve("lib/version"), BEFORE + "\nabc\n");
+    Files.writeString(
+        old.resolve(SETTINGS),
+        "escrowmq.data-dir: " + data + "\nescrowmq.cluster.name: our-shop\n");
+    Files.createSymbolicLink(link, old);
+    assertThat(Commands.succeed(mq.toString(), "version")).isEqualTo("EscrowMQ " + BEFORE + "\n");
+    try (InstalledServer before = InstalledServer.start(mq)) {
+      before.send("orders", "k-1", "kept");
+      assertThat(before.metrics()).containsAll(AlertsIT.metrics());
+    }
+
+    String version = installationLayout.tree().version();
+    Path next = unpacked(archive, version);
+    Files.copy(old.resolve(SETTINGS), next.resolve(SETTINGS), StandardCopyOption.REPLACE_EXISTING);
+    Files.delete(link);
+    Files.createSymbolicLink(link, next);
+    assertThat(Commands.succeed(mq.toString(), "version")).isEqualTo("EscrowMQ " + version + "\n");
+    try (InstalledServer after = InstalledServer.start(mq)) {
+      assertThat(after.ready()).contains("data=" + data);
+      assertThat(after.messages("orders", "k-1").toString()).contains("kept");
+    }
+  }
+
+  private static Path unpacked(Path archive, String version)
+      throws IOException, InterruptedException {
+    Commands.succeed("tar", "-xzf", archive.toString(), "-C", directory.toString());
+    return Files.move(directory.resolve("unpacked"), directory.resolve("escrowmq-" + version));
+  }
+
+  /** The version before, as a package whose server is never started. */
+  private static InstallationLayout withoutPrograms() throws IOException {
+    Path folder = directory.resolve("without-programs");
+    for (Path file : installationLayout.files()) {
+      if (!file.startsWith("lib/lib")) {
+        Files.createDirectories(folder.resolve(file).getParent());
+        Files.copy(installationLayout.folder().resolve(file), folder.resolve(file));
+      }
+    }
+    Files.writeString(folder.resolve("lib/version"), BEFORE + "\nabc\n");
+    return new InstallationLayout(folder, installationLayout.tree().as(BEFORE));
+  }
+
+  private static Path debian(InstallationLayout installed) throws IOException {
+    Path target = directory.resolve(installed.tree().version() + ".deb");
+    DebianPackage.write(installed, directory.resolve("deb"), target);
+    return target;
+  }
+
+  private static boolean hasDpkg() {
+    boolean there = Files.isExecutable(Path.of("/usr/bin/dpkg"));
+    if (!there) {
+      System.out.println("left out: InstallationIT (the Debian package) needs dpkg");
+    }
+    return there;
+  }
+
+  private static void install(Path root, Path archive) throws IOException, InterruptedException {
+    Path database = Files.createDirectories(root.resolve("var/lib/dpkg"));
+    for (String folder : List.of("info", "updates", "triggers")) {
+      Files.createDirectories(database.resolve(folder));
+    }
+    for (String file : List.of("status", "available")) {
+      if (!Files.exists(database.resolve(file))) {
+        Files.createFile(database.resolve(file));
+      }
+    }
+    dpkg(root, "--install", archive.toString());
+  }
+
+  /** Below another root, without the rights of root and without the other packages of a system. */
+  private static void dpkg(Path root, String... action) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of("/usr/bin/dpkg", "--root=" + root));
+    command.addAll(List.of("--force-not-root", "--force-script-chrootless", "--force-depends"));
+    command.addAll(List.of("--force-bad-path", "--force-unsafe-io", "--log=/dev/null"));
+    command.add("--force-confold");
+    command.addAll(List.of(action));
+    Commands.succeed(command.toArray(String[]::new));
+  }
+}

@@ -1,0 +1,372 @@
+package io.escrowmq.storage.check;
+
+import io.escrowmq.commandline.ExitCode;
+import io.escrowmq.spi.storage.Mishap;
+import io.escrowmq.spi.storage.OwnCommand;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.jdbc.database.DatabaseProduct;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.sql.DatabaseMetaData;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Runs one check, which starts and ends with an empty schema. The tests run on a separate thread.
+ * The caller's thread watches the time limit and JVM shutdown, and cleans up regardless of how the
+ * tests ended.
+ */
+final class CheckRun {
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration PROGRESS = Duration.ofSeconds(30);
+
+  /** How long a test may take to end after it was interrupted. */
+  private static final Duration GRACE = Duration.ofSeconds(20);
+
+  /** How long JVM shutdown waits for the schema to be emptied. */
+  private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(10);
+
+  private static final int ROUND_TRIPS = 21;
+
+  private final CheckedSchema schema;
+  private final Plan plan;
+  private final CheckReport checkReport;
+  private final TimeSource time;
+  private final List<String> problems = new CopyOnWriteArrayList<>();
+  private volatile boolean signalled;
+  private volatile String activity = "making the tables";
+
+  /**
+   * The plan of a check.
+   *
+   * @param limit the time after which the tests are stopped
+   * @param measure how long each rate is measured
+   */
+  record Plan(List<String> suites, Duration limit, Duration measure) {}
+
+  CheckRun(CheckedSchema schema, Plan plan, CheckReport checkReport) {
+    this.schema = schema;
+    this.plan = plan;
+    this.checkReport = checkReport;
+    this.time = schema.database().time();
+  }
+
+  /**
+   * Removes the tables that a killed check left, and describes the schema's state.
+   *
+   * @throws CheckFailure if the schema has contents that no check left, or that check is still
+   *     running
+   */
+  static String clean(CheckedSchema schema, PrintWriter progress) {
+    SortedSet<String> found = schema.everything();
+    if (!found.contains(SchemaClaim.TABLE) || !SchemaClaim.isClaim(schema)) {
+      SchemaClaim.requireEmpty(schema, found);
+      return state(schema);
+    }
+    progress.println("making sure that no check is running in " + schema);
+    try (SchemaClaim schemaClaim = SchemaClaim.inherit(schema)) {
+      remove(schema, schemaClaim, new StoreTables(schema, schemaClaim));
+    }
+    return state(schema);
+  }
+
+  /**
+   * Runs the check and reports it. Returns true if it passed.
+   *
+   * @throws CheckFailure if the check cannot start
+   */
+  boolean run() {
+    requireTemporaryFolder();
+    CountDownLatch ended = new CountDownLatch(1);
+    Thread hook = Thread.ofPlatform().name("check-signal").unstarted(() -> onSignal(ended));
+    Runtime.getRuntime().addShutdownHook(hook);
+    try (SchemaClaim schemaClaim = SchemaClaim.take(schema);
+        OutputCapture outputCapture = OutputCapture.begin()) {
+      return run(schemaClaim, outputCapture);
+    } finally {
+      // The hook stays registered: it cannot be removed during shutdown, and from here on it
+      // returns immediately.
+      ended.countDown();
+    }
+  }
+
+  private boolean run(SchemaClaim schemaClaim, OutputCapture outputCapture) {
+    StoreTables tables;
+    ContractKitRunner contractKitRunner;
+    List<ContractKitRunner.Case> cases;
+    try {
+      checkReport.begin(Instant.ofEpochMilli(time.nowMs()));
+      describe();
+      tables = new StoreTables(schema, schemaClaim);
+      contractKitRunner = new ContractKitRunner();
+      cases = contractKitRunner.cases(plan.suites());
+    } catch (RuntimeException e) {
+      schemaClaim.release();
+      throw e;
+    }
+    CheckedStores stores = new CheckedStores(tables, schema.database().target());
+    Thread tests =
+        Thread.ofPlatform()
+            .daemon()
+            .name("check-tests")
+            .uncaughtExceptionHandler((_, failure) -> onUncaughtFailure(failure, stores))
+            .start(() -> {
+              try (contractKitRunner) {
+                work(contractKitRunner, cases, tables, stores, outputCapture);
+              }
+            });
+    watch(tests, stores);
+    String state = cleanUp(schemaClaim, tables, stores);
+    int planned = cases.size() + (plan.suites().contains(SuiteNames.RATES) ? 1 : 0);
+    return checkReport.end(plan, planned, problems, state);
+  }
+
+  private static void requireTemporaryFolder() {
+    try {
+      Files.delete(Files.createTempDirectory("storage-check"));
+    } catch (IOException e) {
+      throw new CheckFailure(
+          ExitCode.FAILED,
+          "the tests need a temporary folder: " + e,
+          "Name one that this account may write: MQ_JAVA_OPTS=-Djava.io.tmpdir=DIR.",
+          e);
+    }
+  }
+
+  private void describe() {
+    CheckSession checkSession = schema.database();
+    CheckTarget checkTarget = checkSession.target();
+    checkReport.fact(
+        "database",
+        checkSession.run("say what it is", handle -> DatabaseProduct.of(handle).description()));
+    checkReport.fact("dialect", checkSession.dialect());
+    checkReport.fact("URL", checkTarget.toString());
+    if (!checkTarget.shownSettings().isEmpty()) {
+      checkReport.fact("settings", checkTarget.shownSettings());
+    }
+    String driver =
+        checkSession.run(
+            "name its driver",
+            handle -> {
+              DatabaseMetaData about = handle.getConnection().getMetaData();
+              return about.getDriverName() + " " + about.getDriverVersion();
+            });
+    checkReport.fact(
+        "client",
+        "%s, Java %s, %s processors"
+            .formatted(driver, Runtime.version(), Runtime.getRuntime().availableProcessors()));
+    long[] trips = new long[ROUND_TRIPS];
+    for (int i = 0; i < trips.length; i++) {
+      long began = time.nanos();
+      checkSession.execute("select 1");
+      trips[i] = time.nanos() - began;
+    }
+    Arrays.sort(trips);
+    checkReport.fact(
+        "round trip", String.format(Locale.ROOT, "%.2f ms", trips[ROUND_TRIPS / 2] / 1e6));
+  }
+
+  private void work(
+      ContractKitRunner contractKitRunner,
+      List<ContractKitRunner.Case> cases,
+      StoreTables tables,
+      CheckedStores stores,
+      OutputCapture outputCapture) {
+    checkReport.fact("survives", survives(tables.make()));
+    for (String suite : plan.suites()) {
+      if (suite.equals(SuiteNames.RATES)) {
+        measure(tables, stores, outputCapture, !cases.isEmpty());
+        continue;
+      }
+      List<ContractKitRunner.Case> own =
+          cases.stream().filter(test -> test.suite().equals(suite)).toList();
+      for (ContractKitRunner.Case test : own) {
+        activity =
+            "test %s of %s, %s".formatted(cases.indexOf(test) + 1, cases.size(), test.title());
+        long began = time.nanos();
+        CheckResult checkResult = contractKitRunner.run(test, tables, stores);
+        requireRunning(stores);
+        checkReport.add(
+            suite, test.title(), checkResult.withNotes(outputCapture.take()), time.nanos() - began);
+      }
+      checkReport.suite(suite, own.size());
+    }
+  }
+
+  private void measure(
+      StoreTables tables, CheckedStores stores, OutputCapture outputCapture, boolean used) {
+    activity = "measuring rates";
+    long began = time.nanos();
+    if (used) {
+      // The rows that the tests deleted would slow down the engine.
+      stores.closeAll();
+      Set<Mishap> _ = tables.make();
+    }
+    tables.empty();
+    List<ThroughputBenchmark.Rate> rates = List.of();
+    CheckResult checkResult = CheckResult.PASSED;
+    try {
+      rates = new ThroughputBenchmark(schema.database(), stores, plan.measure()).measure();
+    } catch (CheckFailure | StorageException | CompletionException | IllegalStateException e) {
+      checkResult = CheckResult.failed(e);
+    }
+    requireRunning(stores);
+    String title = SuiteNames.RATES + ": what is acknowledged under load is stored";
+    checkReport.add(
+        SuiteNames.RATES, title, checkResult.withNotes(outputCapture.take()), time.nanos() - began);
+    checkReport.suite(SuiteNames.RATES, 1);
+    if (!rates.isEmpty()) {
+      checkReport.rates(rates);
+    }
+  }
+
+  /**
+   * Throws if the check was stopped, because a stopped test has neither passed nor failed. Ctrl-C
+   * also ends a test's child process, so the test may end before the watching thread has noticed
+   * the signal.
+   */
+  private void requireRunning(CheckedStores stores) {
+    if (signalled) {
+      stores.stop();
+    }
+    stores.requireRunning();
+  }
+
+  private static String survives(Set<Mishap> mishaps) {
+    return mishaps.stream()
+        .sorted()
+        .map(mishap ->
+            switch (mishap) {
+              case SERVER_KILL -> "a kill of the server";
+              case POWER_CUT -> "a power cut";
+              case NODE_LOSS -> "the loss of a machine";
+            })
+        .collect(Collectors.joining(", ", "", " (as far as the database tells)"));
+  }
+
+  private void onUncaughtFailure(Throwable failure, CheckedStores stores) {
+    if (!stores.isStopped()) {
+      problems.add(
+          "Stopped at "
+              + activity
+              + ": "
+              + (failure instanceof CheckFailure known
+                  ? explained(known)
+                  : CheckResult.failed(failure).details()));
+    }
+  }
+
+  private static String explained(CheckFailure failure) {
+    return OwnCommand.in(failure.getMessage() + "\n    " + failure.remedy());
+  }
+
+  /** Returns when the tests have ended or were abandoned. */
+  private void watch(Thread tests, CheckedStores stores) {
+    if (awaitTests(tests) && !stores.isStopped()) {
+      return;
+    }
+    stores.stop();
+    problems.add(
+        signalled
+            ? "Interrupted at " + activity + "."
+            : "The time was up at "
+                + activity
+                + ".\n    Give more with --time-limit, or run fewer suites with --only.");
+    checkReport.progress("stopping, and removing the tables of the check");
+    tests.interrupt();
+    if (!hasEnded(tests, GRACE)) {
+      checkReport.progress("the test does not end; removing its tables all the same");
+    }
+  }
+
+  /** Waits for the tests and shows progress. Returns false as soon as the tests must be stopped. */
+  private boolean awaitTests(Thread tests) {
+    long began = time.nanos();
+    Duration next = PROGRESS;
+    while (!hasEnded(tests, POLL_INTERVAL)) {
+      Duration passed = Duration.ofNanos(time.nanos() - began);
+      if (signalled || passed.compareTo(plan.limit()) > 0) {
+        return false;
+      }
+      if (passed.compareTo(next) > 0) {
+        next = passed.plus(PROGRESS);
+        checkReport.progress(
+            String.format(
+                Locale.ROOT,
+                "  ... %d:%02d, %s",
+                passed.toMinutes(),
+                passed.toSecondsPart(),
+                activity));
+      }
+    }
+    return true;
+  }
+
+  private boolean hasEnded(Thread tests, Duration timeout) {
+    try {
+      return tests.join(timeout);
+    } catch (InterruptedException _) {
+      // Treated as a request to stop. The interrupt flag stays clear, because the schema must still
+      // be emptied.
+      signalled = true;
+      return false;
+    }
+  }
+
+  private void onSignal(CountDownLatch ended) {
+    signalled = true;
+    try {
+      boolean _ = ended.await(CLEANUP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private String cleanUp(SchemaClaim schemaClaim, StoreTables tables, CheckedStores stores) {
+    try {
+      stores.closeAll();
+      remove(schema, schemaClaim, tables);
+      return state(schema);
+    } catch (CheckFailure e) {
+      problems.add("Not cleaned up: " + explained(e));
+      return e.exitCode() == ExitCode.CONFLICT
+          ? "Left in " + schema + ": what now belongs to others."
+          : "Tables are left in " + schema + ": run this command once with --clean.";
+    }
+  }
+
+  private static void remove(CheckedSchema schema, SchemaClaim schemaClaim, StoreTables tables) {
+    schemaClaim.require();
+    schema.database().execute("drop table if exists " + ThroughputBenchmark.TABLE);
+    if (tables.belongToServer()) {
+      schemaClaim.release();
+      throw tables.takenByServer();
+    }
+    tables.remove();
+    schemaClaim.release();
+  }
+
+  private static String state(CheckedSchema schema) {
+    SortedSet<String> left = schema.everything();
+    return left.isEmpty()
+        ? "Nothing is left in " + schema + "."
+        : "Left in "
+            + schema
+            + ", because the check did not make it: "
+            + CheckedSchema.abbreviated(left)
+            + ".";
+  }
+}

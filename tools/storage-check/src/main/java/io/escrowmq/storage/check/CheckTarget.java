@@ -1,0 +1,171 @@
+package io.escrowmq.storage.check;
+
+import io.escrowmq.commandline.StoreOption;
+import io.escrowmq.spi.storage.InvalidOptions;
+import io.escrowmq.storage.jdbc.JdbcStorageProvider;
+import io.escrowmq.storage.jdbc.database.JdbcOptions;
+import io.escrowmq.storage.jdbc.database.JdbcUrl;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The database to check, and the engine's configuration for it.
+ *
+ * @param given the engine's options, as a server with the same settings would have them
+ */
+record CheckTarget(Map<String, String> given) {
+
+  /** The prefix of the engine's settings. */
+  static final String PREFIX = "storage.jdbc.";
+
+  private static final String SCHEMA = "currentSchema";
+  private static final Pattern SECRET = Pattern.compile("(?i).*(password|secret|pwd).*");
+
+  /**
+   * Shorter passwords are not masked: their letters occur in other words, so masking would reveal
+   * them.
+   */
+  private static final int MIN_MASKED_LENGTH = 8;
+
+  /**
+   * Parses the command line's values.
+   *
+   * @param settings each in the form {@code KEY=VALUE}
+   * @throws IllegalArgumentException if the URL does not name exactly one schema, or a setting does
+   *     not apply here
+   */
+  static CheckTarget of(String url, List<String> settings) {
+    settings.forEach(CheckTarget::requireUseful);
+    List<String> all = new ArrayList<>(settings);
+    all.add(PREFIX + "url=" + url);
+    CheckTarget checkTarget =
+        new CheckTarget(
+            StoreOption.side("--url", JdbcStorageProvider.ID, all).settings().options());
+    JdbcOptions options;
+    try {
+      options = checkTarget.options();
+    } catch (InvalidOptions e) {
+      throw new IllegalArgumentException(
+          e.reasons().entrySet().stream()
+              .map(reason -> PREFIX + reason.getKey() + " " + reason.getValue())
+              .collect(Collectors.joining("\n")),
+          e);
+    }
+    if (options.schema() == JdbcOptions.SchemaPolicy.VALIDATE) {
+      throw new IllegalArgumentException(
+          "The check makes and drops its tables itself: leave " + PREFIX + "schema out");
+    }
+    if (options.username().isEmpty() && !options.password().isEmpty()) {
+      throw new IllegalArgumentException("A password outside the URL needs --user");
+    }
+    checkTarget.requireOneSchema();
+    return checkTarget;
+  }
+
+  private static void requireUseful(String setting) {
+    int equals = setting.indexOf('=');
+    if (equals < 1) {
+      throw new IllegalArgumentException("--set wants KEY=VALUE");
+    }
+    String key = setting.substring(0, equals).replaceFirst("^escrowmq\\.", "");
+    if (!key.startsWith(PREFIX)) {
+      throw new IllegalArgumentException(
+          "--set " + key + " would change nothing: the check uses only " + PREFIX + "*");
+    }
+    if (key.equals(PREFIX + "url")) {
+      throw new IllegalArgumentException("Name the database with --url, not with --set");
+    }
+  }
+
+  private void requireOneSchema() {
+    JdbcUrl url = options().url();
+    if (url.text().startsWith("jdbc:h2:")) {
+      throw new IllegalArgumentException(
+          "H2 is for development and needs no check: --url wants jdbc:postgresql: or jdbc:mariadb:");
+    }
+    // With a second schema in the search path, the engine would use the tables of a store in that
+    // schema.
+    if (!isMariaDb() && (schema().isBlank() || schema().matches(".*(,|\\$user).*"))) {
+      throw new IllegalArgumentException(
+          "--url has to name one schema, as in jdbc:postgresql://db:5432/bank?currentSchema=mq_check");
+    }
+    if (url.parameters().keySet().stream().anyMatch("createDatabaseIfNotExist"::equalsIgnoreCase)) {
+      throw new IllegalArgumentException(
+          "The check makes no database: leave createDatabaseIfNotExist out of --url");
+    }
+  }
+
+  JdbcOptions options() {
+    return JdbcOptions.of(given);
+  }
+
+  boolean isMariaDb() {
+    return options().url().text().startsWith("jdbc:mariadb:");
+  }
+
+  /** Returns the schema that a PostgreSQL URL names; empty if it names none. */
+  String schema() {
+    return options().url().parameters().getOrDefault(SCHEMA, "");
+  }
+
+  /** Returns the options of a server with a long write deadline and without automatic retention. */
+  Map<String, String> forRates() {
+    Map<String, String> options = new HashMap<>(given);
+    // A slow write to a busy database must not count as a failure.
+    options.putIfAbsent("write-deadline-ms", "60000");
+    options.put("retention-interval-ms", "0");
+    return options;
+  }
+
+  /**
+   * Returns the options for a test of the kit.
+   *
+   * @param afterKills whether the store is opened after its owner was killed. If not, the wait for
+   *     ownership is only slightly longer than the heartbeat timeout, because one test waits for it
+   *     to expire
+   */
+  Map<String, String> forTests(boolean afterKills) {
+    Map<String, String> options = forRates();
+    options.put("own-timeout-ms", afterKills ? "30000" : "6000");
+    // Small, so that reads come from the database and not only from memory.
+    options.putIfAbsent("tail-cache-bytes", "4096");
+    return options;
+  }
+
+  /** Returns the settings other than the URL, the user and secrets. */
+  String shownSettings() {
+    return new TreeMap<>(given)
+        .entrySet().stream()
+            .filter(option -> !Set.of("url", "username").contains(option.getKey()))
+            .filter(option -> !SECRET.matcher(option.getKey()).matches())
+            .map(option -> option.getKey() + "=" + option.getValue())
+            .collect(Collectors.joining(", "));
+  }
+
+  /** Masks any password in a message from a database or a library. */
+  String maskSecrets(String text) {
+    String hidden = text;
+    for (Map<String, String> values : List.of(given, options().url().parameters())) {
+      for (Map.Entry<String, String> value : values.entrySet()) {
+        if (SECRET.matcher(value.getKey()).matches()
+            && value.getValue().length() >= MIN_MASKED_LENGTH) {
+          hidden = hidden.replace(value.getValue(), "...");
+        }
+      }
+    }
+    return hidden;
+  }
+
+  /** Returns the URL with the schema but no other parameter, because one may be a password. */
+  @Override
+  public String toString() {
+    String url = options().url().text();
+    return isMariaDb() ? url : url + (url.contains("?") ? '&' : '?') + SCHEMA + "=" + schema();
+  }
+}

@@ -1,0 +1,200 @@
+package io.escrowmq.storage.check;
+
+import io.escrowmq.commandline.ExitCode;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The exclusive claim of one check to a schema. The check creates the table {@code mq_check} while
+ * the schema is otherwise empty; only one client can create a table, on every database and without
+ * locks. A heartbeat increments the table's row while the check runs, so that others can tell it
+ * from a killed check.
+ */
+final class SchemaClaim implements AutoCloseable {
+
+  static final String TABLE = "mq_check";
+
+  private static final Logger LOG = LoggerFactory.getLogger(SchemaClaim.class);
+  private static final long HEARTBEAT_INTERVAL_MS = 500;
+
+  /** A check without a heartbeat for this long counts as dead. */
+  private static final long HEARTBEAT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+
+  private final CheckedSchema schema;
+  private final String holder;
+  private final CheckSession beats;
+  private final ScheduledExecutorService heartbeatTimer =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().daemon().name("check-claim").factory());
+
+  private record Row(String holder, long beat) {}
+
+  private SchemaClaim(CheckedSchema schema) {
+    this.schema = schema;
+    this.beats = schema.database().another();
+    this.holder =
+        "process %s, since %s"
+            .formatted(ProcessHandle.current().pid(), Instant.ofEpochMilli(beats.time().nowMs()));
+  }
+
+  /**
+   * Claims an empty schema.
+   *
+   * @throws CheckFailure if the schema is not empty, in which case it is left unchanged
+   */
+  static SchemaClaim take(CheckedSchema schema) {
+    requireEmpty(schema, schema.everything());
+    try {
+      schema
+          .database()
+          .create(
+              TABLE,
+              "id integer not null primary key, holder varchar(200) not null, beat bigint not null");
+    } catch (CheckFailure e) {
+      // Another check may have been faster.
+      requireEmpty(schema, schema.tables());
+      throw e;
+    }
+    SchemaClaim schemaClaim = new SchemaClaim(schema);
+    try {
+      // A server may also have been faster.
+      SortedSet<String> others = schema.tables();
+      others.remove(TABLE);
+      requireEmpty(schema, others);
+      schemaClaim.begin();
+    } catch (CheckFailure e) {
+      schemaClaim.release();
+      throw e;
+    }
+    return schemaClaim;
+  }
+
+  /**
+   * Takes over the schema of a killed check, which takes a few seconds.
+   *
+   * @throws CheckFailure if that check is still running
+   */
+  static SchemaClaim inherit(CheckedSchema schema) {
+    Optional<Row> seen = read(schema);
+    TimeSource time = schema.database().time();
+    for (long began = time.nanos(); time.nanos() - began < HEARTBEAT_TIMEOUT_NS; ) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_INTERVAL_MS));
+      Optional<Row> now = read(schema);
+      if (!now.equals(seen)) {
+        throw new CheckFailure(
+            ExitCode.CONFLICT,
+            "a check is running in " + schema + named(now),
+            "It removes its tables itself when it ends, or when you stop it with Ctrl-C.");
+      }
+    }
+    SchemaClaim schemaClaim = new SchemaClaim(schema);
+    schemaClaim.begin();
+    return schemaClaim;
+  }
+
+  static void requireEmpty(CheckedSchema schema, SortedSet<String> found) {
+    if (found.contains(TABLE) && isClaim(schema)) {
+      throw new CheckFailure(
+          ExitCode.CONFLICT,
+          schema + " is taken by another check" + named(read(schema)),
+          "Wait until it has ended. If it was killed, run this command once with --clean.");
+    }
+    if (!found.isEmpty()) {
+      throw new CheckFailure(
+          ExitCode.CONFLICT,
+          schema + " is not empty: it has " + CheckedSchema.abbreviated(found),
+          "Nothing was changed. Create an empty one for the check, and name it in --url.");
+    }
+  }
+
+  /** Whether the table with this name is the claim of a check, and not an unrelated table. */
+  static boolean isClaim(CheckedSchema schema) {
+    String query =
+        "select count(*) = 2 from information_schema.columns where table_schema = ? and table_name = ? and column_name in ('holder', 'beat')";
+    return schema
+        .database()
+        .run(
+            "look at " + TABLE,
+            handle -> handle.select(query, schema.name(), TABLE).mapTo(boolean.class).one());
+  }
+
+  private static String named(Optional<Row> row) {
+    return row.map(found -> " (" + found.holder() + ")").orElse("");
+  }
+
+  private static Optional<Row> read(CheckedSchema schema) {
+    return schema
+        .database()
+        .run(
+            "read " + TABLE,
+            handle ->
+                handle
+                    .select("select holder, beat from " + TABLE)
+                    .map((row, _) -> new Row(row.getString(1), row.getLong(2)))
+                    .findFirst());
+  }
+
+  private void begin() {
+    int _ =
+        schema
+            .database()
+            .inTransaction(
+                "write " + TABLE,
+                handle -> {
+                  handle.execute("delete from " + TABLE);
+                  return handle.execute("insert into " + TABLE + " values (1, ?, 0)", holder);
+                });
+    var _ =
+        heartbeatTimer.scheduleWithFixedDelay(
+            this::beat, HEARTBEAT_INTERVAL_MS, HEARTBEAT_INTERVAL_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private void beat() {
+    try {
+      int _ =
+          beats.run(
+              "write " + TABLE,
+              handle ->
+                  handle.execute(
+                      "update " + TABLE + " set beat = beat + 1 where holder = ?", holder));
+    } catch (CheckFailure e) {
+      LOG.warn("others may take this check for killed: {}", e.getMessage());
+    }
+  }
+
+  /**
+   * Verifies the claim. Must be called before anything is deleted.
+   *
+   * @throws CheckFailure if this check missed its heartbeats for so long that another check took
+   *     over the schema
+   */
+  void require() {
+    if (!read(schema).map(Row::holder).equals(Optional.of(holder))) {
+      throw new CheckFailure(
+          ExitCode.CONFLICT,
+          "another check has taken " + schema + " from this one",
+          "Use --clean only after a check was killed.");
+    }
+  }
+
+  /** Releases the schema. This is the check's last action on it. */
+  void release() {
+    close();
+    schema.database().execute("drop table if exists " + TABLE);
+  }
+
+  /** Only stops the heartbeat. The table remains as a sign that something must still be removed. */
+  @Override
+  public void close() {
+    heartbeatTimer.shutdown();
+    beats.close();
+  }
+}

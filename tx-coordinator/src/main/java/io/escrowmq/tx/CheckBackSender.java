@@ -1,0 +1,400 @@
+package io.escrowmq.tx;
+
+import io.escrowmq.spi.protocol.TransactionServices.Ended;
+import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
+import io.escrowmq.spi.storage.HeldMessage;
+import io.escrowmq.spi.storage.HoldEntry;
+import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.tx.requests.CheckChannel;
+import io.escrowmq.tx.requests.DecisionMaker;
+import io.escrowmq.tx.requests.DecisionRequest;
+import io.escrowmq.tx.requests.TxHandle;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the check-back for a due transaction: reads its message, sends the request, and records the
+ * attempt only if the request was written to a connection. {@link #visit} runs on the scheduler's
+ * thread; responses arrive on any thread.
+ */
+final class CheckBackSender {
+
+  private static final int MAX_IN_FLIGHT = 1024;
+  private static final long IN_FLIGHT_TIMEOUT_MS = 10_000;
+  private static final long RETRY_PAUSE_MS = 5_000;
+  private static final int ANSWERED_HALF_LIMIT = 50_000;
+
+  private final Storage storage;
+  private final CheckScheduler.CheckContext context;
+  private final Consumer<TxHandle> outdated;
+  private final Function<DecisionRequest, CompletionStage<Ended>> decider;
+  private final GroupCheckPacers pacers;
+  private final Map<TxHandle, Ticket> inFlight = new ConcurrentHashMap<>();
+  private final RecentHandleCache<Boolean> answered = new RecentHandleCache<>(ANSWERED_HALF_LIMIT);
+  private final List<CompletableFuture<?>> running = new ArrayList<>();
+  private final Set<TxHandle> begun = new HashSet<>();
+  private final CheckTimeCorrector correction;
+  private long tickets;
+
+  /**
+   * @param outdated notified of the handles whose attributes changed
+   * @param decider ends the transactions that the rules give up on
+   */
+  CheckBackSender(
+      Storage storage,
+      CheckScheduler.CheckContext context,
+      GroupCheckPacers pacers,
+      Consumer<TxHandle> outdated,
+      Function<DecisionRequest, CompletionStage<Ended>> decider) {
+    this.decider = decider;
+    this.storage = storage;
+    this.context = context;
+    this.pacers = pacers;
+    this.outdated = outdated;
+    this.correction = new CheckTimeCorrector(storage, context, outdated);
+  }
+
+  /** The result of a visit. */
+  enum VisitResult {
+    /** The transaction was checked, parked or postponed, or an action is already in flight. */
+    HANDLED,
+    /** No member of the group is connected. The transaction stays due. */
+    NOBODY,
+    /** The group's rate limit is reached. The transaction stays due. */
+    BACKLOG
+  }
+
+  /**
+   * Identifies the in-flight action of one transaction, so that the late result of an abandoned
+   * check-back finds a different ticket.
+   *
+   * @param recording true once the action waits for a write to the store
+   */
+  private record Ticket(long number, long sinceMs, boolean recording) {
+    Ticket whileRecording() {
+      return new Ticket(number, sinceMs, true);
+    }
+  }
+
+  /** Returns the corrector for backward steps of the clock. */
+  CheckTimeCorrector correction() {
+    return correction;
+  }
+
+  /**
+   * Prepares a run.
+   *
+   * @return false if no check-back may be sent yet, because the clock was set back and the actions
+   *     that began under the old clock must finish first
+   */
+  boolean begin(long nowMs) {
+    abandonLate(nowMs);
+    if (correction.isPending() && !inFlight.isEmpty()) {
+      return false;
+    }
+    correction.advance(nowMs);
+    return true;
+  }
+
+  /** Whether the limit of in-flight check-backs is reached. */
+  boolean isFull() {
+    return inFlight.size() >= MAX_IN_FLIGHT;
+  }
+
+  /**
+   * Abandons check-backs whose channel did not complete in time; no attempt is counted for them. A
+   * write is never abandoned, however slow: until it completes, the hold appears unchecked, so the
+   * same check-back would be sent again or the same transaction parked twice.
+   */
+  private void abandonLate(long nowMs) {
+    // A ticket dated in the future was issued before the clock was set back.
+    inFlight
+        .values()
+        .removeIf(ticket ->
+            !ticket.recording() && Math.abs(nowMs - ticket.sinceMs()) > IN_FLIGHT_TIMEOUT_MS);
+  }
+
+  /** Returns a future that completes when all actions started since the last call have finished. */
+  CompletableFuture<Void> takeRunning() {
+    CompletableFuture<Void> all =
+        CompletableFuture.allOf(running.toArray(new CompletableFuture<?>[0]));
+    running.clear();
+    begun.clear();
+    return all;
+  }
+
+  /** Records that a producer answered UNKNOWN, so the same producer may get the next check-back. */
+  void answeredUnknown(TxHandle txHandle) {
+    answered.put(txHandle, true);
+  }
+
+  /**
+   * Processes the due entries of the per-group schedule for the groups that are reachable.
+   *
+   * @return false if some due entries must wait
+   * @throws StorageException if the store as a whole cannot be read
+   */
+  boolean processSchedule(long nowMs) {
+    boolean done = true;
+    for (String group : context.groupCheckSchedule().groups()) {
+      if (!pacers.isWaiting(group) && context.groupCheckSchedule().isDue(group, nowMs)) {
+        done &= processSchedule(group, pacers.of(group, nowMs), nowMs);
+      }
+    }
+    return done;
+  }
+
+  private boolean processSchedule(String group, GroupCheckPacer pace, long nowMs) {
+    while (pace.hasToken() && !isFull()) {
+      Optional<TxHandle> next = context.groupCheckSchedule().take(group, nowMs);
+      if (next.isEmpty()) {
+        return true;
+      }
+      visitIfDue(group, next.get(), nowMs);
+    }
+    return !pace.present() || !context.groupCheckSchedule().isDue(group, nowMs);
+  }
+
+  private void visitIfDue(String group, TxHandle txHandle, long nowMs) {
+    Optional<HoldEntry> entry;
+    try {
+      entry = storage.escrow().get(txHandle.holdId()).map(HeldMessage::entry);
+    } catch (StorageException.Corrupt e) {
+      // Reported when the scan, which knows the hold's position, reaches it.
+      return;
+    }
+    if (entry.isEmpty() || entry.get().kind() != HoldKind.TRANSACTION) {
+      return;
+    }
+    if (entry.get().wakeAtMs() > nowMs) {
+      context.groupCheckSchedule().add(group, txHandle, entry.get().wakeAtMs());
+    } else {
+      visit(entry.get(), nowMs);
+    }
+  }
+
+  /**
+   * Performs the action that is due for the hold.
+   *
+   * @param entry the entry as it was read earlier; nothing happens if it is stale
+   * @throws StorageException if the store as a whole cannot be read
+   */
+  VisitResult visit(HoldEntry entry, long nowMs) {
+    try {
+      return switch (context.transactionStateMachine().check(entry, nowMs)) {
+        case TransactionStateMachine.CheckStep.Park park ->
+            runExclusively(park.handle(), entry, writeTicket(nowMs), (_, _) -> park(park));
+        case TransactionStateMachine.CheckStep.GiveUp giveUp ->
+            runExclusively(giveUp.handle(), entry, writeTicket(nowMs), (_, _) -> rollBack(giveUp));
+        case TransactionStateMachine.CheckStep.Ask ask -> checkIfAllowed(entry, ask, nowMs);
+      };
+    } catch (StorageException.Corrupt | IllegalArgumentException | IllegalStateException e) {
+      // A problem with one transaction must not delay the others.
+      context.events().checkError("Transaction " + entry.id() + " could not be checked", e);
+      track(write(context.transactionStateMachine().postponed(entry, nowMs)));
+      return VisitResult.HANDLED;
+    }
+  }
+
+  private VisitResult checkIfAllowed(
+      HoldEntry entry, TransactionStateMachine.CheckStep.Ask ask, long nowMs) {
+    String group = ask.attributes().producerGroup();
+    GroupCheckPacer pace = pacers.of(group, nowMs);
+    if (!pace.present()) {
+      context.groupCheckSchedule().add(group, ask.handle(), entry.wakeAtMs());
+      return VisitResult.NOBODY;
+    }
+    if (!pace.hasToken()) {
+      context.groupCheckSchedule().add(group, ask.handle(), entry.wakeAtMs());
+      pacers.backlog(group);
+      return VisitResult.BACKLOG;
+    }
+    return runExclusively(
+        ask.handle(),
+        entry,
+        new Ticket(tickets++, nowMs, false),
+        (held, ticket) -> {
+          pace.take();
+          return send(ask, held, ticket, nowMs);
+        });
+  }
+
+  /** An action on a hold, which runs while no other action is in flight for that hold. */
+  private interface Action {
+    CompletionStage<Void> begin(HeldMessage held, Ticket ticket);
+  }
+
+  /**
+   * Starts the action unless one is in flight or the entry is stale. Otherwise, a page that was
+   * read while a check-back was being recorded would cause a duplicate check-back. An action that
+   * failed immediately is not started again in the same run, in which both the per-group schedule
+   * and the scan may reach the hold.
+   */
+  private VisitResult runExclusively(
+      TxHandle txHandle, HoldEntry entry, Ticket ticket, Action operation) {
+    if (begun.contains(txHandle) || inFlight.putIfAbsent(txHandle, ticket) != null) {
+      return VisitResult.HANDLED;
+    }
+    CompletionStage<Void> action;
+    try {
+      Optional<HeldMessage> held = storage.escrow().get(entry.id());
+      if (held.isEmpty() || !held.get().entry().equals(entry)) {
+        inFlight.remove(txHandle, ticket);
+        return VisitResult.HANDLED;
+      }
+      begun.add(txHandle);
+      action = operation.begin(held.get(), ticket);
+    } catch (RuntimeException e) {
+      inFlight.remove(txHandle, ticket);
+      throw e;
+    }
+    track(
+        action.whenComplete((_, _) -> {
+          inFlight.remove(txHandle, ticket);
+          inFlight.remove(txHandle, ticket.whileRecording());
+        }));
+    return VisitResult.HANDLED;
+  }
+
+  private Ticket writeTicket(long nowMs) {
+    return new Ticket(tickets++, nowMs, true);
+  }
+
+  private CompletionStage<Void> park(TransactionStateMachine.CheckStep.Park park) {
+    return write(park.batch())
+        .thenAccept(receipt -> {
+          outdated.accept(park.handle());
+          if (receipt.applied()) {
+            context.events().parked(park);
+          }
+        });
+  }
+
+  private CompletionStage<Void> rollBack(TransactionStateMachine.CheckStep.GiveUp giveUp) {
+    DecisionMaker rule =
+        new DecisionMaker(DecisionMaker.Kind.POLICY, "check-policy", giveUp.reason().name());
+    return decider
+        .apply(
+            new DecisionRequest(
+                giveUp.handle(), giveUp.attributes().producerGroup(), Decision.ROLLBACK, rule))
+        .thenAccept(_ -> outdated.accept(giveUp.handle()));
+  }
+
+  private CompletionStage<Void> send(
+      TransactionStateMachine.CheckStep.Ask ask, HeldMessage held, Ticket ticket, long nowMs) {
+    CheckChannel.CheckRequest checkRequest = buildRequest(ask, held);
+    return GuardedStages.guarded(() -> context.channel().ask(checkRequest))
+        .exceptionally(e -> {
+          context
+              .events()
+              .checkError("A check-back to group " + checkRequest.producerGroup() + " failed", e);
+          return new CheckChannel.CheckSendResult.NotWritten();
+        })
+        .thenCompose(result -> onSendResult(ask, checkRequest, result, ticket, nowMs));
+  }
+
+  private CompletionStage<Void> onSendResult(
+      TransactionStateMachine.CheckStep.Ask ask,
+      CheckChannel.CheckRequest checkRequest,
+      CheckChannel.CheckSendResult result,
+      Ticket ticket,
+      long nowMs) {
+    return switch (result) {
+      case CheckChannel.CheckSendResult.NotWritten _ -> {
+        scheduleAt(checkRequest, nowMs + RETRY_PAUSE_MS);
+        yield CompletableFuture.completedFuture(null);
+      }
+      case CheckChannel.CheckSendResult.Busy _ -> {
+        pacers.backlog(checkRequest.producerGroup());
+        scheduleAt(checkRequest, nowMs + 1);
+        yield CompletableFuture.completedFuture(null);
+      }
+      case CheckChannel.CheckSendResult.Written written ->
+          recordAttempt(ask, checkRequest, written.clientId(), Optional.empty(), ticket, nowMs);
+      case CheckChannel.CheckSendResult.Later later ->
+          recordAttempt(
+              ask, checkRequest, later.clientId(), Optional.of(later.after()), ticket, nowMs);
+    };
+  }
+
+  private CompletionStage<Void> recordAttempt(
+      TransactionStateMachine.CheckStep.Ask ask,
+      CheckChannel.CheckRequest checkRequest,
+      String clientId,
+      Optional<Duration> after,
+      Ticket ticket,
+      long nowMs) {
+    context.events().checkSent();
+    if (!inFlight.replace(ask.handle(), ticket, ticket.whileRecording())) {
+      // The check-back was abandoned in the meantime, and may have been sent again with the same
+      // attempt number.
+      return CompletableFuture.completedFuture(null);
+    }
+    HoldAttributes next = ask.attributes().asked(clientId, nowMs);
+    WriteBatch batch = context.transactionStateMachine().afterCheckSent(ask, next, after, nowMs);
+    return write(batch)
+        .whenComplete((receipt, error) -> {
+          outdated.accept(ask.handle());
+          if (error != null) {
+            // The write may or may not have succeeded, so the same attempt number may be sent
+            // twice.
+            scheduleAt(checkRequest, nowMs + RETRY_PAUSE_MS);
+          } else if (receipt.applied()) {
+            scheduleAt(checkRequest, TransactionStateMachine.wakeAtMs(batch));
+          }
+        })
+        .thenAccept(_ -> {});
+  }
+
+  private void scheduleAt(CheckChannel.CheckRequest checkRequest, long atMs) {
+    context.groupCheckSchedule().add(checkRequest.producerGroup(), checkRequest.handle(), atMs);
+  }
+
+  private CheckChannel.CheckRequest buildRequest(
+      TransactionStateMachine.CheckStep.Ask ask, HeldMessage held) {
+    HoldAttributes attributes = ask.attributes();
+    boolean unanswered = !attributes.lastAsked().isEmpty() && answered.find(ask.handle()).isEmpty();
+    answered.remove(ask.handle());
+    return new CheckChannel.CheckRequest(
+        ask.handle(),
+        attributes.producerGroup(),
+        held.message(),
+        attributes.attempts() + 1,
+        attributes.sender(),
+        unanswered ? Optional.of(attributes.lastAsked()) : Optional.empty());
+  }
+
+  private CompletionStage<WriteReceipt> write(WriteBatch batch) {
+    return GuardedStages.guarded(() -> storage.write(batch));
+  }
+
+  private void track(CompletionStage<?> stage) {
+    CompletableFuture<?> over =
+        stage
+            .<@Nullable Object>handle((value, error) -> {
+              if (error != null) {
+                context.events().checkError("A check could not be recorded", error);
+              }
+              return value;
+            })
+            .toCompletableFuture();
+    if (!over.isDone()) {
+      running.add(over);
+    }
+  }
+}

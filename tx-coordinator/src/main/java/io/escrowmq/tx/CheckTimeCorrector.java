@@ -1,0 +1,114 @@
+package io.escrowmq.tx;
+
+import io.escrowmq.spi.storage.HoldEntry;
+import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.tx.requests.TxHandle;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves check-backs earlier that were scheduled before the clock was set back. Scans all
+ * transactions that are not due, one page at a time. Owned by the scheduler's thread, except {@link
+ * #begin}.
+ */
+final class CheckTimeCorrector {
+
+  private static final int PAGE_SIZE = 1024;
+
+  private final Storage storage;
+  private final CheckScheduler.CheckContext context;
+  private final Consumer<TxHandle> outdated;
+  private final AtomicReference<@Nullable ClockStep> pendingStep = new AtomicReference<>();
+  private @Nullable ClockStep step;
+  private Optional<HoldEntry> cursor = Optional.empty();
+
+  CheckTimeCorrector(
+      Storage storage, CheckScheduler.CheckContext context, Consumer<TxHandle> outdated) {
+    this.storage = storage;
+    this.context = context;
+    this.outdated = outdated;
+  }
+
+  /** Records that the clock was set back. The scan starts with the scheduler's next run. */
+  void begin(ClockStep newest) {
+    pendingStep.set(newest);
+  }
+
+  /**
+   * Whether a scan is requested but not started. In-flight check-backs, which began under the old
+   * clock, must finish first.
+   */
+  boolean isPending() {
+    return pendingStep.get() != null;
+  }
+
+  /** Whether a scan is requested or in progress. */
+  boolean unfinished() {
+    return isPending() || step != null;
+  }
+
+  /** Corrects one page if a scan is in progress. Blocks until the corrections are written. */
+  void advance(long nowMs) {
+    ClockStep newest = pendingStep.getAndSet(null);
+    if (newest != null) {
+      step = newest;
+      cursor = Optional.of(CheckScheduler.justBefore(nowMs));
+    }
+    ClockStep current = step;
+    if (current == null) {
+      return;
+    }
+    List<HoldEntry> page =
+        storage.escrow().due(HoldKind.TRANSACTION, cursor, Mutation.Hold.NEVER, PAGE_SIZE);
+    List<CompletableFuture<?>> writes = new ArrayList<>();
+    for (HoldEntry entry : page) {
+      correct(entry, current, nowMs).ifPresent(writes::add);
+      cursor = Optional.of(entry);
+    }
+    CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new)).join();
+    if (page.size() < PAGE_SIZE) {
+      step = null;
+    }
+  }
+
+  private Optional<CompletableFuture<?>> correct(HoldEntry entry, ClockStep current, long nowMs) {
+    try {
+      return context
+          .transactionStateMachine()
+          .corrected(entry, current, nowMs)
+          .map(batch ->
+              storage
+                  .write(batch)
+                  .thenAccept(receipt -> written(entry, batch, receipt))
+                  .exceptionally(error -> {
+                    context
+                        .events()
+                        .checkError("The time of a check-back was not corrected", error);
+                    return null;
+                  })
+                  .toCompletableFuture());
+    } catch (IllegalArgumentException | IllegalStateException e) {
+      // A problem with one transaction must not delay the others.
+      context.events().checkError("The check-back time of " + entry.id() + " was not corrected", e);
+      return Optional.empty();
+    }
+  }
+
+  private void written(HoldEntry entry, WriteBatch batch, WriteReceipt receipt) {
+    TxHandle txHandle = TxHandle.of(entry.id()).orElseThrow();
+    outdated.accept(txHandle);
+    if (receipt.applied()) {
+      String group = HoldAttributes.decode(entry.attributes()).orElseThrow().producerGroup();
+      context.groupCheckSchedule().add(group, txHandle, TransactionStateMachine.wakeAtMs(batch));
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package io.escrowmq.tx;
+
+import io.escrowmq.spi.protocol.transactions.TransactionDesk.Details;
+import io.escrowmq.spi.protocol.transactions.TransactionEntry;
+import io.escrowmq.tx.requests.DecisionRequest;
+import java.util.Optional;
+
+/**
+ * Checks whether a caller may decide a transaction, based on the stored topic and producer group.
+ * The claims in the request itself are not trusted. Thread-safe.
+ */
+record DecisionAuthorizer(HoldReader reader, TransactionRegister register) {
+
+  void authorize(DecisionRequest request, TransactionState.Open open) {
+    request
+        .approval()
+        .ifPresent(it -> it.ask(open.queue().topic(), open.attributes().producerGroup()));
+  }
+
+  /** Reads the state of the transaction, and checks that the caller may see it. Blocks. */
+  TransactionState read(DecisionRequest request) {
+    TransactionState known = reader.read(request.handle());
+    if (known instanceof TransactionState.Open open) {
+      authorize(request, open);
+    } else if (request.approval().isPresent()) {
+      // The hold is gone. The audit trail has the decided transaction for as long as the trail is
+      // retained.
+      Optional<TransactionEntry> decided = register.find(request.handle()).map(Details::entry);
+      request
+          .approval()
+          .get()
+          .ask(
+              decided.map(TransactionEntry::topic).orElse(""),
+              decided.map(TransactionEntry::producerGroup).orElse(""));
+    }
+    return known;
+  }
+}

@@ -1,0 +1,134 @@
+package io.escrowmq.tx;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.tx.requests.HalfMessage;
+import io.escrowmq.tx.requests.TxHandle;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.HexFormat;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Generates handles: an HMAC-SHA256 of the producer group, topic, unique key, incarnation and
+ * checksums of the body, keyed with the server's secret. A retried half message therefore finds its
+ * first hold, and a client cannot guess the handle of another client's transaction. All handles of
+ * a unique key begin with the same {@link KeyPrefix}. Thread-safe.
+ */
+final class HandleGenerator {
+
+  private static final String ALGORITHM = "HmacSHA256";
+
+  /** Longer than any producer group name, so that no half message produces the same HMAC input. */
+  private static final String MULTI_MESSAGE_DOMAIN = "joint transaction".repeat(16);
+
+  private static final String MEMBER_DOMAIN = "member of a joint".repeat(16);
+
+  private final Mac keyed;
+  private final RandomBytesSource random;
+
+  HandleGenerator(byte[] secret, RandomBytesSource random) {
+    this.random = random;
+    try {
+      keyed = Mac.getInstance(ALGORITHM);
+      keyed.init(new SecretKeySpec(secret, ALGORITHM));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the JDK lacks " + ALGORITHM, e);
+    }
+  }
+
+  /** Returns the handle of the given incarnation (0-based) of a message. */
+  TxHandle of(HalfMessage half, String uniqueKey, int incarnation) {
+    Mac mac = macOf(half.producerGroup(), half.queue().topic(), uniqueKey);
+    // Uses two 32-bit checksums instead of the body, whose digest would cost more than all other
+    // work on a half message. They only need to distinguish the bodies that one group sends under
+    // one key.
+    mac.update(
+        ByteBuffer.allocate(4 * Integer.BYTES)
+            .putInt(incarnation)
+            .putInt(half.body().length())
+            .putInt(half.body().crc32())
+            .putInt(half.body().crc32c())
+            .flip());
+    return prefixed(uniqueKey, toHandle(mac.doFinal()));
+  }
+
+  private static TxHandle prefixed(String uniqueKey, TxHandle rest) {
+    return new TxHandle(KeyPrefix.of(uniqueKey).prependTo(rest.a()), rest.b());
+  }
+
+  /** Returns the handle of a group's multi-message transaction with this key. */
+  TxHandle multiMessage(String producerGroup, String key) {
+    return prefixed(key, toHandle(macOf(MULTI_MESSAGE_DOMAIN, producerGroup, key).doFinal()));
+  }
+
+  /** Returns the hold id of a message in a multi-message transaction. */
+  HoldId member(TxHandle transaction, int sequence) {
+    Mac mac = macOf(MEMBER_DOMAIN);
+    mac.update(
+        ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES)
+            .putLong(transaction.a())
+            .putLong(transaction.b())
+            .putInt(sequence)
+            .flip());
+    return toHandle(mac.doFinal()).holdId();
+  }
+
+  /** Returns a random handle, for a message without a unique key. */
+  TxHandle fresh() {
+    return toHandle(random.bytes(2 * Long.BYTES));
+  }
+
+  /**
+   * Derives a 32-byte key for another purpose. The key is the same on every server of the store.
+   */
+  byte[] keyFor(String purpose) {
+    return macOf("key", purpose).doFinal();
+  }
+
+  /** Returns a digest as 32 hexadecimal digits. */
+  static String digest(byte[] bytes) {
+    return HexFormat.of().formatHex(shortDigest(bytes));
+  }
+
+  /** Returns the first 16 bytes of the SHA-256 digest. */
+  static byte[] shortDigest(byte[] bytes) {
+    try {
+      return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(bytes), 2 * Long.BYTES);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the JDK lacks SHA-256", e);
+    }
+  }
+
+  /** Returns a MAC that has already been updated with the given strings. */
+  private Mac macOf(String... texts) {
+    byte[][] all = new byte[texts.length][];
+    int size = 0;
+    for (int i = 0; i < texts.length; i++) {
+      all[i] = texts[i].getBytes(UTF_8);
+      size += Integer.BYTES + all[i].length;
+    }
+    ByteBuffer bytes = ByteBuffer.allocate(size);
+    for (byte[] utf8 : all) {
+      // Each string is prefixed with its length, so that different lists never produce the same
+      // input.
+      bytes.putInt(utf8.length).put(utf8);
+    }
+    try {
+      Mac mac = (Mac) keyed.clone();
+      mac.update(bytes.array());
+      return mac;
+    } catch (CloneNotSupportedException e) {
+      throw new IllegalStateException("the JDK's " + ALGORITHM + " cannot be cloned", e);
+    }
+  }
+
+  private static TxHandle toHandle(byte[] bytes) {
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    return new TxHandle(in.getLong() & Long.MAX_VALUE, in.getLong() & Long.MAX_VALUE);
+  }
+}

@@ -1,0 +1,41 @@
+package io.escrowmq.tx;
+
+import io.escrowmq.tx.requests.TxHandle;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Runs the actions of one transaction sequentially, in arrival order. Different transactions do not
+ * wait for each other. This only avoids futile attempts: decisions are safe because of the store's
+ * preconditions, also between servers. Thread-safe.
+ */
+final class KeyedSerialExecutor {
+
+  private final ConcurrentHashMap<TxHandle, CompletableFuture<?>> last = new ConcurrentHashMap<>();
+
+  <T> CompletionStage<T> submit(TxHandle txHandle, Supplier<CompletionStage<T>> action) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    CompletionStage<?> before = last.put(txHandle, result);
+    if (before == null) {
+      run(txHandle, action, result);
+    } else {
+      before.whenComplete((_, _) -> run(txHandle, action, result));
+    }
+    return result;
+  }
+
+  private <T> void run(
+      TxHandle txHandle, Supplier<CompletionStage<T>> action, CompletableFuture<T> result) {
+    GuardedStages.guarded(action)
+        .whenComplete((value, failure) -> {
+          last.remove(txHandle, result);
+          if (failure != null) {
+            result.completeExceptionally(failure);
+          } else {
+            result.complete(value);
+          }
+        });
+  }
+}

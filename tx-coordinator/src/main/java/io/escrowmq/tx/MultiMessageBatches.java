@@ -1,0 +1,268 @@
+package io.escrowmq.tx;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.spi.protocol.JointServices.OpenRequest;
+import io.escrowmq.spi.protocol.JointServices.Placed;
+import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBuilder;
+import io.escrowmq.spi.storage.MessageFormat;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Outcome;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.tx.audit.AuditTrail;
+import io.escrowmq.tx.requests.DecisionRequest;
+import io.escrowmq.tx.requests.MultiMessageEntry;
+import io.escrowmq.tx.requests.TxHandle;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Builds the batches of multi-message transactions. Pure. Such a transaction consists of an
+ * <em>anchor</em> and its <em>members</em>. The anchor is a held message like that of any other
+ * transaction, so it is checked back, parked, decided and remembered in the same way. The members
+ * are held until the anchor is decided. The decision is the release or discard of the anchor, in
+ * the same batch as the members.
+ */
+record MultiMessageBatches(HandleGenerator handleGenerator) {
+
+  private static final byte ATTRIBUTES_MAGIC = 0x4A;
+  private static final byte ATTRIBUTES_VERSION = 1;
+  private static final int ATTRIBUTES_BYTES = 2 + 2 * Long.BYTES + Integer.BYTES;
+
+  /**
+   * A batch that decides a transaction.
+   *
+   * @param holds the index of each member's precondition in the batch, by sequence number
+   * @param changes the index of each member's release or reschedule in the batch, by sequence
+   *     number
+   */
+  record Attempt(
+      WriteBatch batch, SortedMap<Integer, Integer> holds, SortedMap<Integer, Integer> changes) {
+
+    /** Returns the members that are registered but that the store does not hold. */
+    List<Integer> missing(WriteReceipt receipt) {
+      return holds.entrySet().stream()
+          .filter(hold -> {
+            Outcome.Result result = receipt.outcome(hold.getValue()).result();
+            return result != Outcome.Result.APPLIED && result != Outcome.Result.NOT_APPLIED;
+          })
+          .map(Map.Entry::getKey)
+          .toList();
+    }
+  }
+
+  static boolean isAnchor(TransactionState.Open open) {
+    return open.queue().equals(MultiMessageCoordinator.QUEUE);
+  }
+
+  /** Returns the anchor message, which is sent in check-backs and becomes visible on commit. */
+  static Message anchor(OpenRequest opening, TxHandle transaction, long nowMs) {
+    Map<String, String> properties = new LinkedHashMap<>();
+    properties.put(MessageProperties.UNIQUE_KEY, opening.key());
+    properties.put(MessageProperties.PRODUCER_GROUP, opening.producerGroup());
+    properties.put(MessageProperties.TRANSACTION, "true");
+    properties.put(MessageProperties.REAL_TOPIC, MultiMessageCoordinator.QUEUE.topic());
+    properties.put(
+        MessageProperties.REAL_QUEUE, Integer.toString(MultiMessageCoordinator.QUEUE.queue()));
+    return new MessageBuilder()
+        .queue(MultiMessageCoordinator.QUEUE)
+        .systemFlag(MessageFormat.FLAG_TRANSACTION_COMMIT)
+        .bornTimeMs(nowMs)
+        .body(opening.key().getBytes(UTF_8))
+        .preparedTransactionOffset(transaction.a())
+        .propertiesText(MessageProperties.format(properties))
+        .build();
+  }
+
+  /** T4: holds one more message. */
+  WriteBatch add(MultiMessageEntry message, Bytes digest, long registerVersion) {
+    TxHandle transaction = message.transaction();
+    MultiMessageRows.Member member =
+        new MultiMessageRows.Member(message.queue(), message.deliverAtMs(), digest);
+    return WriteBatch.of(
+        new Mutation.RequireHeld(transaction.holdId()),
+        new Mutation.Require(
+            MultiMessageRows.TABLE, MultiMessageRows.registerKey(transaction), registerVersion),
+        new Mutation.Hold(
+            handleGenerator.member(transaction, message.sequence()),
+            message.queue(),
+            message.message(),
+            HoldKind.MEMBER,
+            Mutation.Hold.NEVER,
+            attributes(transaction, message.sequence())),
+        new Mutation.Put(
+            MultiMessageRows.TABLE,
+            MultiMessageRows.memberKey(transaction, message.sequence()),
+            member.encode()),
+        new Mutation.Put(
+            MultiMessageRows.TABLE,
+            MultiMessageRows.registerKey(transaction),
+            MultiMessageRows.registerValue()));
+  }
+
+  /** The index of the hold in the batch of {@link #add}. */
+  static final int HOLD_IN_ADD = 2;
+
+  /** Deletes the row of a message that could not be held. */
+  static WriteBatch remove(TxHandle transaction, int sequence) {
+    return WriteBatch.of(
+        new Mutation.Delete(
+            MultiMessageRows.TABLE, MultiMessageRows.memberKey(transaction, sequence)));
+  }
+
+  /** Returns the sequence numbers that a commit names but that were never added. */
+  static List<Integer> absent(DecisionRequest request, MultiMessageRows.Register register) {
+    if (!isCommit(request) || request.named().isEmpty()) {
+      return List.of();
+    }
+    SortedSet<Integer> absent = new TreeSet<>(request.named().get());
+    absent.removeAll(register.members().keySet());
+    return List.copyOf(absent);
+  }
+
+  /** T5, T7: decides all messages at once. */
+  Attempt decide(
+      DecisionRequest request,
+      TransactionState.Open anchor,
+      MultiMessageRows.Register register,
+      long nowMs) {
+    TxHandle transaction = request.handle();
+    boolean commit = isCommit(request);
+    List<Mutation> batch = new ArrayList<>();
+    SortedMap<Integer, Integer> holds = new TreeMap<>();
+    SortedMap<Integer, Integer> changes = new TreeMap<>();
+    batch.add(new Mutation.RequireHeld(transaction.holdId()));
+    batch.add(
+        new Mutation.Require(
+            MultiMessageRows.TABLE, MultiMessageRows.registerKey(transaction), register.version()));
+    if (commit) {
+      for (int sequence : register.members().keySet()) {
+        if (isCommitted(request, sequence)) {
+          holds.put(sequence, batch.size());
+          batch.add(new Mutation.RequireHeld(handleGenerator.member(transaction, sequence)));
+        }
+      }
+    }
+    register
+        .members()
+        .forEach((sequence, member) -> {
+          HoldId id = handleGenerator.member(transaction, sequence);
+          if (!isCommitted(request, sequence)) {
+            batch.add(new Mutation.Discard(id));
+          } else {
+            changes.put(sequence, batch.size());
+            batch.add(
+                member.deliverAtMs() > nowMs
+                    ? new Mutation.Reschedule(
+                        id, HoldKind.DELAY, member.deliverAtMs(), attributes(transaction, sequence))
+                    : new Mutation.Release(id));
+          }
+          batch.add(
+              new Mutation.Delete(
+                  MultiMessageRows.TABLE, MultiMessageRows.memberKey(transaction, sequence)));
+        });
+    batch.add(
+        new Mutation.Delete(MultiMessageRows.TABLE, MultiMessageRows.registerKey(transaction)));
+    batch.add(
+        commit
+            ? new Mutation.Release(transaction.holdId())
+            : new Mutation.Discard(transaction.holdId()));
+    batch.add(audit(request, anchor, register, nowMs));
+    return new Attempt(WriteBatch.builder().addAll(batch).build(), holds, changes);
+  }
+
+  static List<Placed> placed(
+      Attempt attempt, MultiMessageRows.Register register, WriteReceipt receipt) {
+    List<Placed> placed = new ArrayList<>();
+    attempt
+        .changes()
+        .forEach((sequence, index) -> {
+          MultiMessageRows.Member member = register.members().get(sequence);
+          boolean delayed = attempt.batch().mutations().get(index) instanceof Mutation.Reschedule;
+          placed.add(
+              new Placed(
+                  sequence,
+                  receipt.outcome(index).queueOffset(),
+                  delayed && member != null ? member.deliverAtMs() : 0));
+        });
+    return placed;
+  }
+
+  private static boolean isCommit(DecisionRequest request) {
+    return request.decision().orElseThrow() == Decision.COMMIT;
+  }
+
+  private static boolean isCommitted(DecisionRequest request, int sequence) {
+    return isCommit(request) && request.named().map(named -> named.contains(sequence)).orElse(true);
+  }
+
+  private static Mutation.Append audit(
+      DecisionRequest request,
+      TransactionState.Open anchor,
+      MultiMessageRows.Register register,
+      long nowMs) {
+    List<Map<String, Object>> holds = new ArrayList<>();
+    register
+        .members()
+        .forEach((sequence, member) -> {
+          Map<String, Object> hold = new LinkedHashMap<>();
+          hold.put("sequence", sequence);
+          hold.put("queue", member.queue().toString());
+          hold.put("deliverAt", member.deliverAtMs());
+          hold.put(
+              "decision", isCommitted(request, sequence) ? Decision.COMMIT : Decision.ROLLBACK);
+          holds.add(hold);
+        });
+    HoldAttributes attributes = anchor.attributes();
+    return AuditTrail.append(
+        AuditTrail.Event.DECIDED,
+        TransactionStateMachine.subject(request.handle(), anchor),
+        request.decider(),
+        nowMs,
+        Map.of(
+            "decision", request.decision().orElseThrow().name(),
+            "heldAt", attributes.heldAtMs(),
+            "attempts", attributes.attempts(),
+            "deliverAt", 0,
+            "holds", holds));
+  }
+
+  /**
+   * Returns the transaction to which a message belongs, or empty if the hold belongs to another
+   * feature.
+   */
+  static Optional<TxHandle> transactionOf(Bytes attributes) {
+    ByteBuffer in = ByteBuffer.wrap(attributes.toArray());
+    return in.remaining() == ATTRIBUTES_BYTES
+            && in.get() == ATTRIBUTES_MAGIC
+            && in.get() == ATTRIBUTES_VERSION
+        ? Optional.of(new TxHandle(in.getLong(), in.getLong()))
+        : Optional.empty();
+  }
+
+  static Bytes attributes(TxHandle transaction, int sequence) {
+    return Bytes.wrap(
+        ByteBuffer.allocate(ATTRIBUTES_BYTES)
+            .put(ATTRIBUTES_MAGIC)
+            .put(ATTRIBUTES_VERSION)
+            .putLong(transaction.a())
+            .putLong(transaction.b())
+            .putInt(sequence)
+            .array());
+  }
+}

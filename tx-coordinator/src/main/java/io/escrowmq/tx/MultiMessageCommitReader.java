@@ -1,0 +1,85 @@
+package io.escrowmq.tx;
+
+import io.escrowmq.spi.protocol.JointServices;
+import io.escrowmq.spi.protocol.JointServices.Placed;
+import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldStatus;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.tx.audit.AuditReader;
+import io.escrowmq.tx.requests.TxHandle;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Determines the messages with which a multi-message transaction was committed. The decision's
+ * audit record provides them in one lookup. If that record is already deleted, every sequence
+ * number is looked up. Blocks. Thread-safe.
+ */
+final class MultiMessageCommitReader {
+
+  /**
+   * The decision is among a transaction's latest records, unless many conflicting requests followed
+   * it.
+   */
+  private static final int MAX_RECORDS = 64;
+
+  private final Storage storage;
+  private final HandleGenerator handleGenerator;
+  private final AuditReader audit;
+
+  MultiMessageCommitReader(Storage storage, HandleGenerator handleGenerator) {
+    this.storage = storage;
+    this.handleGenerator = handleGenerator;
+    this.audit = new AuditReader(storage);
+  }
+
+  /** Returns the messages of a committed transaction with their locations, in sequence order. */
+  List<Placed> of(TxHandle transaction) {
+    return recorded(transaction)
+        .map(numbers -> numbers.map(number -> placed(transaction, number)))
+        .orElseGet(() ->
+            IntStream.range(0, JointServices.MAX_MESSAGES)
+                .mapToObj(number -> found(transaction, number))
+                .flatMap(Optional::stream))
+        .toList();
+  }
+
+  private Optional<Stream<Integer>> recorded(TxHandle transaction) {
+    String id = transaction.toString();
+    return audit.byKey(id, MAX_RECORDS, Optional.empty()).records().stream()
+        .filter(record -> record.handle().equals(id) && record.decision().isPresent())
+        .findFirst()
+        .map(record ->
+            record.more().get("holds") instanceof List<?> holds
+                ? holds.stream().flatMap(MultiMessageCommitReader::committed).sorted()
+                : Stream.of());
+  }
+
+  private static Stream<Integer> committed(Object hold) {
+    return hold instanceof Map<?, ?> fields
+            && Decision.COMMIT.name().equals(fields.get("decision"))
+            && fields.get("sequence") instanceof Number sequence
+        ? Stream.of(sequence.intValue())
+        : Stream.of();
+  }
+
+  private Placed placed(TxHandle transaction, int sequence) {
+    // A message without a location was recalled while it waited for its delivery time.
+    return found(transaction, sequence).orElse(new Placed(sequence, -1, 0));
+  }
+
+  private Optional<Placed> found(TxHandle transaction, int sequence) {
+    HoldId id = handleGenerator.member(transaction, sequence);
+    HoldStatus status = storage.escrow().status(id);
+    return switch (status.state()) {
+      case RELEASED -> Optional.of(new Placed(sequence, status.queueOffset(), 0));
+      case HELD ->
+          storage.escrow().get(id).map(held -> new Placed(sequence, -1, held.entry().wakeAtMs()));
+      case DISCARDED, UNKNOWN -> Optional.empty();
+    };
+  }
+}

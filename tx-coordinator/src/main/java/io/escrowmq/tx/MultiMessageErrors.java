@@ -1,0 +1,69 @@
+package io.escrowmq.tx;
+
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
+
+/**
+ * Creates the errors with which requests about multi-message transactions are rejected. A rejected
+ * request has changed nothing.
+ */
+final class MultiMessageErrors {
+
+  private MultiMessageErrors() {}
+
+  /**
+   * The transaction is decided, so no message can be added and its key cannot be opened again.
+   *
+   * @param transaction the transaction's handle or key
+   */
+  static BrokerException decided(String transaction, Decision decision) {
+    return new BrokerException(
+        ErrorCode.TRANSACTION_DECIDED,
+        "transaction "
+            + transaction
+            + (decision == Decision.COMMIT ? " was committed already" : " was rolled back already"),
+        "Begin a new transaction, with a new key.");
+  }
+
+  /** The transaction was never opened on this broker, or is no longer retained. */
+  static BrokerException notFound(String transaction) {
+    return new BrokerException(
+        ErrorCode.TRANSACTION_NOT_FOUND,
+        "there is no transaction of several messages "
+            + transaction
+            + " on this broker, or it was decided longer ago than decisions are kept",
+        "Use the id that opening the transaction returned, on the broker that opened it.");
+  }
+
+  static BrokerException wrongGroup(String transaction, String group) {
+    return new BrokerException(
+        ErrorCode.NO_PERMISSION,
+        "transaction " + transaction + " was not opened by the producer group " + group,
+        "Add and decide as the group that opened it.");
+  }
+
+  static BrokerException numberTaken(String transaction, int sequence) {
+    return new BrokerException(
+        ErrorCode.ILLEGAL_OPERATION,
+        "transaction " + transaction + " has another message with the number " + sequence,
+        "Give every message of a transaction a number of its own; repeat an addition unchanged.");
+  }
+
+  /**
+   * An earlier transaction with the same key is no longer retained, but one of its messages still
+   * is.
+   */
+  static BrokerException keyUsed(String transaction, int sequence) {
+    return new BrokerException(
+        ErrorCode.ILLEGAL_OPERATION,
+        ("the key of transaction %s was used before, and the store still knows its message" + " %s")
+            .formatted(transaction, sequence),
+        "Roll back, and begin again with a key that was never used.");
+  }
+
+  static BrokerException badKey(String reason) {
+    return new BrokerException(
+        ErrorCode.INVALID_PARAMETER, reason, "Open the transaction with another key.");
+  }
+}

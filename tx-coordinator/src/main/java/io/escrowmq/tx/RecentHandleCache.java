@@ -1,0 +1,53 @@
+package io.escrowmq.tx;
+
+import io.escrowmq.tx.requests.TxHandle;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * A bounded cache by handle with two generations: when the young generation is full, the old one is
+ * dropped. Use it only for hints, because any entry may be evicted at any time. Thread-safe.
+ */
+final class RecentHandleCache<V> {
+
+  private final int halfLimit;
+  private final AtomicInteger youngCount = new AtomicInteger();
+  private volatile ConcurrentHashMap<TxHandle, V> young = new ConcurrentHashMap<>();
+  private volatile ConcurrentHashMap<TxHandle, V> old = new ConcurrentHashMap<>();
+
+  /**
+   * @param halfLimit the size of one generation; the cache holds at most about twice as many
+   *     entries
+   */
+  RecentHandleCache(int halfLimit) {
+    this.halfLimit = halfLimit;
+  }
+
+  Optional<V> find(TxHandle txHandle) {
+    V found = young.get(txHandle);
+    return Optional.ofNullable(found != null ? found : old.get(txHandle));
+  }
+
+  void put(TxHandle txHandle, V value) {
+    if (youngCount.incrementAndGet() > halfLimit) {
+      rotate();
+    }
+    young.put(txHandle, value);
+  }
+
+  void remove(TxHandle txHandle) {
+    if (young.remove(txHandle) != null) {
+      youngCount.decrementAndGet();
+    }
+    old.remove(txHandle);
+  }
+
+  private synchronized void rotate() {
+    if (youngCount.get() > halfLimit) {
+      old = young;
+      young = new ConcurrentHashMap<>();
+      youngCount.set(1);
+    }
+  }
+}

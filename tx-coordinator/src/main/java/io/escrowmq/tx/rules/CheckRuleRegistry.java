@@ -1,0 +1,232 @@
+package io.escrowmq.tx.rules;
+
+import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.Entry;
+import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.OnGiveUp;
+import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.Rules;
+import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.Scope;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.tx.audit.AuditTrail;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds the cluster's check rules and the overrides of groups and topics. For each field, the topic
+ * takes precedence over the group, and the group over the cluster. Overrides are rows of the store,
+ * each written in one batch with its audit record. Thread-safe; lookups are served from memory.
+ */
+public final class CheckRuleRegistry {
+
+  /** The maximum number of groups and topics with their own rules. */
+  public static final int MAX_ENTRIES = 10_000;
+
+  /** The table of overrides. The key is the scope's letter and the name. */
+  public static final String TABLE = "tx-policies";
+
+  private static final Logger log = LoggerFactory.getLogger(CheckRuleRegistry.class);
+  private static final int PAGE_SIZE = 1000;
+  private static final int MAX_NAME_LENGTH = 255;
+
+  private final Storage storage;
+  private final TimeSource time;
+  private final CheckRules cluster;
+
+  /** See {@link CheckPolicy#parksOnly}. */
+  private final boolean parksOnly;
+
+  private final Map<Key, Rules> changes = new ConcurrentHashMap<>();
+
+  /** Serializes changes, so that each audit record has the correct previous state. */
+  private final ReentrantLock changing = new ReentrantLock();
+
+  private CheckRuleRegistry(Storage storage, TimeSource time, CheckPolicy policy) {
+    this.storage = storage;
+    this.time = time;
+    this.parksOnly = policy.parksOnly();
+    this.cluster = parksOnly ? policy.rules().parking() : policy.rules();
+  }
+
+  /**
+   * Supplies additional mutations for the batch of a change, for callers that keep their own audit
+   * record.
+   */
+  @FunctionalInterface
+  public interface ExtraMutations {
+
+    /** Returns the mutations for the old and the new rules, which are given as JSON objects. */
+    List<Mutation> of(String before, String after);
+  }
+
+  private record Key(Scope scope, String name) {
+
+    Bytes bytes() {
+      return Bytes.utf8((scope == Scope.GROUP ? "g:" : "t:") + name);
+    }
+
+    static Key of(Bytes bytes) {
+      String text = bytes.asUtf8();
+      return new Key(text.charAt(0) == 'g' ? Scope.GROUP : Scope.TOPIC, text.substring(2));
+    }
+  }
+
+  /** Loads the overrides from the store. Blocks. */
+  public static CheckRuleRegistry open(Storage storage, TimeSource time, CheckPolicy policy) {
+    CheckRuleRegistry book = new CheckRuleRegistry(storage, time, policy);
+    Optional<Bytes> after = Optional.empty();
+    while (true) {
+      List<TableRow> page = storage.tables().scan(TABLE, Bytes.EMPTY, after, PAGE_SIZE);
+      for (TableRow row : page) {
+        Key key = Key.of(row.key());
+        Rules changes = RuleRow.decode(row.value());
+        book.changes.put(key, changes);
+        book.warnIfUnsafe(key, changes);
+      }
+      if (page.size() < PAGE_SIZE) {
+        return book;
+      }
+      after = Optional.of(page.getLast().key());
+    }
+  }
+
+  /** Returns the effective rules for a message of the group on the topic. */
+  public CheckRules of(String producerGroup, String topic) {
+    if (changes.isEmpty()) {
+      return cluster;
+    }
+    Rules group = changes.getOrDefault(new Key(Scope.GROUP, producerGroup), RuleRow.NONE);
+    Rules ofTopic = changes.getOrDefault(new Key(Scope.TOPIC, topic), RuleRow.NONE);
+    CheckRules rules = cluster.changedBy(group).changedBy(ofTopic);
+    return parksOnly ? rules.parking() : rules;
+  }
+
+  /** Returns all overrides from memory, groups first, sorted by name. */
+  public List<Entry> all() {
+    List<Entry> all = new ArrayList<>();
+    changes.forEach((key, value) -> all.add(new Entry(key.scope(), key.name(), value)));
+    all.sort(Comparator.comparing(Entry::scope).thenComparing(Entry::name));
+    return all;
+  }
+
+  /**
+   * Replaces the overrides of a group or topic. They apply from each transaction's next check-back
+   * on. Blocks.
+   *
+   * @throws IllegalArgumentException if a value is out of its range, a topic sets the action on
+   *     giving up, a group requests rollbacks although the policy only parks, or there are too many
+   *     entries
+   */
+  public void put(
+      Scope scope, String name, Rules overrides, String operator, ExtraMutations extra) {
+    Key key = new Key(scope, name);
+    if (name.isBlank() || name.length() > MAX_NAME_LENGTH) {
+      throw new IllegalArgumentException(
+          "a name has 1 to " + MAX_NAME_LENGTH + " characters: " + name);
+    }
+    if (scope == Scope.TOPIC && overrides.onGiveUp().isPresent()) {
+      throw new IllegalArgumentException(
+          "onGiveUp can be set only for a producer group, not for topic " + name);
+    }
+    if (parksOnly && wantsRollBacks(overrides)) {
+      throw new IllegalArgumentException(
+          "with the four-eyes rule on (escrowmq.transactions.four-eyes) no rule rolls"
+              + " transactions back, because the operator who sets it would decide alone. Leave"
+              + " onGiveUp at park, and let two operators decide the parked transactions");
+    }
+    if (changes.size() >= MAX_ENTRIES && !changes.containsKey(key)) {
+      throw new IllegalArgumentException(
+          "at most " + MAX_ENTRIES + " groups and topics have rules of their own");
+    }
+    CheckRules _ = cluster.changedBy(overrides);
+    change(key, Optional.of(overrides), operator, extra);
+    log.info(
+        "Check rules of {} {} are set by {}: {}",
+        scope,
+        name,
+        operator,
+        RuleRow.encode(overrides).asUtf8());
+    warnIfUnsafe(key, overrides);
+  }
+
+  /**
+   * Removes the overrides of a group or topic. Blocks.
+   *
+   * @return false if there were none
+   */
+  public boolean remove(Scope scope, String name, String operator, ExtraMutations extra) {
+    boolean removed = change(new Key(scope, name), Optional.empty(), operator, extra);
+    if (removed) {
+      log.info("Check rules of {} {} are removed by {}", scope, name, operator);
+    }
+    return removed;
+  }
+
+  /** Writes the row and its audit record. Returns false if there is nothing to remove. */
+  private boolean change(
+      Key key, Optional<Rules> overrides, String operator, ExtraMutations extra) {
+    changing.lock();
+    try {
+      Optional<Rules> before = Optional.ofNullable(changes.get(key));
+      if (before.isEmpty() && overrides.isEmpty()) {
+        return false;
+      }
+      Mutation row =
+          overrides.isPresent()
+              ? new Mutation.Put(TABLE, key.bytes(), RuleRow.encode(overrides.get()))
+              : new Mutation.Delete(TABLE, key.bytes());
+      Mutation record =
+          AuditTrail.ruleChange(
+              new AuditTrail.RuleChange(
+                  key.scope(), key.name(), json(before), json(overrides), operator),
+              time.nowMs());
+      WriteBatch batch =
+          WriteBatch.builder()
+              .add(row)
+              .add(record)
+              .addAll(extra.of(json(before), json(overrides)))
+              .build();
+      storage.write(batch).toCompletableFuture().join();
+      overrides.ifPresentOrElse(it -> changes.put(key, it), () -> changes.remove(key));
+      return true;
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    } finally {
+      changing.unlock();
+    }
+  }
+
+  private static String json(Optional<Rules> changes) {
+    return RuleRow.encode(changes.orElse(RuleRow.NONE)).asUtf8();
+  }
+
+  private static boolean wantsRollBacks(Rules changes) {
+    return changes.onGiveUp().filter(it -> it == OnGiveUp.ROLLBACK).isPresent();
+  }
+
+  private void warnIfUnsafe(Key key, Rules changes) {
+    if (parksOnly && wantsRollBacks(changes)) {
+      log.warn(
+          "Producer group {} has the rule onGiveUp=rollback from before the four-eyes rule."
+              + " It is ignored while the four-eyes rule is on: the group's transactions are"
+              + " parked.",
+          key.name());
+    } else if (wantsRollBacks(changes)) {
+      log.warn(
+          "UNSAFE: undecided transactions of producer group {} are rolled back when their"
+              + " check-backs are used up. If a local transaction was committed and no response"
+              + " arrived, its message is lost. Parking (onGiveUp=park) loses nothing.",
+          key.name());
+    }
+  }
+}
