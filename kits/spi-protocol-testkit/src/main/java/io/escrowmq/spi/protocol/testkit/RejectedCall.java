@@ -11,9 +11,12 @@ import java.util.regex.Pattern;
  */
 record RejectedCall(String reason) {
 
-  /** Matches the exceptions with which clients report that no response came. */
+  /**
+   * Matches the exceptions with which clients report that no response came. A DTLS handshake is
+   * exempt: the server discards records made with a wrong key (RFC 6347, section 4.1.2.7).
+   */
   private static final Pattern TIMEOUT =
-      Pattern.compile("Timeout\\w*Exception|DEADLINE_EXCEEDED|timed out");
+      Pattern.compile("(?<!DtlsHandshake)Timeout\\w*Exception|DEADLINE_EXCEEDED|timed out");
 
   /** A client call. */
   @FunctionalInterface
