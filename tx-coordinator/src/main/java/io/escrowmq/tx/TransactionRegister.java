@@ -15,14 +15,11 @@ import io.escrowmq.spi.storage.HeldMessage;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
-import io.escrowmq.spi.storage.HoldStatus;
-import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.audit.AuditEvents;
 import io.escrowmq.tx.audit.AuditReader;
 import io.escrowmq.tx.audit.AuditTrail;
-import io.escrowmq.tx.requests.ParkReason;
 import io.escrowmq.tx.requests.TxHandle;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,6 +68,7 @@ public final class TransactionRegister {
   private final CursorCipher cipher;
   private final MultiMessageRows members;
   private final HeldContents contents;
+  private final TransactionEntryFactory entries;
 
   TransactionRegister(
       Storage storage, TimeSource time, CursorCipher cipher, HeldContents contents) {
@@ -80,6 +78,7 @@ public final class TransactionRegister {
     this.audit = new AuditReader(storage);
     this.members = new MultiMessageRows(storage);
     this.contents = contents;
+    this.entries = new TransactionEntryFactory(storage);
   }
 
   /**
@@ -126,18 +125,24 @@ public final class TransactionRegister {
     boolean complete = newest.continuation().isEmpty();
     Optional<AuditEvent> decision = decisionOf(id, events);
     if (decision.isPresent()) {
-      return Optional.of(details(decided(decision.get()), events, complete));
+      return Optional.of(details(entries.decided(decision.get()), events, complete));
     }
     Optional<TransactionEntry> open =
-        storage.escrow().get(txHandle.holdId()).flatMap(held -> open(held.entry()));
+        storage
+            .escrow()
+            .get(txHandle.holdId())
+            .flatMap(held -> TransactionEntryFactory.open(held.entry()));
     if (open.isPresent()) {
       return Optional.of(details(open.get(), events, complete));
     }
     return findOlderDecision(txHandle, newest.continuation())
         .map(record ->
             details(
-                decided(record), Stream.concat(events.stream(), Stream.of(record)).toList(), false))
-        .or(() -> withoutAuditRecord(txHandle).map(entry -> details(entry, events, complete)));
+                entries.decided(record),
+                Stream.concat(events.stream(), Stream.of(record)).toList(),
+                false))
+        .or(() ->
+            entries.withoutAuditRecord(txHandle).map(entry -> details(entry, events, complete)));
   }
 
   private Details details(TransactionEntry entry, List<AuditEvent> records, boolean complete) {
@@ -148,7 +153,8 @@ public final class TransactionRegister {
     return records.stream()
         .map(record ->
             record.decision().equals(Optional.of(Decision.COMMIT))
-                ? AuditEvents.withOffset(record, queueOffset(TxHandle.parse(record.handle())))
+                ? AuditEvents.withOffset(
+                    record, entries.queueOffset(TxHandle.parse(record.handle())))
                 : record)
         .toList();
   }
@@ -203,15 +209,6 @@ public final class TransactionRegister {
         events(page.records()),
         complete,
         page.next().map(next -> sealed(RegisterCursor.audit(next))));
-  }
-
-  /**
-   * Returns the offset of the message that a decision made visible; -1 if it is unknown or the
-   * message is not visible.
-   */
-  private long queueOffset(TxHandle txHandle) {
-    HoldStatus status = storage.escrow().status(txHandle.holdId());
-    return status.state() == HoldStatus.State.RELEASED ? status.queueOffset() : -1;
   }
 
   private static Predicate<AuditEvent> wanted(TrailQuery query) {
@@ -304,8 +301,9 @@ public final class TransactionRegister {
     pageScan.searched += SEARCH_PAGE;
     for (HoldEntry hold : result.holds()) {
       (kind == HoldKind.MEMBER ? anchorOf(hold, messageKey.get()) : Optional.of(hold))
-          .flatMap(
-              entry -> open(entry).filter(it -> pageScan.isNew(it) && matches(pageScan, entry, it)))
+          .flatMap(entry ->
+              TransactionEntryFactory.open(entry)
+                  .filter(it -> pageScan.isNew(it) && matches(pageScan, entry, it)))
           .ifPresent(pageScan.found::add);
       if (pageScan.remaining() == 0) {
         return Optional.of(RegisterCursor.hold(at.source(), hold.id()));
@@ -348,7 +346,7 @@ public final class TransactionRegister {
       if (prefix.isPresent() && !prefix.get().matches(entry.id())) {
         return Optional.empty();
       }
-      open(entry)
+      TransactionEntryFactory.open(entry)
           .filter(it -> pageScan.query.key().filter(key -> !sameKey(key, it.key())).isEmpty())
           .filter(it -> matches(pageScan, entry, it))
           .ifPresent(pageScan.found::add);
@@ -370,7 +368,7 @@ public final class TransactionRegister {
             pageScan.remaining(),
             MAX_SCANNED - pageScan.scanned,
             record -> matches(pageScan.query, record));
-    page.records().forEach(record -> pageScan.found.add(decided(record)));
+    page.records().forEach(record -> pageScan.found.add(entries.decided(record)));
     pageScan.scanned = MAX_SCANNED;
     return page.next().map(RegisterCursor::audit);
   }
@@ -382,7 +380,7 @@ public final class TransactionRegister {
     pageScan.scanned += KEY_PAGE;
     found.records().stream()
         .filter(record -> matches(pageScan.query, record))
-        .forEach(record -> pageScan.found.add(decided(record)));
+        .forEach(record -> pageScan.found.add(entries.decided(record)));
     return found.continuation().map(RegisterCursor::key);
   }
 
@@ -405,7 +403,10 @@ public final class TransactionRegister {
   }
 
   private boolean matches(Query query, AuditEvent record) {
-    return record.decision().map(it -> selects(query, state(it))).orElse(false)
+    return record
+            .decision()
+            .map(it -> selects(query, TransactionEntryFactory.state(it)))
+            .orElse(false)
         && query.producerGroup().filter(it -> !it.equals(record.producerGroup())).isEmpty()
         && query.topic().filter(it -> !AuditEvents.isFor(record, it)).isEmpty()
         && query.key().filter(it -> !isAbout(it, record)).isEmpty()
@@ -423,94 +424,5 @@ public final class TransactionRegister {
 
   private boolean oldEnough(Query query, long heldAtMs) {
     return query.minAgeMs() <= 0 || time.nowMs() - heldAtMs >= query.minAgeMs();
-  }
-
-  /**
-   * Returns the entry of an undecided transaction; empty for a committed delayed message or a hold
-   * of another feature.
-   */
-  private static Optional<TransactionEntry> open(HoldEntry hold) {
-    Optional<HoldAttributes> attributes = HoldAttributes.decode(hold.attributes());
-    Optional<TxHandle> txHandle = TxHandle.of(hold.id());
-    if (attributes.isEmpty() || txHandle.isEmpty() || attributes.get().decided().isPresent()) {
-      return Optional.empty();
-    }
-    HoldAttributes it = attributes.get();
-    return Optional.of(
-        new TransactionEntry(
-            txHandle.get().toString(),
-            it.parked().isPresent() ? State.PARKED : State.HELD,
-            it.producerGroup(),
-            it.uniqueKey(),
-            hold.queue().toString(),
-            it.heldAtMs(),
-            it.attempts(),
-            it.deliverAtMs(),
-            Optional.of(
-                new TransactionEntry.Open(
-                    it.sender(),
-                    hold.wakeAtMs() == Mutation.Hold.NEVER ? -1 : hold.wakeAtMs(),
-                    it.lastAsked(),
-                    it.lastAskedAtMs(),
-                    it.parked().map(ParkReason::name).orElse(""))),
-            Optional.empty()));
-  }
-
-  private TransactionEntry decided(AuditEvent record) {
-    Decision decision = record.decision().orElseThrow();
-    return new TransactionEntry(
-        record.handle(),
-        state(decision),
-        record.producerGroup(),
-        record.key(),
-        record.queue(),
-        AuditEvents.number(record, "heldAt"),
-        (int) AuditEvents.number(record, "attempts"),
-        AuditEvents.number(record, "deliverAt"),
-        Optional.empty(),
-        Optional.of(
-            new TransactionEntry.Decided(
-                decision,
-                record.by(),
-                record.identity(),
-                record.reason(),
-                record.atMs(),
-                decision == Decision.COMMIT ? queueOffset(TxHandle.parse(record.handle())) : -1)));
-  }
-
-  /**
-   * Returns the remaining information about a decided transaction whose audit record has been
-   * deleted.
-   */
-  private Optional<TransactionEntry> withoutAuditRecord(TxHandle txHandle) {
-    HoldStatus status = storage.escrow().status(txHandle.holdId());
-    return switch (status.state()) {
-      case HELD, UNKNOWN -> Optional.empty();
-      case RELEASED -> Optional.of(bare(txHandle, Decision.COMMIT, status));
-      case DISCARDED -> Optional.of(bare(txHandle, Decision.ROLLBACK, status));
-    };
-  }
-
-  private static TransactionEntry bare(TxHandle txHandle, Decision decision, HoldStatus status) {
-    return new TransactionEntry(
-        txHandle.toString(),
-        state(decision),
-        "",
-        "",
-        "",
-        -1,
-        -1,
-        -1,
-        Optional.empty(),
-        Optional.of(
-            new TransactionEntry.Decided(
-                decision, "", "", "", status.decidedAtMs(), status.queueOffset())));
-  }
-
-  private static State state(Decision decision) {
-    return switch (decision) {
-      case COMMIT -> State.COMMITTED;
-      case ROLLBACK -> State.ROLLED_BACK;
-    };
   }
 }

@@ -12,8 +12,6 @@ import io.escrowmq.spi.protocol.devices.DeviceTrouble;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
 import io.escrowmq.spi.storage.StorageHealth;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -443,54 +441,6 @@ public final class BrokerInspection {
 
   private record FindingSubject(
       @Nullable Long count, @Nullable String subject, @Nullable Long sinceMs) {}
-
-  /**
-   * The console page and the command that show a finding's details. Names are escaped, because they
-   * may contain characters that are special in URLs and shells.
-   */
-  private record DetailsLink(String page, String command) {
-
-    static DetailsLink topic(String name) {
-      return new DetailsLink(
-          "messages?topic=" + urlEncode(name), "topic describe " + shellQuote(name));
-    }
-
-    static DetailsLink group(String name) {
-      return new DetailsLink("groups/" + urlEncode(name), "group describe " + shellQuote(name));
-    }
-
-    static DetailsLink stream(String name) {
-      return new DetailsLink("streams/" + urlEncode(name), "streams show " + shellQuote(name));
-    }
-
-    static DetailsLink device(DeviceTrouble it) {
-      String id = it.subject();
-      return new DetailsLink(
-          "devices?open=" + urlEncode(id) + "&of=" + urlEncode(it.user()),
-          "device show "
-              + (it.user().isEmpty() ? "" : "--of " + shellQuote(it.user()) + " ")
-              + (id.startsWith("-") ? "-- " : "")
-              + shellQuote(id));
-    }
-
-    /**
-     * Returns the command with {@code --broker}, unless the command queries all brokers or finds
-     * the broker itself.
-     */
-    String commandFor(String broker) {
-      return command.matches("(?s)(doctor|device|streams)\\b.*")
-          ? command
-          : command + " --broker " + broker;
-    }
-
-    static String urlEncode(String name) {
-      return URLEncoder.encode(name, StandardCharsets.UTF_8);
-    }
-
-    static String shellQuote(String name) {
-      return name.matches("[\\w-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
-    }
-  }
 
   private void add(Code code, FindingSubject findingSubject, String text, DetailsLink detailsLink) {
     findings.add(

@@ -118,11 +118,14 @@ final class SuggestedCommandsTest {
 
   @Test
   void findingsNameCommandsThatExist() throws IOException {
-    Path source =
-        TREE.resolve("mq-server/src/main/java/io/escrowmq/server/overview/BrokerInspection.java");
+    Path overview = TREE.resolve("mq-server/src/main/java/io/escrowmq/server/overview");
+    String source =
+        texts(overview.resolve("BrokerInspection.java"))
+            + "\n"
+            + texts(overview.resolve("DetailsLink.java"));
     Set<String> known = cli.getSubcommands().keySet();
     List<String> commands =
-        found(TEXT, texts(source)).stream()
+        found(TEXT, source).stream()
             .filter(text -> known.contains(text.substring(0, text.indexOf(' '))))
             .toList();
     assertThat(commands).hasSizeGreaterThan(4);

@@ -1,21 +1,15 @@
 package io.escrowmq.broker.pop;
 
-import io.escrowmq.broker.offsets.OffsetTable;
-import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.PopLease;
 import io.escrowmq.spi.protocol.PopServices.Changed;
-import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Message;
-import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
-import io.escrowmq.spi.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -33,15 +27,6 @@ final class PopQueue {
 
   private static final Logger LOG = LoggerFactory.getLogger(PopQueue.class);
 
-  /**
-   * Keeps a batch below {@link WriteBatch#MAX_MUTATIONS}, including the mutations that one more
-   * request can add.
-   */
-  private static final int MAX_CHANGES = 1_000;
-
-  /** One more request can add up to the same amount again. */
-  private static final long MAX_DEAD_LETTER_BYTES = 2 * 1024 * 1024;
-
   private static final int MAX_EXPIRED_PER_TICK = 256;
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -52,7 +37,7 @@ final class PopQueue {
   private final PopRows rows;
   private final QueueReader reader;
   private final GroupCommitExecutor executor;
-  private final Round round = new Round();
+  private final Round round;
   private volatile DrainedHint drainedHint = DrainedHint.NOT;
 
   PopQueue(String group, QueueId queue, PopQueues.Dependencies dependencies) {
@@ -63,6 +48,7 @@ final class PopQueue {
     this.rows = new PopRows(group, queue);
     this.reader =
         new QueueReader(group, queue, readContext, dependencies.settings().limits().maxPullBytes());
+    this.round = new Round(new PopStateWriter(group, queue, rows, readContext.storage()));
     this.executor = new GroupCommitExecutor(readContext.background().workers(), round);
   }
 
@@ -93,18 +79,18 @@ final class PopQueue {
   /** The queue's state and the operations on it. Used by one thread at a time. */
   final class Round implements GroupCommitExecutor.Round {
 
-    private final List<Mutation> deadLetters = new ArrayList<>();
-    private long deadLetterBytes;
+    private final PopStateWriter writer;
     private RoundCounts counts = new RoundCounts();
     private @Nullable PopQueueState loadedState;
-    private long writtenCursor;
-    private long writtenOffset;
-    private boolean writeNow;
     private boolean lazyPlanned;
     private boolean ordered;
     private boolean wakeWaiters;
     private long expiryCheckAtMs = NEVER;
     private int counted;
+
+    private Round(PopStateWriter writer) {
+      this.writer = writer;
+    }
 
     QueuePopResult pop(QueuePopRequest queuePopRequest) {
       PopQueueState state = loaded(queuePopRequest.fromEnd());
@@ -298,8 +284,8 @@ final class PopQueue {
       if (to != state.committed()) {
         LOG.info("group {} was moved from {} to {} of {}", group, state.committed(), to, queue);
         state.reset(to);
-        writtenOffset = to;
-        writeNow = true;
+        writer.setWrittenOffset(to);
+        writer.setWriteNow(true);
         wakeWaiters = true;
       }
       return true;
@@ -313,7 +299,7 @@ final class PopQueue {
 
     private boolean writeLazily() {
       lazyPlanned = false;
-      writeNow = loadedState != null && !dependencies.closed().getAsBoolean();
+      writer.setWriteNow(loadedState != null && !dependencies.closed().getAsBoolean());
       return true;
     }
 
@@ -334,8 +320,7 @@ final class PopQueue {
       popPlan.lost.forEach(state::remove);
       popPlan.deadLetters.forEach((offset, append) -> {
         state.remove(offset);
-        deadLetters.add(append);
-        deadLetterBytes += append.message().size();
+        writer.addDeadLetter(append);
       });
       state.advance(popPlan.cursor);
       counts.lost += popPlan.lost.size();
@@ -351,11 +336,10 @@ final class PopQueue {
       PopQueueState fresh =
           new PopQueueState(offset.isPresent() ? offset.getAsLong() : startOffset(fromEnd));
       loadedState = fresh;
-      writtenCursor = -1;
-      writtenOffset = offset.orElse(-1);
+      writer.setWrittenPosition(-1, offset.orElse(-1));
       // Write immediately, so that a group's start offset does not depend on when its first message
       // arrives.
-      writeNow = true;
+      writer.setWriteNow(true);
       return fresh;
     }
 
@@ -371,20 +355,19 @@ final class PopQueue {
       PopQueueState restored =
           PopQueueState.restored(
               cursor.getAsLong(), rows.leases(storage.tables(), readContext.time()));
-      writtenCursor = cursor.getAsLong();
-      writtenOffset = restored.committed();
+      writer.setWrittenPosition(cursor.getAsLong(), restored.committed());
       OptionalLong offset = readContext.offsets().findFlushed(group, queue);
       // Both rows are written together, so a difference means that the group's offset was reset in
       // the meantime.
       if (offset.isPresent() && offset.getAsLong() != restored.committed()) {
         restored.reset(offset.getAsLong());
-        writtenOffset = offset.getAsLong();
-        writeNow = true;
+        writer.setWrittenOffset(offset.getAsLong());
+        writer.setWriteNow(true);
       }
       long end = storage.log().bounds(queue).max();
       if (restored.cursor() > end) {
         restored.reset(end);
-        writeNow = true;
+        writer.setWriteNow(true);
       }
       loadedState = restored;
       return restored;
@@ -398,9 +381,7 @@ final class PopQueue {
     @Override
     public boolean hasRoom() {
       PopQueueState state = loadedState;
-      return state == null
-          || (state.changes() + deadLetters.size() < MAX_CHANGES
-              && deadLetterBytes < MAX_DEAD_LETTER_BYTES);
+      return state == null || writer.hasRoom(state);
     }
 
     @Override
@@ -414,39 +395,11 @@ final class PopQueue {
       if (state == null) {
         return;
       }
-      long offset = state.committed();
-      boolean moves = state.cursor() != writtenCursor || offset != writtenOffset;
-      if (state.changes() == 0 && deadLetters.isEmpty() && !(moves && writeNow)) {
-        if (moves) {
-          planLazyWrite();
-        }
-        return;
+      if (writer.mustWrite(state)) {
+        writer.write(state, counts.requiresDurability);
+      } else if (writer.hasUnwrittenPosition(state)) {
+        planLazyWrite();
       }
-      var _ = BrokerExceptions.await(readContext.storage().write(batch(state, offset)));
-      writtenCursor = state.cursor();
-      writtenOffset = offset;
-      writeNow = false;
-      deadLetters.clear();
-      deadLetterBytes = 0;
-    }
-
-    private WriteBatch batch(PopQueueState state, long offset) {
-      WriteBatch.Builder batch = WriteBatch.builder();
-      if (!counts.requiresDurability && deadLetters.isEmpty() && !writeNow) {
-        batch.durability(Durability.WRITTEN);
-      }
-      deadLetters.forEach(batch::add);
-      for (Map.Entry<LeaseId, @Nullable MessageLease> change : state.takeChanges().entrySet()) {
-        MessageLease messageLease = change.getValue();
-        batch.add(messageLease == null ? rows.delete(change.getKey()) : rows.put(messageLease));
-      }
-      if (state.cursor() != writtenCursor) {
-        batch.add(rows.putCursor(state.cursor()));
-      }
-      if (offset != writtenOffset) {
-        batch.add(OffsetTable.putOf(group, queue, offset));
-      }
-      return batch.build();
     }
 
     @Override
@@ -455,9 +408,7 @@ final class PopQueue {
       counts = new RoundCounts();
       loadedState = null;
       drainedHint = DrainedHint.NOT;
-      deadLetters.clear();
-      deadLetterBytes = 0;
-      writeNow = false;
+      writer.clearPending();
     }
 
     @Override

@@ -1,6 +1,10 @@
 package io.escrowmq.protocol.remoting;
 
+import io.escrowmq.protocol.remoting.request.RemotingRequest;
+import io.escrowmq.protocol.remoting.request.RemotingRequest.Pull;
 import io.escrowmq.protocol.remoting.settings.RemotingSettings;
+import io.escrowmq.protocol.remoting.wire.RemotingCommand;
+import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -16,6 +20,13 @@ final class ConnectionInFlightLimiter {
 
   ConnectionInFlightLimiter(RemotingSettings.Limits limits) {
     this.limits = limits;
+  }
+
+  /** Whether the request counts as a pull. */
+  static boolean isLongPoll(RemotingCommand command, RemotingRequest request) {
+    return request instanceof Pull
+        || PopRequestHandler.isLongPoll(command.code())
+        || command.code() == RequestCodes.READ_EVENTS;
   }
 
   /** Whether another pull may be accepted. */

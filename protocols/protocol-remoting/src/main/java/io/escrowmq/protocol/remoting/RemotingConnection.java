@@ -4,17 +4,13 @@ import io.escrowmq.protocol.net.LingeringClose;
 import io.escrowmq.protocol.net.PeerFaultLog;
 import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.protocol.remoting.request.RemotingRequest;
-import io.escrowmq.protocol.remoting.request.RemotingRequest.Pull;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.Unparsed;
 import io.escrowmq.protocol.remoting.wire.ClientLanguage;
-import io.escrowmq.protocol.remoting.wire.HeaderEncoding;
 import io.escrowmq.protocol.remoting.wire.ProtocolException;
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;
 import io.escrowmq.protocol.remoting.wire.RemotingFrame;
-import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.ClientConnection;
-import io.escrowmq.spi.protocol.ClientSoftware;
 import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.protocol.security.Caller;
@@ -24,7 +20,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.timeout.IdleStateEvent;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -34,7 +29,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,21 +57,9 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
   private final PendingClientCalls pendingCalls = new PendingClientCalls();
   private final ConnectionInFlightLimiter inFlight;
   private final ConnectionMemberships memberships = new ConnectionMemberships();
-  private volatile Peer peer;
+  private volatile ClientProfile peer;
   private volatile boolean paused;
   private boolean closing;
-
-  /**
-   * What the client has reported about itself.
-   *
-   * @param authenticated whether a known user has signed a request, or authentication is disabled
-   */
-  private record Peer(
-      String clientId,
-      ClientLanguage clientLanguage,
-      int version,
-      HeaderEncoding encoding,
-      boolean authenticated) {}
 
   RemotingConnection(Channel channel, RemotingNode node) {
     super(false);
@@ -89,7 +71,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     this.inFlight = new ConnectionInFlightLimiter(node.settings().limits());
     this.authenticator = new RemotingAuthenticator(node, remoteAddress);
     boolean authDisabled = !node.services().authority().enforced();
-    this.peer = new Peer("", ClientLanguage.OTHER, 0, HeaderEncoding.JSON, authDisabled);
+    this.peer = ClientProfile.unreported(authDisabled);
   }
 
   @Override
@@ -104,12 +86,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
 
   @Override
   public String clientDescription() {
-    Peer current = peer;
-    boolean unreported = current.version() == 0 && current.clientLanguage() == ClientLanguage.OTHER;
-    String language = unreported ? ClientSoftware.UNKNOWN : current.clientLanguage().name();
-    return new ClientSoftware(
-            "RocketMQ remoting", language, ClientVersions.nameOf(current.version()))
-        .text();
+    return peer.description();
   }
 
   @Override
@@ -213,15 +190,9 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
 
   /** Records the client id of a heartbeat. */
   void setClientId(String clientId) {
-    Peer current = peer;
+    ClientProfile current = peer;
     if (!current.clientId().equals(clientId)) {
-      peer =
-          new Peer(
-              clientId,
-              current.clientLanguage(),
-              current.version(),
-              current.encoding(),
-              current.authenticated());
+      peer = current.withClientId(clientId);
     }
   }
 
@@ -292,17 +263,9 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
   }
 
   private void updatePeer(RemotingCommand command) {
-    Peer current = peer;
-    if (current.version() != command.version()
-        || current.encoding() != command.encoding()
-        || current.clientLanguage() != command.clientLanguage()) {
-      peer =
-          new Peer(
-              current.clientId(),
-              command.clientLanguage(),
-              command.version(),
-              command.encoding(),
-              current.authenticated());
+    ClientProfile current = peer;
+    if (!current.matches(command)) {
+      peer = current.withHeaderOf(command);
     }
   }
 
@@ -322,15 +285,9 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
    * Marks the connection as authenticated and raises its write buffer limit to the normal value.
    */
   private void markAuthenticated() {
-    Peer current = peer;
+    ClientProfile current = peer;
     if (!current.authenticated()) {
-      peer =
-          new Peer(
-              current.clientId(),
-              current.clientLanguage(),
-              current.version(),
-              current.encoding(),
-              true);
+      peer = current.asAuthenticated();
       channel.config().setWriteBufferWaterMark(node.settings().limits().outbound());
     }
   }
@@ -354,7 +311,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
   }
 
   private void accept(RemotingCommand command, RemotingRequest request, int bodyBytes) {
-    boolean pull = isLongPoll(command, request);
+    boolean pull = ConnectionInFlightLimiter.isLongPoll(command, request);
     if (pull && !inFlight.canAcceptPull()) {
       node.traffic().count(TrafficMetric.REQUESTS_REFUSED_TOTAL);
       send(
@@ -393,12 +350,6 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
         channel.eventLoop().execute(this::closeGracefully);
       }
     });
-  }
-
-  private static boolean isLongPoll(RemotingCommand command, RemotingRequest request) {
-    return request instanceof Pull
-        || PopRequestHandler.isLongPoll(command.code())
-        || command.code() == RequestCodes.READ_EVENTS;
   }
 
   private void begin(boolean pull, int bodyBytes) {
@@ -533,17 +484,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
           reason.getMessage());
       return;
     }
-    switch (reason) {
-      case ProtocolException malformed -> {
-        node.traffic().count(TrafficMetric.FRAMES_MALFORMED_TOTAL);
-        node.faults().report(PeerFaultLog.Kind.MALFORMED, remoteAddress, malformed.getMessage());
-      }
-      case SSLException broken ->
-          node.faults().report(PeerFaultLog.Kind.TLS, remoteAddress, "TLS: " + broken.getMessage());
-      case IOException broken ->
-          LOG.debug("Connection from {} failed: {}", remoteAddress, broken.getMessage());
-      default -> LOG.error("Connection from {} closed after an error", remoteAddress, reason);
-    }
+    ConnectionErrorReporter.report(node, remoteAddress, reason);
     // Responses to requests that preceded the error may still be queued.
     writeQueue.drain();
     var _ = context.close();

@@ -1,0 +1,117 @@
+package io.escrowmq.broker.pop;
+
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.spi.storage.Durability;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.WriteBatch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the changes of a {@link PopQueueState} and the resulting dead letters as one batch, and
+ * tracks the cursor and the offset that are stored. Used by one thread at a time.
+ */
+final class PopStateWriter {
+
+  /**
+   * Keeps a batch below {@link WriteBatch#MAX_MUTATIONS}, including the mutations that one more
+   * request can add.
+   */
+  private static final int MAX_CHANGES = 1_000;
+
+  /** One more request can add up to the same amount again. */
+  private static final long MAX_DEAD_LETTER_BYTES = 2 * 1024 * 1024;
+
+  private final String group;
+  private final QueueId queue;
+  private final PopRows rows;
+  private final Storage storage;
+  private final List<Mutation> deadLetters = new ArrayList<>();
+  private long deadLetterBytes;
+  private long writtenCursor;
+  private long writtenOffset;
+  private boolean writeNow;
+
+  PopStateWriter(String group, QueueId queue, PopRows rows, Storage storage) {
+    this.group = group;
+    this.queue = queue;
+    this.rows = rows;
+    this.storage = storage;
+  }
+
+  /** Records the stored cursor and offset. A value of -1 means that the row does not exist. */
+  void setWrittenPosition(long cursor, long offset) {
+    writtenCursor = cursor;
+    writtenOffset = offset;
+  }
+
+  void setWrittenOffset(long offset) {
+    writtenOffset = offset;
+  }
+
+  /** Sets whether a changed cursor or offset is written in this round instead of lazily. */
+  void setWriteNow(boolean writeNow) {
+    this.writeNow = writeNow;
+  }
+
+  void addDeadLetter(Mutation.Append append) {
+    deadLetters.add(append);
+    deadLetterBytes += append.message().size();
+  }
+
+  /** Whether the batch can take the changes of one more request. */
+  boolean hasRoom(PopQueueState state) {
+    return state.changes() + deadLetters.size() < MAX_CHANGES
+        && deadLetterBytes < MAX_DEAD_LETTER_BYTES;
+  }
+
+  boolean hasUnwrittenPosition(PopQueueState state) {
+    return state.cursor() != writtenCursor || state.committed() != writtenOffset;
+  }
+
+  /** Whether there are changes that must be written before the round's requests complete. */
+  boolean mustWrite(PopQueueState state) {
+    return state.changes() != 0
+        || !deadLetters.isEmpty()
+        || (writeNow && hasUnwrittenPosition(state));
+  }
+
+  /** Writes all pending changes. Blocks. */
+  void write(PopQueueState state, boolean requiresDurability) {
+    long offset = state.committed();
+    var _ = BrokerExceptions.await(storage.write(batch(state, offset, requiresDurability)));
+    setWrittenPosition(state.cursor(), offset);
+    clearPending();
+  }
+
+  /** Drops the pending dead letters and the request to write in this round. */
+  void clearPending() {
+    deadLetters.clear();
+    deadLetterBytes = 0;
+    writeNow = false;
+  }
+
+  private WriteBatch batch(PopQueueState state, long offset, boolean requiresDurability) {
+    WriteBatch.Builder batch = WriteBatch.builder();
+    if (!requiresDurability && deadLetters.isEmpty() && !writeNow) {
+      batch.durability(Durability.WRITTEN);
+    }
+    deadLetters.forEach(batch::add);
+    for (Map.Entry<LeaseId, @Nullable MessageLease> change : state.takeChanges().entrySet()) {
+      MessageLease messageLease = change.getValue();
+      batch.add(messageLease == null ? rows.delete(change.getKey()) : rows.put(messageLease));
+    }
+    if (state.cursor() != writtenCursor) {
+      batch.add(rows.putCursor(state.cursor()));
+    }
+    if (offset != writtenOffset) {
+      batch.add(OffsetTable.putOf(group, queue, offset));
+    }
+    return batch.build();
+  }
+}

@@ -1,0 +1,53 @@
+package io.escrowmq.server.overview;
+
+import io.escrowmq.spi.protocol.devices.DeviceTrouble;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * The console page and the command that show a finding's details. Names are escaped, because they
+ * may contain characters that are special in URLs and shells.
+ */
+record DetailsLink(String page, String command) {
+
+  static DetailsLink topic(String name) {
+    return new DetailsLink(
+        "messages?topic=" + urlEncode(name), "topic describe " + shellQuote(name));
+  }
+
+  static DetailsLink group(String name) {
+    return new DetailsLink("groups/" + urlEncode(name), "group describe " + shellQuote(name));
+  }
+
+  static DetailsLink stream(String name) {
+    return new DetailsLink("streams/" + urlEncode(name), "streams show " + shellQuote(name));
+  }
+
+  static DetailsLink device(DeviceTrouble it) {
+    String id = it.subject();
+    return new DetailsLink(
+        "devices?open=" + urlEncode(id) + "&of=" + urlEncode(it.user()),
+        "device show "
+            + (it.user().isEmpty() ? "" : "--of " + shellQuote(it.user()) + " ")
+            + (id.startsWith("-") ? "-- " : "")
+            + shellQuote(id));
+  }
+
+  /**
+   * Returns the command with {@code --broker}, unless the command queries all brokers or finds the
+   * broker itself.
+   */
+  String commandFor(String broker) {
+    return command.matches("(?s)(doctor|device|streams)\\b.*")
+        ? command
+        : command + " --broker " + broker;
+  }
+
+  static String urlEncode(String name) {
+    return URLEncoder.encode(name, StandardCharsets.UTF_8);
+  }
+
+  static String shellQuote(String name) {
+    return name.matches("[\\w-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
+  }
+}
