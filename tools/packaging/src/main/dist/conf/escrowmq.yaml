@@ -1,7 +1,7 @@
-# Settings of an EscrowMQ server. Each is here with its default; delete the '#' before one, and the server
-# follows it from its next start. One line is one setting, nothing is indented.
+# Settings of an EscrowMQ server, each with its default. To change a setting, remove its '#' and restart the
+# server. Each line is one setting, without indentation.
 # Durations are written 500ms, 6s, 10m, 1h30m or 7d, sizes 64KB, 16MB or 10GB.
-# 'mq config check' shows what counts and everything that is wrong. The manual is in the folder docs.
+# 'mq config check' shows the effective settings and any errors. The manual is in the folder docs.
 
 # ---- server ----
 
@@ -55,23 +55,23 @@
 
 # ---- storage commitlog ----
 
-# Largest size of a segment file.
+# Maximum size of a segment file.
 #escrowmq.storage.commitlog.segment-bytes: 256MB
 # Size of a new store's first segment file. Each further one is twice as large.
 #escrowmq.storage.commitlog.first-segment-bytes: 16MB
-# Memory for writes on their way to the disk; a power of two, 1 MB to 1 GB.
+# Memory for writes that wait to be written to disk; a power of two, 1 MB to 1 GB.
 #escrowmq.storage.commitlog.ring-bytes: 64MB
-# Most bytes written before one sync.
+# Maximum number of bytes written before one sync.
 #escrowmq.storage.commitlog.group-bytes: 1MB
-# Most bytes of log between two checkpoints: limits the work of a restart.
+# Maximum number of log bytes between two checkpoints; limits the work of a restart.
 #escrowmq.storage.commitlog.checkpoint-log-bytes: 256MB
-# Longest time between two checkpoints while something changes, milliseconds.
+# Maximum time between two checkpoints while the store changes, in milliseconds.
 #escrowmq.storage.commitlog.checkpoint-interval-ms: 60000
-# Time between two runs of the retention, milliseconds; 0 for none.
+# Interval between two retention runs, in milliseconds; 0 for none.
 #escrowmq.storage.commitlog.retention-interval-ms: 60000
 # Disk use in percent at which the oldest messages are deleted early, if every consumer group has read them.
 #escrowmq.storage.commitlog.disk-expire-percent: 85
-# Disk use in percent at which sends are refused; reads, decisions and offsets go on.
+# Disk use in percent at which sends are refused; reads, decisions and offset commits continue.
 #escrowmq.storage.commitlog.disk-refuse-segment-percent: 90
 # Disk use in percent at which no messages are written, and decisions and offsets only if the store need not grow for them.
 #escrowmq.storage.commitlog.disk-read-only-percent: 95
@@ -90,9 +90,9 @@
 #escrowmq.storage.jdbc.schema: migrate
 # auto: by what the database says it is, and by the tables that are there. postgresql-plain: makes the tables of YugabyteDB and CockroachDB on any database with PostgreSQL's protocol, and uses no advisory locks.
 #escrowmq.storage.jdbc.dialect: auto
-# Most connections for reads; writes use one more.
+# Maximum number of connections for reads; writes use one more.
 #escrowmq.storage.jdbc.reader-connections: 8
-# Most message bytes that share one commit.
+# Maximum message bytes that share one commit.
 #escrowmq.storage.jdbc.group-bytes: 4MB
 # Memory for sends that wait for the database.
 #escrowmq.storage.jdbc.pending-bytes: 64MB
@@ -107,50 +107,50 @@
 
 # ---- storage raft ----
 
-# The servers that keep every message, as host:port,host:port,host:port: three or five, the same text on all of them. At these ports they speak to each other. After ./mq cluster member add or remove the members go by what they agreed upon, and name it in their logs. Default: required by raft.
+# The servers that keep every message, as host:port,host:port,host:port: three or five, the same text on all of them. Members communicate with each other on these ports. After ./mq cluster member add or remove, the members use the agreed list instead and log it. Default: required by raft.
 #escrowmq.storage.raft.members:
-# Which of members this server is, where its host does not say it.
+# The entry of members that denotes this server, if the host alone does not identify it.
 #escrowmq.storage.raft.address: escrowmq.advertised-address
-# PEM file of this member's certificate chain. Members prove to each other who they are; only if all are on one machine they need no certificates. Default: none.
+# PEM file of this member's certificate chain. Members authenticate each other; they need no certificates only if all are on one machine. Default: none.
 #escrowmq.storage.raft.tls-certificate:
 # PEM file of its key: PKCS#8 without a password. Default: none.
 #escrowmq.storage.raft.tls-key:
-# PEM file of the authority that signs the members' certificates, and nothing else: whoever has one of them is a member. Default: none.
+# PEM file of the authority that signs the members' certificates, and nothing else: any holder of such a certificate counts as a member. Default: none.
 #escrowmq.storage.raft.tls-authority:
-# A leader that is silent for so long is replaced.
+# A leader that has not been heard from for this time is replaced.
 #escrowmq.storage.raft.election-timeout: 1s
 # true for the third, small server beside two machines with stores: it votes, keeps the last part of the log, has no store and serves no messages. Of all members one can be a witness; the others' settings do not name it.
 #escrowmq.storage.raft.witness: false
-# So much of the log a witness keeps for a member that is away, of all shards together. What does not fit has one copy only, until that member is back.
+# The amount of log that a witness keeps for an absent member, for all shards together. Data beyond this limit has only one copy until that member is back.
 #escrowmq.storage.raft.witness-log-bytes: 10GB
-# Largest size of a segment file.
+# Maximum size of a segment file.
 #escrowmq.storage.raft.segment-bytes: 256MB
 # Size of a new store's first segment file. Each further one is twice as large.
 #escrowmq.storage.raft.first-segment-bytes: 16MB
-# Memory for writes on their way to the disk; a power of two, 1 MB to 1 GB.
+# Memory for writes that wait to be written to disk; a power of two, 1 MB to 1 GB.
 #escrowmq.storage.raft.ring-bytes: 64MB
-# Most bytes written before one sync.
+# Maximum number of bytes written before one sync.
 #escrowmq.storage.raft.group-bytes: 1MB
-# Most bytes of log between two checkpoints: limits the work of a restart.
+# Maximum number of log bytes between two checkpoints; limits the work of a restart.
 #escrowmq.storage.raft.checkpoint-log-bytes: 256MB
-# Longest time between two checkpoints while something changes, milliseconds.
+# Maximum time between two checkpoints while the store changes, in milliseconds.
 #escrowmq.storage.raft.checkpoint-interval-ms: 60000
-# Time between two runs of the retention, milliseconds; 0 for none.
+# Interval between two retention runs, in milliseconds; 0 for none.
 #escrowmq.storage.raft.retention-interval-ms: 60000
 # Disk use in percent at which the oldest messages are deleted early, if every consumer group has read them.
 #escrowmq.storage.raft.disk-expire-percent: 85
-# Disk use in percent at which sends are refused; reads, decisions and offsets go on.
+# Disk use in percent at which sends are refused; reads, decisions and offset commits continue.
 #escrowmq.storage.raft.disk-refuse-segment-percent: 90
 # Disk use in percent at which no messages are written, and decisions and offsets only if the store need not grow for them.
 #escrowmq.storage.raft.disk-read-only-percent: 95
 
 # ---- storage rocksdb ----
 
-# Memory for its block cache and memory tables together, outside the heap.
+# Off-heap memory for the block cache and the memtables together.
 #escrowmq.storage.rocksdb.memory-bytes: 256MB
-# Most bytes written together.
+# Maximum number of bytes written as one group.
 #escrowmq.storage.rocksdb.group-bytes: 1MB
-# Time between two runs of the retention, milliseconds; 0 for none.
+# Interval between two retention runs, in milliseconds; 0 for none.
 #escrowmq.storage.rocksdb.retention-interval-ms: 60000
 # Disk use in percent at which the oldest messages are deleted early, if every consumer group has read them.
 #escrowmq.storage.rocksdb.disk-expire-percent: 85
@@ -173,69 +173,69 @@
 #escrowmq.remoting.tls-key:
 # off: no TLS. permissive: with and without TLS on the same port. enforced: connections without TLS are refused. The last two need a certificate. Default: permissive with a certificate, else off.
 #escrowmq.remoting.tls:
-# How often the server looks for a new certificate and key. New connections use them.
+# How often the server checks for a new certificate and key. New connections use them.
 #escrowmq.remoting.tls-reload-interval: 10s
-# Most connections.
+# Maximum number of connections.
 #escrowmq.remoting.max-connections: 15000
-# Most connections from one address.
+# Maximum number of connections from one address.
 #escrowmq.remoting.max-connections-per-address: 1000
-# Most unanswered requests of a connection. When there are so many, the server stops reading from it.
+# Maximum number of in-flight requests per connection. At the limit, the server stops reading from the connection.
 #escrowmq.remoting.max-in-flight-per-connection: 1000
-# Largest size of these requests together, with the same effect.
+# Maximum total size of the in-flight requests per connection, with the same effect.
 #escrowmq.remoting.max-in-flight-size-per-connection: 64MB
-# Most groups and subscriptions that clients announce on one connection; a heartbeat with more is refused.
+# Maximum number of groups and subscriptions that clients register on one connection; a heartbeat with more is rejected.
 #escrowmq.remoting.max-subscriptions-per-client: 2000
-# Most pulls and pops of a connection that wait for messages; more are refused as overload.
+# Maximum number of long-polling pulls and pops per connection; more are rejected as overload.
 #escrowmq.remoting.max-waiting-pulls-per-connection: 10000
-# Largest size of a connection's unsent answers. Beyond it, the server stops reading from it.
+# Maximum size of the unsent responses per connection. Above the limit, the server stops reading from the connection.
 #escrowmq.remoting.max-outbound-size: 8MB
-# Largest request; a larger one is refused.
+# Maximum size of a request; a larger one is refused.
 #escrowmq.remoting.max-frame-size: 16MB
 # Memory for the incomplete requests of all connections; a request that does not fit is refused as overload. Connections without a log-in share half of it. Default: half of the direct memory, which is as large as the heap.
 #escrowmq.remoting.max-unfinished-size:
-# Memory for the unsent answers of all connections. When it is full, connections whose clients read nothing are closed. Default: a quarter of the direct memory.
+# Memory for the unsent responses of all connections. When it is full, connections whose clients read nothing are closed. Default: a quarter of the direct memory.
 #escrowmq.remoting.max-unsent-size:
 # How long a request may take to arrive. After that, the connection is closed.
 #escrowmq.remoting.frame-timeout: 30s
-# How long a connection may be silent before it is closed.
+# How long a connection may be idle before it is closed.
 #escrowmq.remoting.idle-timeout: 120s
 
 # ---- coap ----
 
-# Serves devices that speak CoAP: with DTLS where users log in; else without, and then only this machine reaches the port, see allow-insecure-bind. With cluster.shards, only the server that has the first shard listens.
+# Serves CoAP devices: with DTLS if authentication is on; otherwise without DTLS, and then the port is reachable only from this machine, see allow-insecure-bind. With cluster.shards, only the server that has the first shard listens.
 #escrowmq.coap.enabled: false
 # UDP port for CoAP; 0 picks a free one. Default: 5684 with DTLS, else 5683.
 #escrowmq.coap.port:
-# Most devices that have a session of DTLS, or a long answer under way.
+# Maximum number of devices with a DTLS session or a block-wise response in progress.
 #escrowmq.coap.max-peers: 10000
-# Most observations, of all devices together.
+# Maximum number of observations, across all devices.
 #escrowmq.coap.max-observations: 10000
 
 # ---- grpc ----
 
 # Serves RocketMQ gRPC clients.
 #escrowmq.grpc.enabled: true
-# Port for gRPC clients; 0 picks a free one. If it is not set and another program has 8081, the server starts without gRPC and says so. If it is not set and remoting.port is 0, it is a free one. With cluster.more-broker-names or cluster.shards it has to be set: the listeners of further names are on port + 1, + 2 and so on, those of shards on port + 1 + the shard's number.
+# Port for gRPC clients; 0 picks a free one. If it is not set and another program uses 8081, the server starts without gRPC and logs that. If it is not set and remoting.port is 0, a free port is used. With cluster.more-broker-names or cluster.shards it has to be set: the listeners of further names are on port + 1, + 2 and so on, those of shards on port + 1 + the shard's number.
 #escrowmq.grpc.port: 8081
-# PEM file of the certificate chain for gRPC clients. Default: that of remoting, else one that the server makes for itself.
+# PEM file of the certificate chain for gRPC clients. Default: that of remoting, else a self-signed one.
 #escrowmq.grpc.tls-certificate:
-# PEM file of its key: PKCS#8 without a password. Default: that of remoting, else one that the server makes for itself.
+# PEM file of its key: PKCS#8 without a password. Default: that of remoting, else a self-signed one.
 #escrowmq.grpc.tls-key:
 # off: no TLS. permissive: with and without TLS on the same port; RocketMQ's Java client uses TLS unless told otherwise. enforced: connections without TLS are refused. Default: permissive on loopback or where remoting takes connections without TLS, else enforced.
 #escrowmq.grpc.tls:
-# How often the server looks for a new certificate and key. New connections use them.
+# How often the server checks for a new certificate and key. New connections use them.
 #escrowmq.grpc.tls-reload-interval: 10s
-# Most connections.
+# Maximum number of connections.
 #escrowmq.grpc.max-connections: 15000
-# Most connections from one address.
+# Maximum number of connections from one address.
 #escrowmq.grpc.max-connections-per-address: 1000
-# Most unanswered calls of a connection, including those that wait for messages. Clients hold back further calls.
+# Maximum number of calls in flight per connection, including long polls. Clients queue further calls.
 #escrowmq.grpc.max-calls-per-connection: 1000
-# Most topics that one client sends to or receives from; more are refused.
+# Maximum number of topics that one client sends to or receives from; more are refused.
 #escrowmq.grpc.max-subscriptions-per-client: 2000
-# Largest request; a larger one is refused.
+# Maximum size of a request; a larger one is refused.
 #escrowmq.grpc.max-frame-size: 16MB
-# Memory for the requests of all connections, from the first byte to the answer, compressed ones at their full size. A request that does not fit is refused as overload. Default: a quarter of the direct memory, which is as large as the heap.
+# Memory for the requests of all connections, from the first byte to the response, compressed ones at their full size. A request that does not fit is refused as overload. Default: a quarter of the direct memory, which is as large as the heap.
 #escrowmq.grpc.max-unfinished-size:
 # How long a connection may be without calls before it is closed.
 #escrowmq.grpc.idle-timeout: 120s
@@ -244,62 +244,62 @@
 
 # Serves clients of the protocol http.
 #escrowmq.http.enabled: true
-# Port for applications that speak HTTP; 0 picks a free one. If it is not set and another program has 8082, the server starts without HTTP and says so. If it is not set and remoting.port is 0, it is a free one. With cluster.more-broker-names or cluster.shards HTTP is off until it is set; then each broker has the next port.
+# Port for HTTP applications; 0 picks a free one. If it is not set and another program uses 8082, the server starts without HTTP and logs that. If it is not set and remoting.port is 0, a free port is used. With cluster.more-broker-names or cluster.shards, HTTP is off until it is set; each broker then uses the next port.
 #escrowmq.http.port: 8082
-# off: no TLS. permissive: with and without TLS on the same port. enforced: connections without TLS are refused. Unless it is enforced, only this machine reaches the port, see allow-insecure-bind. Default: enforced with a certificate, else off.
+# off: no TLS. permissive: with and without TLS on the same port. enforced: connections without TLS are refused. Unless TLS is enforced, the port is reachable only from this machine, see allow-insecure-bind. Default: enforced with a certificate, else off.
 #escrowmq.http.tls:
 # PEM file of the server's certificate chain. Default: that of remoting.
 #escrowmq.http.tls-certificate:
 # PEM file of its key: PKCS#8 without a password. Default: that of remoting.
 #escrowmq.http.tls-key:
-# How often the server looks for a new certificate and key. New connections use them.
+# How often the server checks for a new certificate and key. New connections use them.
 #escrowmq.http.tls-reload-interval: 10s
-# Names, separated by commas, by which clients may call the server where nobody logs in, and whose pages may ask; *.name is every name below it. Default: that of security.
+# Comma-separated host names by which clients may address the server when authentication is off, and whose web pages may send requests; *.name matches every subdomain. Default: that of security.
 #escrowmq.http.allowed-hosts:
-# Most connections.
+# Maximum number of connections.
 #escrowmq.http.max-connections: 15000
-# Most connections from one address.
+# Maximum number of connections from one address.
 #escrowmq.http.max-connections-per-address: 1000
-# Longest body of a request; a longer one is refused.
+# Maximum size of a request body; a larger one is refused.
 #escrowmq.http.max-request-size: 25MB
-# Memory for requests from their first byte to their answer, of all connections together; those without room are refused as overload. Default: a quarter of the direct memory, which is as large as the heap.
+# Memory for requests from their first byte to their response, across all connections; a request that does not fit is refused as overload. Default: a quarter of the direct memory, which is as large as the heap.
 #escrowmq.http.max-unfinished-size:
-# Memory for unsent answers of all connections together; beyond it consumers are refused, and connections whose clients take nothing are closed. Default: a quarter of the direct memory, which is as large as the heap.
+# Memory for unsent responses, across all connections; beyond it, consumers are refused, and connections whose clients do not read are closed. Default: a quarter of the direct memory, which is as large as the heap.
 #escrowmq.http.max-unsent-size:
-# A request whose body is not complete so long after it began is refused.
+# A request whose body is incomplete this long after it began is refused.
 #escrowmq.http.request-timeout: 30s
-# A connection without a request for so long is closed, and one whose client takes nothing of an answer.
+# A connection is closed after this long without a request, or without its client reading any of a response.
 #escrowmq.http.idle-timeout: 120s
 
 # ---- mqtt ----
 
 # Serves clients of the protocol mqtt.
 #escrowmq.mqtt.enabled: true
-# Port for devices that speak MQTT, also in WebSockets; 0 picks a free one. If it is not set and another program has 1883, the server starts without MQTT and says so. If it is not set and remoting.port is 0, it is a free one. With cluster.more-broker-names or cluster.shards MQTT is off until it is set; with shards, servers pass connections on to each other at the next port.
+# Port for MQTT, including MQTT over WebSocket; 0 picks a free one. If it is not set and another program uses 1883, the server starts without MQTT and logs that. If it is not set and remoting.port is 0, a free port is used. With cluster.more-broker-names or cluster.shards, MQTT is off until it is set; with shards, servers relay connections to each other on the next port.
 #escrowmq.mqtt.port: 1883
-# off: no TLS. permissive: with and without TLS on the same port. enforced: connections without TLS are refused. Unless it is enforced, only this machine reaches the port, see allow-insecure-bind. Default: enforced with a certificate, else off.
+# off: no TLS. permissive: with and without TLS on the same port. enforced: connections without TLS are refused. Unless TLS is enforced, the port is reachable only from this machine, see allow-insecure-bind. Default: enforced with a certificate, else off.
 #escrowmq.mqtt.tls:
 # PEM file of the server's certificate chain. Default: that of remoting.
 #escrowmq.mqtt.tls-certificate:
 # PEM file of its key: PKCS#8 without a password. Default: that of remoting.
 #escrowmq.mqtt.tls-key:
-# How often the server looks for a new certificate and key. New connections use them.
+# How often the server checks for a new certificate and key. New connections use them.
 #escrowmq.mqtt.tls-reload-interval: 10s
-# Names, separated by commas, whose pages may open a WebSocket where nobody logs in, and by which they may call the server; *.name is every name below it. Default: that of security.
+# Comma-separated host names whose web pages may open a WebSocket when authentication is off, and by which those pages may address the server; *.name matches every subdomain. Default: that of security.
 #escrowmq.mqtt.allowed-hosts:
-# Most connections.
+# Maximum number of connections.
 #escrowmq.mqtt.max-connections: 15000
-# Most connections from one address.
+# Maximum number of connections from one address.
 #escrowmq.mqtt.max-connections-per-address: 1000
-# Most sessions of one user that outlive their connections; where nobody logs in, of all clients together.
+# Maximum number of persistent sessions per user; without authentication, for all clients together.
 #escrowmq.mqtt.max-sessions-per-user: 10000
-# Largest packet after CONNECT; a larger one closes its connection.
+# Maximum size of a packet after CONNECT; a larger packet closes its connection.
 #escrowmq.mqtt.max-packet-size: 4224KB
-# Memory for packets that have begun to arrive, of all connections together; one without room is closed. Default: an eighth of the direct memory, which is as large as the heap.
+# Memory for partially received packets, across all connections; a connection that would exceed it is closed. Default: an eighth of the direct memory, which is as large as the heap.
 #escrowmq.mqtt.max-unfinished-size:
-# Memory for unsent messages of all connections together; beyond it subscribers wait, and connections whose clients take nothing are closed. Default: an eighth of the direct memory, which is as large as the heap.
+# Memory for unsent messages, across all connections; beyond it, delivery pauses, and connections whose clients do not read are closed. Default: an eighth of the direct memory, which is as large as the heap.
 #escrowmq.mqtt.max-unsent-size:
-# A connection that has no session so long after it began is closed.
+# A connection that has no session this long after it was opened is closed.
 #escrowmq.mqtt.connect-timeout: 30s
 
 # ---- topics ----
@@ -395,5 +395,5 @@
 # PEM files of the server's certificate chain and its key. Default: no TLS.
 #server.ssl.certificate:
 #server.ssl.certificate-private-key:
-# How much the log says: ERROR, WARN, INFO or DEBUG.
+# Log level: ERROR, WARN, INFO or DEBUG.
 #logging.level.io.escrowmq: INFO

@@ -73,7 +73,7 @@ record EnqueueBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
         List.of(
             new TransferVariant("plain transfer", "", new RoundResults()),
             new TransferVariant(
-                "with enqueue, nobody moves", enqueue("unmoved"), new RoundResults()),
+                "with enqueue, intake stopped", enqueue("unmoved"), new RoundResults()),
             new TransferVariant(
                 "  and a NOTIFY in each commit", enqueue("calling"), new RoundResults()),
             new TransferVariant("with enqueue, server moves", enqueue("bank"), new RoundResults()));

@@ -58,7 +58,7 @@ public final class DecisionLoop {
     record Write<R>(WriteBatch batch, Function<WriteReceipt, Step<R>> then) implements Step<R> {}
 
     /**
-     * Look again: somebody else was first.
+     * Read again, because a concurrent write came first.
      *
      * @param maxAttempts after so many the request fails
      * @param exhausted supplies the result after the last try, or throws

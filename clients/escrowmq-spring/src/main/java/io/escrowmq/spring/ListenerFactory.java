@@ -78,7 +78,7 @@ record ListenerFactory(
     if (Future.class.isAssignableFrom(type)
         || ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null) {
       throw new SetupException(
-          method + " returns a " + type.getSimpleName() + ", and nobody waits for its work",
+          method + " returns a " + type.getSimpleName() + ", whose completion is not awaited",
           "Do the work before the method returns, for example with block() or join().");
     }
   }

@@ -81,8 +81,8 @@ public final class Outbox implements AutoCloseable {
     if (inTransaction()) {
       throw new IllegalStateException(
           request
-              + " asks for an answer within a transaction, and nobody receives it before that ends:"
-              + " ask outside of it");
+              + " waits for a reply within a transaction, but the request is not delivered until the"
+              + " transaction commits: send it outside the transaction");
     }
     return plain.request(request, timeout);
   }

@@ -187,7 +187,7 @@ class ListenerRulesTest {
   void workThatNobodyWaitsForIsRefused(String method) {
     assertThatThrownBy(() -> ListenerFactory.rejectAsyncResult(method(method)))
         .isInstanceOf(SetupException.class)
-        .hasMessageContaining("nobody waits");
+        .hasMessageContaining("completion is not awaited");
     ListenerFactory.rejectAsyncResult(method("plain"));
   }
 

@@ -404,8 +404,8 @@ public final class EscrowCluster implements RunningServer {
     }
     return new NodeHealth(
         unserved.size() < view.shards().size(),
-        "nobody serves shards " + unserved + " now",
-        "Wait some seconds for a server to take them; else the servers' logs say why not.",
+        "no server serves shards " + unserved,
+        "Wait a few seconds for a server to take them over. If none does, check the server logs.",
         StorageHealth.UP,
         listening);
   }

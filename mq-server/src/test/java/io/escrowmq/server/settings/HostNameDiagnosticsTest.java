@@ -42,7 +42,7 @@ final class HostNameDiagnosticsTest {
     assertThat(troubles(Map.of("escrowmq.bind-address", "a.bank")))
         .first()
         .asString()
-        .contains("bind-address=a.bank", "nobody on another machine", "bind-address=0.0.0.0");
+        .contains("bind-address=a.bank", "clients on other machines", "bind-address=0.0.0.0");
   }
 
   @Test

@@ -26,10 +26,10 @@ final class InstalledSettingsTest {
 
   private static final String INTRODUCTION =
       """
-      # Settings of an EscrowMQ server. Each is here with its default; delete the '#' before one, and the server
-      # follows it from its next start. One line is one setting, nothing is indented.
+      # Settings of an EscrowMQ server, each with its default. To change a setting, remove its '#' and restart the
+      # server. Each line is one setting, without indentation.
       # Durations are written 500ms, 6s, 10m, 1h30m or 7d, sizes 64KB, 16MB or 10GB.
-      # 'mq config check' shows what counts and everything that is wrong. The manual is in the folder docs.
+      # 'mq config check' shows the effective settings and any errors. The manual is in the folder docs.
       """;
 
   private static final String FRAMEWORK =
@@ -44,7 +44,7 @@ final class InstalledSettingsTest {
       # PEM files of the server's certificate chain and its key. Default: no TLS.
       #server.ssl.certificate:
       #server.ssl.certificate-private-key:
-      # How much the log says: ERROR, WARN, INFO or DEBUG.
+      # Log level: ERROR, WARN, INFO or DEBUG.
       #logging.level.io.escrowmq: INFO
       """;
 

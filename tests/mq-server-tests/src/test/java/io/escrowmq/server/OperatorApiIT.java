@@ -103,7 +103,7 @@ final class OperatorApiIT {
               "\"severity\":\"ACT\"",
               "\"count\":2",
               "\"since\":\"20",
-              "\"text\":\"see-deserted has 2 messages to get and no consumer\"",
+              "\"text\":\"see-deserted has 2 messages to consume and no consumer\"",
               "\"page\":\"groups/see-deserted\"",
               "\"command\":\"./mq group describe see-deserted\"");
       assertThat(finding(overview, "GROUP_FAILING", "see-failing").path("count").asInt())

@@ -40,7 +40,7 @@ final class ClusterCommand extends ParentCommand {
           "broker " + broker.path("name").asString(),
           broker.path("served").asBoolean()
               ? broker.path("address").asString() + " on " + broker.path("server").asString()
-              : "nobody serves it now");
+              : "not served");
     }
     answer
         .path("endpoints")

@@ -67,7 +67,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
       return "All is well. This server has its store for itself.";
     }
     return shards.path(0).path("replicas").size() == 1
-        ? "All is well. The store has one member: nobody goes on without it."
+        ? "All is well. The store has one member, so it has no failover."
         : "All is well: any one server may be stopped.";
   }
 

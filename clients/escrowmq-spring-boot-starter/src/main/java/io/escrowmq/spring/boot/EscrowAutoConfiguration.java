@@ -379,7 +379,7 @@ public class EscrowAutoConfiguration {
       BusinessDatabase target = database.getIfAvailable();
       if (target == null) {
         throw new SetupException(
-            "The application has several DataSources and none is @Primary: nobody knows in which of"
+            "The application has several DataSources and none is @Primary: it is unclear in which of"
                 + " them @EscrowListener methods have effects",
             "Mark it as @Primary, or declare a bean BusinessDatabase with it. Listeners with"
                 + " once = false need neither.");

@@ -73,7 +73,7 @@ final class ServerTrust {
     @Nullable KeyStore trusted = stores.getTrustStore();
     if (trusted == null) {
       throw new SetupException(
-          "The SSL bundle " + name + " trusts nobody",
+          "The SSL bundle " + name + " trusts no certificate",
           "Give it a truststore with the authority of the servers' certificates.");
     }
     if (ClassUtils.isPresent(ClientLogInitializer.CLIENT, ServerTrust.class.getClassLoader())

@@ -49,7 +49,7 @@ public record HostNameDiagnostics(NameResolver names, List<InetAddress> own) {
             .anyMatch(it -> !AdvertisedAddress.isWrittenAsLocal(it));
     boolean open = !AdvertisedAddress.isWrittenAsLocal(bind);
     if (open && isName(bind) && isLoopback(bind)) {
-      found.add(loopback(BIND, bind, "nobody on another machine can connect"));
+      found.add(loopback(BIND, bind, "clients on other machines cannot connect"));
     }
     if (open || membersElsewhere) {
       advertised(settings, advertised, membersElsewhere).ifPresent(found::add);

@@ -47,7 +47,7 @@ final class SecuritySettingsFactory {
       if (security.enabled()) {
         throw invalid(
             "escrowmq.security.enabled=true",
-            "there is no administrator, so nobody could log in to create users",
+            "there is no administrator, so no user could log in to create other users",
             "Set escrowmq.security.admin-user, and its secret in a file that"
                 + " escrowmq.security.admin-secret-file names.");
       }

@@ -100,8 +100,8 @@ final class ApiDescription {
             "version",
             "v1",
             "description",
-            "What operators and applications ask a server. New members and routes may be added;"
-                + " pass over what you do not know.",
+            "The REST API for operators and applications. Later versions may add members and routes;"
+ + " ignore unknown members.",
             "license",
             ordered("name", "Apache-2.0", "identifier", "Apache-2.0")),
         "servers",
@@ -133,7 +133,7 @@ final class ApiDescription {
         "in",
         "query",
         "description",
-        "Where several servers share a store: the broker that is meant.",
+        "The broker to address, if several servers share a store.",
         "schema",
         ordered("type", "string"));
   }
@@ -141,9 +141,10 @@ final class ApiDescription {
   private static Map<String, Object> problem() {
     return ordered(
         "description",
-        "It was refused or failed: 400 for a request that cannot be understood, 401 without a"
-            + " log-in, 403 without the right, 404 for what is not there, 409 for what contradicts"
-            + " the state, 429 for too much, 503 and 507 while the server or its store cannot.",
+        "The request was rejected or failed: 400 if it is invalid, 401 without authentication, 403"
+ + " without permission, 404 if the resource does not exist, 409 if it conflicts with the"
+ + " current state, 429 if a limit is exceeded, 503 or 507 while the server or its store is"
+ + " unavailable or full.",
         "content",
         ordered(
             "application/problem+json",
@@ -171,7 +172,7 @@ final class ApiDescription {
                 "detail",
                 ordered("type", "string", "description", "What happened, and why."),
                 "code",
-                ordered("type", "string", "description", "For programs; does not change."),
+                ordered("type", "string", "description", "A stable code for programs."),
                 "hint",
                 ordered("type", "string", "description", "What to do next."),
                 "instance",

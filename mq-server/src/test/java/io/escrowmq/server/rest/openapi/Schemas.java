@@ -22,6 +22,18 @@ import tools.jackson.databind.JsonNode;
 /** JSON schemas of what requests and answers have, by name. */
 final class Schemas {
 
+  /** Generated clients name their classes after the schemas, so a released schema keeps its name. */
+  private static final Map<String, String> RELEASED_NAMES =
+      Map.of(
+          "AddMessageRequest", "TransactionWriteAddition",
+          "TransactionHandlersAddResponse", "TransactionWriteAdded",
+          "TransactionHandlersCheckAnswer", "CheckWish",
+          "TransactionHandlersEndRequest", "TransactionWriteWish",
+          "TransactionHandlersEndResponse", "TransactionWriteDecided",
+          "TransactionHandlersOpenRequest", "TransactionWriteOpening",
+          "TransactionHandlersOpenResponse", "TransactionWriteOpened",
+          "TransactionPage", "Transactions");
+
   private static final Map<Class<?>, Map<String, Object>> SIMPLE =
       Map.ofEntries(
           Map.entry(String.class, Map.of("type", "string")),
@@ -94,7 +106,8 @@ final class Schemas {
     String about = outermost.getSimpleName().replaceFirst("(Controller|View)$", "");
     String own = type.getSimpleName();
     String subject = about.split("(?<=[a-z])(?=[A-Z])", 2)[0];
-    return own.startsWith(subject) ? own : about + own;
+    String name = own.startsWith(subject) ? own : about + own;
+    return RELEASED_NAMES.getOrDefault(name, name);
   }
 
   private Map<String, Object> described(Class<?> type) {

@@ -19,7 +19,7 @@ final class IdempotencyKeyHeader {
   /**
    * The key of a request, if it has one.
    *
-   * @throws HttpProblemException if the key is none, or nobody would look at it
+   * @throws HttpProblemException if the key is invalid, or it would be ignored
    */
   static Optional<SendKey> of(HttpHeaders headers, HttpRoute httpRoute) {
     List<String> all = headers.getAll(HEADER);

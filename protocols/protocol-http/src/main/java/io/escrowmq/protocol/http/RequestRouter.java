@@ -49,7 +49,7 @@ final class RequestRouter {
   /**
    * What the request is.
    *
-   * @param open false once nobody waits for the answer any more
+   * @param open false once the client no longer waits for the response
    * @throws HttpProblemException if it is not answered
    */
   RoutedRequest receive(HttpRequest head, HttpConnection connection, BooleanSupplier open) {
