@@ -11,9 +11,7 @@ import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
-/**
- * The addresses on which this server listens. Thread-safe.
- */
+/** The addresses on which this server listens. Thread-safe. */
 @Component
 public final class ServerAddresses {
 
@@ -25,9 +23,7 @@ public final class ServerAddresses {
   private final String managementHost;
   private volatile int httpPort;
 
-  /**
-   * Zero if health and metrics have no separate port.
-   */
+  /** Zero if health and metrics have no separate port. */
   private volatile int managementPort;
 
   ServerAddresses(
@@ -58,15 +54,14 @@ public final class ServerAddresses {
     return httpPort;
   }
 
-  /**
-   * Whether the port is the separate port for health and metrics.
-   */
+  /** Whether the port is the separate port for health and metrics. */
   public boolean isManagement(int port) {
     return managementPort != 0 && port == managementPort;
   }
 
   /**
-   * Returns every listening address as {@code host:port} by role. The REST API has the role {@code http}; health and metrics have the role {@code management} if they have a separate port.
+   * Returns every listening address as {@code host:port} by role. The REST API has the role {@code
+   * http}; health and metrics have the role {@code management} if they have a separate port.
    */
   public Map<String, String> of(RunningServer node) {
     Map<String, String> addresses = new LinkedHashMap<>();
@@ -78,9 +73,7 @@ public final class ServerAddresses {
     return addresses;
   }
 
-  /**
-   * Returns the address at which other servers reach the REST API.
-   */
+  /** Returns the address at which other servers reach the REST API. */
   String advertisedHttp() {
     return hostText(advertisedHost) + ":" + httpPort;
   }

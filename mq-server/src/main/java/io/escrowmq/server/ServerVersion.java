@@ -9,9 +9,7 @@ import org.springframework.stereotype.Component;
 @Component
 public record ServerVersion(ObjectProvider<BuildProperties> build) {
 
-  /**
-   * Returns the version, for example {@code 1.2.3}.
-   */
+  /** Returns the version, for example {@code 1.2.3}. */
   public String text() {
     return Optional.ofNullable(build.getIfAvailable())
         .map(BuildProperties::getVersion)

@@ -9,6 +9,7 @@ import java.util.Map;
 
 /**
  * The stored row of an operator's decision that waits for a second operator.
+ *
  * @param confirmedBy the second operator; empty until the proposal is confirmed
  */
 record ProposalRow(Proposal proposal, String confirmedBy) {
@@ -16,7 +17,8 @@ record ProposalRow(Proposal proposal, String confirmedBy) {
   private static final long CLOCK_SKEW_MS = 60_000;
 
   /**
-   * Whether the proposal has expired. A proposal dated in the future was made before the clock was set back; its age is unknown, so it counts as expired.
+   * Whether the proposal has expired. A proposal dated in the future was made before the clock was
+   * set back; its age is unknown, so it counts as expired.
    */
   boolean expired(long nowMs) {
     return nowMs >= proposal.untilMs() || proposal.atMs() - nowMs > CLOCK_SKEW_MS;

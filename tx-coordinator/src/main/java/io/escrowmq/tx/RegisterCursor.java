@@ -8,6 +8,7 @@ import java.util.Optional;
 
 /**
  * The position of a listing: a source and a position in that source. Callers see it as opaque text.
+ *
  * @param position empty at the beginning of the source
  */
 record RegisterCursor(Source source, String position) {
@@ -15,7 +16,8 @@ record RegisterCursor(Source source, String position) {
   static final RegisterCursor FIRST = new RegisterCursor(Source.PARKED, "");
 
   /**
-   * The sources of a listing, in order. The {@code _BY_WORD} sources are searched for one of the messages' keys, the others for a unique key.
+   * The sources of a listing, in order. The {@code _BY_WORD} sources are searched for one of the
+   * messages' keys, the others for a unique key.
    */
   enum Source {
     PARKED,
@@ -48,9 +50,7 @@ record RegisterCursor(Source source, String position) {
     }
   }
 
-  /**
-   * Returns the beginning of the next source; empty after the last source.
-   */
+  /** Returns the beginning of the next source; empty after the last source. */
   Optional<RegisterCursor> nextSource() {
     return Arrays.stream(Source.values())
         .filter(later -> later.compareTo(source) > 0)

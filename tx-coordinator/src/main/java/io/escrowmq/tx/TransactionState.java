@@ -4,13 +4,12 @@ import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 
-/**
- * The known state of a transaction, from which a decision is made.
- */
+/** The known state of a transaction, from which a decision is made. */
 sealed interface TransactionState {
 
   /**
    * The transaction is undecided, whether parked or not.
+   *
    * @param keys the message's keys, if the message was read
    */
   record Open(QueueId queue, HoldAttributes attributes, List<String> keys)
@@ -21,13 +20,9 @@ sealed interface TransactionState {
     }
   }
 
-  /**
-   * The transaction is decided, which is final.
-   */
+  /** The transaction is decided, which is final. */
   record Decided(Decision decision) implements TransactionState {}
 
-  /**
-   * No transaction ever held the message, or the transaction is no longer retained.
-   */
+  /** No transaction ever held the message, or the transaction is no longer retained. */
   record Nothing() implements TransactionState {}
 }

@@ -1,5 +1,6 @@
 /**
- * Benchmarks of the storage engines without a server, each compared with the raw disk or database. Start at {@link io.escrowmq.benchmarks.engines.CommitLogBenchmark}.
+ * Benchmarks of the storage engines without a server, each compared with the raw disk or database.
+ * Start at {@link io.escrowmq.benchmarks.engines.CommitLogBenchmark}.
  */
 @NullMarked
 package io.escrowmq.benchmarks.engines;

@@ -1,5 +1,6 @@
 /**
- * Benchmarks of how costs grow with the number of topics, groups and messages. Start at {@link io.escrowmq.benchmarks.growth.GrowthBenchmark}.
+ * Benchmarks of how costs grow with the number of topics, groups and messages. Start at {@link
+ * io.escrowmq.benchmarks.growth.GrowthBenchmark}.
  */
 @NullMarked
 package io.escrowmq.benchmarks.growth;

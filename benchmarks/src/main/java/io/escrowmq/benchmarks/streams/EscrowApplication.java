@@ -11,15 +11,11 @@ import io.escrowmq.streams.Windows;
 import java.time.Instant;
 import java.util.function.Function;
 
-/**
- * The three topologies on the streams library, with its default settings.
- */
+/** The three topologies on the streams library, with its default settings. */
 public final class EscrowApplication {
   private EscrowApplication() {}
 
-  /**
-   * The only argument is the name server address.
-   */
+  /** The only argument is the name server address. */
   public static void main(String[] arguments) {
     Application.serve((job, parser) -> Streams.connect(arguments[0]).start(topology(job, parser)));
   }

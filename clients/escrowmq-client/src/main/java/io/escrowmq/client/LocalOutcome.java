@@ -1,19 +1,11 @@
 package io.escrowmq.client;
 
-/**
- * The outcome of a local transaction.
- */
+/** The outcome of a local transaction. */
 public enum LocalOutcome {
-  /**
-   * The local transaction committed.
-   */
+  /** The local transaction committed. */
   COMMIT,
-  /**
-   * The local transaction did not commit and can no longer commit.
-   */
+  /** The local transaction did not commit and can no longer commit. */
   ROLLBACK,
-  /**
-   * The local transaction may still be running; the server should check back later.
-   */
+  /** The local transaction may still be running; the server should check back later. */
   UNKNOWN
 }

@@ -1,7 +1,9 @@
 package io.escrowmq.inbox;
 
 /**
- * Thrown if a message has the key of a message that the group has already processed, but different content. The message is not a duplicate, and it was not processed. This happens when a producer sends one {@code Message} object several times, which gives all of those messages the same id.
+ * Thrown if a message has the key of a message that the group has already processed, but different
+ * content. The message is not a duplicate, and it was not processed. This happens when a producer
+ * sends one {@code Message} object several times, which gives all of those messages the same id.
  */
 public final class ReusedKeyException extends IllegalStateException {
 

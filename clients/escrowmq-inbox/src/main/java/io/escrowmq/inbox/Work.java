@@ -4,6 +4,7 @@ import java.sql.Connection;
 
 /**
  * The effects of a message.
+ *
  * @param <X> the checked exception that the work may throw
  */
 @FunctionalInterface
@@ -11,6 +12,7 @@ public interface Work<X extends Exception> {
 
   /**
    * Does all of the work on the given connection. It must neither commit nor roll back.
+   *
    * @throws X if the message must be redelivered
    */
   void on(Connection connection) throws X;

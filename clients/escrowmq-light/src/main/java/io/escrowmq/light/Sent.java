@@ -2,6 +2,7 @@ package io.escrowmq.light;
 
 /**
  * The result of a successful send.
+ *
  * @param id the id by which the console and {@code ./mq message} find the message
  * @param broker the broker name
  * @param offset the queue offset; undefined for a message with a delivery time

@@ -4,9 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The action to take for a message on which a listener failed. Immutable.
- */
+/** The action to take for a message on which a listener failed. Immutable. */
 public final class Verdict {
 
   enum Kind {
@@ -24,15 +22,14 @@ public final class Verdict {
   }
 
   /**
-   * Retries the message after the backoff that {@link Listening#retryAfter} defines for this attempt.
+   * Retries the message after the backoff that {@link Listening#retryAfter} defines for this
+   * attempt.
    */
   public static Verdict retry() {
     return new Verdict(Kind.RETRY, null);
   }
 
-  /**
-   * Retries the message after this backoff, which must be at least 1 ms.
-   */
+  /** Retries the message after this backoff, which must be at least 1 ms. */
   public static Verdict retryAfter(Duration pause) {
     if (pause.toMillis() < 1) {
       throw new IllegalArgumentException("a pause must be 1 ms or more, not " + pause);
@@ -41,15 +38,14 @@ public final class Verdict {
   }
 
   /**
-   * Moves the message to the group's dead letters immediately. A broadcast has no dead letters, so its message is dropped.
+   * Moves the message to the group's dead letters immediately. A broadcast has no dead letters, so
+   * its message is dropped.
    */
   public static Verdict deadLetter() {
     return new Verdict(Kind.DEAD_LETTER, null);
   }
 
-  /**
-   * Treats the message as processed.
-   */
+  /** Treats the message as processed. */
   public static Verdict done() {
     return new Verdict(Kind.DONE, null);
   }

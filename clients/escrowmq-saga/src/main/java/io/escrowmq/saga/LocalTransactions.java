@@ -4,17 +4,14 @@ import java.sql.Connection;
 import javax.sql.DataSource;
 
 /**
- * Runs transactions in the database that holds a service's effects and the table {@code escrow_step}. Thread-safe.
+ * Runs transactions in the database that holds a service's effects and the table {@code
+ * escrow_step}. Thread-safe.
  */
 public interface LocalTransactions {
-  /**
-   * The work of one transaction.
-   */
+  /** The work of one transaction. */
   @FunctionalInterface
   interface Work<T> {
-    /**
-     * Does the work. It must neither commit nor roll back.
-     */
+    /** Does the work. It must neither commit nor roll back. */
     T on(Connection connection) throws Exception;
   }
 
@@ -23,9 +20,7 @@ public interface LocalTransactions {
    */
   <T> T run(Work<T> work) throws Exception;
 
-  /**
-   * Returns an implementation that uses a separate connection for each transaction.
-   */
+  /** Returns an implementation that uses a separate connection for each transaction. */
   static LocalTransactions of(DataSource database) {
     return new PlainTransactions(database);
   }

@@ -4,9 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 
-/**
- * Runs transactions with plain JDBC.
- */
+/** Runs transactions with plain JDBC. */
 record PlainTransactions(DataSource database) implements LocalTransactions {
   @Override
   public <T> T run(Work<T> work) throws Exception {
@@ -26,9 +24,7 @@ record PlainTransactions(DataSource database) implements LocalTransactions {
     }
   }
 
-  /**
-   * Auto-commit stays off unless the rollback succeeds, because enabling it would commit.
-   */
+  /** Auto-commit stays off unless the rollback succeeds, because enabling it would commit. */
   private static void rollBack(Connection connection, boolean autoCommit, Throwable cause) {
     try {
       connection.rollback();

@@ -3,14 +3,15 @@ package io.escrowmq.saga;
 import java.util.Objects;
 
 /**
- * Thrown by a step to refuse permanently, for example because the hotel is full. The step's writes are rolled back, and the saga turns back. Any other exception is a failure, after which the step is retried. This exception also counts as a failure after the pivot, and in an undo or a confirmation.
+ * Thrown by a step to refuse permanently, for example because the hotel is full. The step's writes
+ * are rolled back, and the saga turns back. Any other exception is a failure, after which the step
+ * is retried. This exception also counts as a failure after the pivot, and in an undo or a
+ * confirmation.
  */
 public class StepRefused extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /**
-   * Creates a refusal with the reason that {@link SagaEnd} reports.
-   */
+  /** Creates a refusal with the reason that {@link SagaEnd} reports. */
   public StepRefused(String reason) {
     super(Objects.requireNonNull(reason, "reason"));
   }

@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Properties;
 
 /**
- * Redirects the log of the official client, if the application uses that client. By default the client writes files under the user's home directory, with its own logging library, which reads its configuration only once.
+ * Redirects the log of the official client, if the application uses that client. By default the
+ * client writes files under the user's home directory, with its own logging library, which reads
+ * its configuration only once.
  */
 public final class ClientLog {
 
@@ -15,7 +17,9 @@ public final class ClientLog {
   private ClientLog() {}
 
   /**
-   * Redirects the log to SLF4J, under {@code org.apache.rocketmq}, unless the application has configured the client's logging itself. Call before the first class of the client is loaded.
+   * Redirects the log to SLF4J, under {@code org.apache.rocketmq}, unless the application has
+   * configured the client's logging itself. Call before the first class of the client is loaded.
+   *
    * @return false if the application has its own configuration
    */
   public static boolean useSlf4j() {
@@ -23,7 +27,8 @@ public final class ClientLog {
   }
 
   /**
-   * Redirects the log, using the given system properties and the class loader for the application's files.
+   * Redirects the log, using the given system properties and the class loader for the application's
+   * files.
    */
   static boolean useSlf4j(Properties system, ClassLoader files) {
     String ours = ClientLog.class.getPackageName().replace('.', '/') + "/client-log.xml";

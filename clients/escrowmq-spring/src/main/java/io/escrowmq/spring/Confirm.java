@@ -8,7 +8,8 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Marks a method that finalizes the reservation of a {@link SagaStep} once all steps of the saga have completed. It is called in the same way as an {@link Undo} method.
+ * Marks a method that finalizes the reservation of a {@link SagaStep} once all steps of the saga
+ * have completed. It is called in the same way as an {@link Undo} method.
  */
 @Documented
 @Reflective(ListenerHints.class)

@@ -8,7 +8,12 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Marks a method that receives the dead letters of a listener: the original messages, with the same parameters as an {@link EscrowListener} method. The messages remain among the group's dead letters, from where operators can resend them. <p>The method consumes as the group {@code GROUP-dead-letters}. If it fails, it has 16 attempts of its own, with the default delays; the message then becomes a dead letter of that group.
+ * Marks a method that receives the dead letters of a listener: the original messages, with the same
+ * parameters as an {@link EscrowListener} method. The messages remain among the group's dead
+ * letters, from where operators can resend them.
+ *
+ * <p>The method consumes as the group {@code GROUP-dead-letters}. If it fails, it has 16 attempts
+ * of its own, with the default delays; the message then becomes a dead letter of that group.
  */
 @Documented
 @Reflective(ListenerHints.class)
@@ -16,13 +21,9 @@ import org.springframework.aot.hint.annotation.Reflective;
 @Target(ElementType.METHOD)
 public @interface EscrowDeadLetters {
 
-  /**
-   * The group of the listener. May contain placeholders.
-   */
+  /** The group of the listener. May contain placeholders. */
   String of();
 
-  /**
-   * See {@link EscrowListener#once}.
-   */
+  /** See {@link EscrowListener#once}. */
   boolean once() default true;
 }

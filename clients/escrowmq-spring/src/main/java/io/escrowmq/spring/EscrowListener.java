@@ -8,7 +8,17 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Marks a method that receives messages. The first parameter is the payload: {@code byte[]}, {@code String}, or any type that the application's JSON mapper can read. Further parameters may be an {@link IncomingMessage}, a {@code @Header}, or anything else that {@code org.springframework.messaging} supports. If the method throws, the message is redelivered with increasing delays, and finally becomes a dead letter ({@link EscrowDeadLetters}). The return value is the reply to {@link OutgoingMessage#request}. <p>In an application with a database, the method runs in a transaction, and its effects in that database happen exactly once, however often the message is delivered. <p>String attributes may contain placeholders: {@code "${billing.topic}"}.
+ * Marks a method that receives messages. The first parameter is the payload: {@code byte[]}, {@code
+ * String}, or any type that the application's JSON mapper can read. Further parameters may be an
+ * {@link IncomingMessage}, a {@code @Header}, or anything else that {@code
+ * org.springframework.messaging} supports. If the method throws, the message is redelivered with
+ * increasing delays, and finally becomes a dead letter ({@link EscrowDeadLetters}). The return
+ * value is the reply to {@link OutgoingMessage#request}.
+ *
+ * <p>In an application with a database, the method runs in a transaction, and its effects in that
+ * database happen exactly once, however often the message is delivered.
+ *
+ * <p>String attributes may contain placeholders: {@code "${billing.topic}"}.
  */
 @Documented
 @Reflective(ListenerHints.class)
@@ -16,19 +26,13 @@ import org.springframework.aot.hint.annotation.Reflective;
 @Target(ElementType.METHOD)
 public @interface EscrowListener {
 
-  /**
-   * The value of {@link #attempts} that selects the default.
-   */
+  /** The value of {@link #attempts} that selects the default. */
   int DEFAULT_ATTEMPTS = -1;
 
-  /**
-   * The value of {@link #concurrency} that selects the default.
-   */
+  /** The value of {@link #concurrency} that selects the default. */
   int DEFAULT_CONCURRENCY = -1;
 
-  /**
-   * The topic, or several topics separated by commas.
-   */
+  /** The topic, or several topics separated by commas. */
   String topic();
 
   /**
@@ -36,73 +40,68 @@ public @interface EscrowListener {
    */
   String group();
 
-  /**
-   * The tags to receive, separated by {@code ||}. Default: all.
-   */
+  /** The tags to receive, separated by {@code ||}. Default: all. */
   String tags() default "*";
 
-  /**
-   * A filter on headers, as an alternative to tags: {@code "amount > 100 and region = 'EU'"}.
-   */
+  /** A filter on headers, as an alternative to tags: {@code "amount > 100 and region = 'EU'"}. */
   String sql() default "";
 
   /**
-   * Whether the effects in the database happen exactly once; false for at least once. True requires the table {@code escrow_inbox}, and applies only if the application has a database.
+   * Whether the effects in the database happen exactly once; false for at least once. True requires
+   * the table {@code escrow_inbox}, and applies only if the application has a database.
    */
   boolean once() default true;
 
-  /**
-   * Whether messages with the same ordering key are received one at a time, in send order.
-   */
+  /** Whether messages with the same ordering key are received one at a time, in send order. */
   boolean ordered() default false;
 
   /**
-   * Whether every running instance receives each message that is sent while it runs. No inbox is used, and a message on which the method fails is not redelivered.
+   * Whether every running instance receives each message that is sent while it runs. No inbox is
+   * used, and a message on which the method fails is not redelivered.
    */
   boolean broadcast() default false;
 
   /**
-   * The maximum number of messages per call. Above 1, the payload is a {@code List} of payloads or of {@code Message<payload>}. The whole batch is one transaction. If it fails, each message is retried in its own transaction, so that a poison message does not block the others.
+   * The maximum number of messages per call. Above 1, the payload is a {@code List} of payloads or
+   * of {@code Message<payload>}. The whole batch is one transaction. If it fails, each message is
+   * retried in its own transaction, so that a poison message does not block the others.
    */
   int batch() default 1;
 
-  /**
-   * The number of concurrent calls in this process. Default: 8.
-   */
+  /** The number of concurrent calls in this process. Default: 8. */
   int concurrency() default DEFAULT_CONCURRENCY;
 
-  /**
-   * The concurrency as a string, which may contain placeholders.
-   */
+  /** The concurrency as a string, which may contain placeholders. */
   String concurrencyString() default "";
 
   /**
-   * The number of deliveries before a message becomes a dead letter, at least 1. Default: 16, or unlimited for an ordered listener, because later messages with the same ordering key would overtake the failed one.
+   * The number of deliveries before a message becomes a dead letter, at least 1. Default: 16, or
+   * unlimited for an ordered listener, because later messages with the same ordering key would
+   * overtake the failed one.
    */
   int attempts() default DEFAULT_ATTEMPTS;
 
-  /**
-   * The attempts as a string, which may contain placeholders.
-   */
+  /** The attempts as a string, which may contain placeholders. */
   String attemptsString() default "";
 
   /**
-   * The delays between deliveries: {@code "1s, 30s, 5m"}. The last delay also applies to all later deliveries. Default: 10 s at first, then increasing; 1 s if ordered.
+   * The delays between deliveries: {@code "1s, 30s, 5m"}. The last delay also applies to all later
+   * deliveries. Default: 10 s at first, then increasing; 1 s if ordered.
    */
   String backOff() default "";
 
   /**
-   * The exception types that make a message a dead letter immediately, also when they are the cause of another exception.
+   * The exception types that make a message a dead letter immediately, also when they are the cause
+   * of another exception.
    */
   Class<? extends Throwable>[] notRetried() default {};
 
   /**
-   * The name of the bean that decides the next step for a message on which the method failed. Default: the only {@link ReceiveErrorHandler} bean, if there is one.
+   * The name of the bean that decides the next step for a message on which the method failed.
+   * Default: the only {@link ReceiveErrorHandler} bean, if there is one.
    */
   String errorHandler() default "";
 
-  /**
-   * Set to "false" to receive nothing until {@link EscrowListeners#resume} is called.
-   */
+  /** Set to "false" to receive nothing until {@link EscrowListeners#resume} is called. */
   String autoStartup() default "";
 }

@@ -8,7 +8,10 @@ import java.lang.annotation.Target;
 import org.springframework.beans.factory.annotation.Qualifier;
 
 /**
- * Marks a {@link org.springframework.messaging.converter.MessageConverter} bean that converts the payloads of sent and received messages. It is consulted before the converters for bytes, strings and JSON, and must return null for payloads that it does not handle. Headers that it adds are sent with the message.
+ * Marks a {@link org.springframework.messaging.converter.MessageConverter} bean that converts the
+ * payloads of sent and received messages. It is consulted before the converters for bytes, strings
+ * and JSON, and must return null for payloads that it does not handle. Headers that it adds are
+ * sent with the message.
  */
 @Documented
 @Qualifier

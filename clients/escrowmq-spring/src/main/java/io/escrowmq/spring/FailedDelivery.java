@@ -4,6 +4,7 @@ import org.apache.rocketmq.common.message.MessageExt;
 
 /**
  * Describes a listener's failure on a message.
+ *
  * @param group the listener's group
  * @param attempt the delivery number, starting at 1
  * @param failure the exception that the method threw

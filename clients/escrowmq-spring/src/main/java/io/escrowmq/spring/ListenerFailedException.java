@@ -1,7 +1,9 @@
 package io.escrowmq.spring;
 
 /**
- * Thrown when the listener that received a request has failed. The listener's database changes were rolled back, and the request is not redelivered; send it again to retry. This is a {@link SendFailedException}, because callers already catch that type for a missing reply.
+ * Thrown when the listener that received a request has failed. The listener's database changes were
+ * rolled back, and the request is not redelivered; send it again to retry. This is a {@link
+ * SendFailedException}, because callers already catch that type for a missing reply.
  */
 public final class ListenerFailedException extends SendFailedException {
 
@@ -14,9 +16,7 @@ public final class ListenerFailedException extends SendFailedException {
     this.type = type;
   }
 
-  /**
-   * Returns the class name of the listener's exception; that class need not be available here.
-   */
+  /** Returns the class name of the listener's exception; that class need not be available here. */
   public String type() {
     return type;
   }

@@ -11,7 +11,8 @@ import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.Headers;
 
 /**
- * Registers the reflection hints that ahead-of-time processing needs for a listener or step: the method is invoked, its payload read and its reply written by reflection.
+ * Registers the reflection hints that ahead-of-time processing needs for a listener or step: the
+ * method is invoked, its payload read and its reply written by reflection.
  */
 final class ListenerHints implements ReflectiveProcessor {
 

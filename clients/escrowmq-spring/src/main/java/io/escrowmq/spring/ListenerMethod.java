@@ -12,6 +12,7 @@ import org.springframework.messaging.support.GenericMessage;
 
 /**
  * Calls the application's method. Thread-safe.
+ *
  * @param list builds the payload of a batch listener
  */
 record ListenerMethod(InvocableHandlerMethod method, Optional<PayloadList> list) {
@@ -21,6 +22,7 @@ record ListenerMethod(InvocableHandlerMethod method, Optional<PayloadList> list)
 
   /**
    * Returns the result of the method, and rethrows its exceptions.
+   *
    * @param messages exactly one, unless the method is a batch listener
    */
   @Nullable Object call(List<IncomingMessage> messages) throws Exception {

@@ -4,8 +4,10 @@ import java.util.List;
 
 /**
  * The current state of a listener.
+ *
  * @param method describes the listener method
- * @param trouble the reason why the listener receives nothing although it should; empty if it is healthy
+ * @param trouble the reason why the listener receives nothing although it should; empty if it is
+ *     healthy
  */
 public record ListenerState(
     String group, List<String> topics, String method, boolean paused, String trouble) {}

@@ -1,19 +1,11 @@
 package io.escrowmq.spring;
 
-/**
- * The next step for a message on which a listener failed.
- */
+/** The next step for a message on which a listener failed. */
 public enum NextStep {
-  /**
-   * The message is redelivered after a delay.
-   */
+  /** The message is redelivered after a delay. */
   RETRY,
-  /**
-   * The message becomes a dead letter of the group, where operators can find it.
-   */
+  /** The message becomes a dead letter of the group, where operators can find it. */
   DEAD_LETTER,
-  /**
-   * The message counts as processed and is not delivered again.
-   */
+  /** The message counts as processed and is not delivered again. */
   DONE
 }

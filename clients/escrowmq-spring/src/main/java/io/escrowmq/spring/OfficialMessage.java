@@ -9,7 +9,8 @@ import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
 
 /**
- * A message in the form that the official consumer would deliver. Requires the {@link OfficialClient}.
+ * A message in the form that the official consumer would deliver. Requires the {@link
+ * OfficialClient}.
  */
 final class OfficialMessage {
 
@@ -30,9 +31,7 @@ final class OfficialMessage {
     this.message = decoded;
   }
 
-  /**
-   * Returns whether a parameter of this type accepts an official message.
-   */
+  /** Returns whether a parameter of this type accepts an official message. */
   static boolean fits(Class<?> type) {
     return type.isAssignableFrom(MessageClientExt.class);
   }

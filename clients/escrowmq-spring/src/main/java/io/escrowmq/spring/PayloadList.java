@@ -10,6 +10,7 @@ import org.springframework.messaging.support.GenericMessage;
 
 /**
  * Builds the list argument of a batch listener. Thread-safe.
+ *
  * @param template converts payloads
  * @param element the element type of the list
  * @param withHeaders whether each payload is wrapped in a Spring message
@@ -19,6 +20,7 @@ record PayloadList(
 
   /**
    * Creates the builder for a method's list parameter.
+   *
    * @throws SetupException if the method has no such parameter
    */
   static PayloadList of(Method method, Supplier<EscrowTemplate> template) {

@@ -7,14 +7,17 @@ import org.springframework.transaction.reactive.TransactionContext;
 import reactor.core.publisher.Hooks;
 
 /**
- * Rejects messages that are sent within a reactive transaction (R2DBC). A message cannot join such a transaction, and one sent immediately would survive a rollback. The transaction is bound to the reactive pipeline rather than to a thread, so Reactor must propagate it to the threads.
+ * Rejects messages that are sent within a reactive transaction (R2DBC). A message cannot join such
+ * a transaction, and one sent immediately would survive a rollback. The transaction is bound to the
+ * reactive pipeline rather than to a thread, so Reactor must propagate it to the threads.
  */
 public final class ReactiveSends {
 
   private ReactiveSends() {}
 
   /**
-   * Enables the check for the whole process, for pipelines that are subscribed to afterwards. Turns on Reactor's automatic context propagation.
+   * Enables the check for the whole process, for pipelines that are subscribed to afterwards. Turns
+   * on Reactor's automatic context propagation.
    */
   public static void refuseWithinTransactions() {
     ContextRegistry.getInstance().registerThreadLocalAccessor(new Accessor());

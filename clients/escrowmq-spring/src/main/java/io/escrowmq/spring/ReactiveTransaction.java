@@ -3,9 +3,7 @@ package io.escrowmq.spring;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.reactive.TransactionContext;
 
-/**
- * The reactive transaction of the code that runs on this thread; see {@link ReactiveSends}.
- */
+/** The reactive transaction of the code that runs on this thread; see {@link ReactiveSends}. */
 final class ReactiveTransaction {
 
   private static final ThreadLocal<@Nullable TransactionContext> CURRENT = new ThreadLocal<>();
@@ -24,9 +22,7 @@ final class ReactiveTransaction {
     CURRENT.remove();
   }
 
-  /**
-   * Returns false in after-completion callbacks.
-   */
+  /** Returns false in after-completion callbacks. */
   static boolean isActive() {
     TransactionContext context = CURRENT.get();
     return context != null

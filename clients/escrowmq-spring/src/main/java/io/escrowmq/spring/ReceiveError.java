@@ -2,6 +2,7 @@ package io.escrowmq.spring;
 
 /**
  * Describes a listener's failure on a message.
+ *
  * @param group the listener's group
  * @param attempt the delivery number, starting at 1
  * @param failure the exception that the method threw

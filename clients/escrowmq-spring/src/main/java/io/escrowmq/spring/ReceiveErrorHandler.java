@@ -1,13 +1,15 @@
 package io.escrowmq.spring;
 
 /**
- * Decides the next step for a message on which a listener failed. Called after the listener's transaction has rolled back. If the handler itself fails, the default step applies. Thread-safe.
+ * Decides the next step for a message on which a listener failed. Called after the listener's
+ * transaction has rolled back. If the handler itself fails, the default step applies. Thread-safe.
  */
 @FunctionalInterface
 public interface ReceiveErrorHandler {
 
   /**
-   * Returns the next step; {@link ReceiveError#usual} is the step that would apply without this bean.
+   * Returns the next step; {@link ReceiveError#usual} is the step that would apply without this
+   * bean.
    */
   NextStep handle(ReceiveError error);
 }

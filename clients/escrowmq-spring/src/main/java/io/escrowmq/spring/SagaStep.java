@@ -11,48 +11,35 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Marks a method that executes a saga step. The first parameter is the command; another may be a {@link StepCall}. The return value is the step's result. The method runs in a transaction with a row of the table {@code escrow_step}, so its effects in that database happen exactly once. It throws {@link StepRefused} to reject the command; after any other exception it is retried.
+ * Marks a method that executes a saga step. The first parameter is the command; another may be a
+ * {@link StepCall}. The return value is the step's result. The method runs in a transaction with a
+ * row of the table {@code escrow_step}, so its effects in that database happen exactly once. It
+ * throws {@link StepRefused} to reject the command; after any other exception it is retried.
  */
 @Documented
 @Reflective(ListenerHints.class)
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface SagaStep {
-  /**
-   * The name of the step, which is also its topic and its consumer group.
-   */
+  /** The name of the step, which is also its topic and its consumer group. */
   String value();
 
-  /**
-   * How the step is undone.
-   */
+  /** How the step is undone. */
   Undoing undo() default Undoing.BY_METHOD;
 
-  /**
-   * Whether the step's effect is outside the database; see {@link Step#outside}.
-   */
+  /** Whether the step's effect is outside the database; see {@link Step#outside}. */
   boolean outside() default false;
 
-  /**
-   * The number of commands that an instance processes concurrently.
-   */
+  /** The number of commands that an instance processes concurrently. */
   int concurrency() default 8;
 
-  /**
-   * How a step is undone.
-   */
+  /** How a step is undone. */
   enum Undoing {
-    /**
-     * By the {@link Undo} method with the step's name.
-     */
+    /** By the {@link Undo} method with the step's name. */
     BY_METHOD,
-    /**
-     * The step's effect may remain when the saga is rolled back.
-     */
+    /** The step's effect may remain when the saga is rolled back. */
     NOTHING,
-    /**
-     * The step is the pivot or follows it, and rejects a saga that places it earlier.
-     */
+    /** The step is the pivot or follows it, and rejects a saga that places it earlier. */
     IMPOSSIBLE
   }
 }

@@ -8,14 +8,16 @@ import java.util.function.Supplier;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Starts sagas. Within a transaction, a saga starts if and only if the transaction commits. Thread-safe.
+ * Starts sagas. Within a transaction, a saga starts if and only if the transaction commits.
+ * Thread-safe.
  */
 public class Sagas {
   private final Supplier<EscrowTemplate> template;
   private final Supplier<SagaJson> json;
 
   /**
-   * Creates an instance that sends through a template, whose interceptors see the start messages. No supplier is called before the first start.
+   * Creates an instance that sends through a template, whose interceptors see the start messages.
+   * No supplier is called before the first start.
    */
   public Sagas(Supplier<EscrowTemplate> template, Supplier<SagaJson> json) {
     this.template = template;
@@ -24,7 +26,9 @@ public class Sagas {
 
   /**
    * Starts a saga.
-   * @param key distinguishes this saga from others of the same name: 1 to 255 characters, for example the order number
+   *
+   * @param key distinguishes this saga from others of the same name: 1 to 255 characters, for
+   *     example the order number
    * @throws IllegalArgumentException if the key or a command is too long
    * @throws SendFailedException see {@link EscrowTemplate#send}
    */

@@ -1,8 +1,6 @@
 package io.escrowmq.spring;
 
-/**
- * Thrown when a message is not known to be stored, or a request receives no reply.
- */
+/** Thrown when a message is not known to be stored, or a request receives no reply. */
 public class SendFailedException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

@@ -9,6 +9,7 @@ import org.springframework.messaging.converter.MessageConverter;
 
 /**
  * The result of converting a payload.
+ *
  * @param headers the headers that the converter needs to read the bytes back
  */
 record SentPayload(ByteBuffer body, SentHeaders headers) {

@@ -4,6 +4,7 @@ import java.util.regex.Pattern;
 
 /**
  * The addresses of the servers, and this application's credentials.
+ *
  * @param servers {@code host:port}, or several separated by semicolons or commas
  * @param user empty if the servers do not require authentication
  * @param secret the user's secret
@@ -24,23 +25,17 @@ public record ServerAddress(String servers, String user, String secret, boolean 
     }
   }
 
-  /**
-   * Creates an address without TLS.
-   */
+  /** Creates an address without TLS. */
   public ServerAddress(String servers, String user, String secret) {
     this(servers, user, secret, false);
   }
 
-  /**
-   * Returns the address of servers that do not require authentication.
-   */
+  /** Returns the address of servers that do not require authentication. */
   public static ServerAddress of(String servers) {
     return new ServerAddress(servers, "", "");
   }
 
-  /**
-   * Omits the secret.
-   */
+  /** Omits the secret. */
   @Override
   public String toString() {
     return servers + (user.isEmpty() ? "" : " as " + user);

@@ -9,7 +9,9 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Marks a method that compensates a {@link SagaStep}, in a transaction like the step's. It receives the command and, if it has parameters for them, the step's result and a {@link StepCall}. It cannot reject the command: it is retried until it succeeds.
+ * Marks a method that compensates a {@link SagaStep}, in a transaction like the step's. It receives
+ * the command and, if it has parameters for them, the step's result and a {@link StepCall}. It
+ * cannot reject the command: it is retried until it succeeds.
  */
 @Documented
 @Reflective(ListenerHints.class)

@@ -11,7 +11,8 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The JSON format of one type. Two formats for the same type are equal. Uses Jackson 3, or Jackson 2 if the application has only that version or its Jackson annotations are too old for Jackson 3.
+ * The JSON format of one type. Two formats for the same type are equal. Uses Jackson 3, or Jackson
+ * 2 if the application has only that version or its Jackson annotations are too old for Jackson 3.
  */
 final class JsonFormat<V> implements Format<V> {
   private final Class<V> type;
@@ -31,7 +32,8 @@ final class JsonFormat<V> implements Format<V> {
       } catch (LinkageError without2) {
         without3.addSuppressed(without2);
         throw new IllegalStateException(
-            "Format.json needs Jackson: add tools.jackson.core:jackson-databind, with the" + " version of jackson-annotations that it requires",
+            "Format.json needs Jackson: add tools.jackson.core:jackson-databind, with the"
+                + " version of jackson-annotations that it requires",
             without3);
       }
     }
@@ -55,7 +57,8 @@ final class JsonFormat<V> implements Format<V> {
   }
 
   /**
-   * Configured with the defaults of Jackson 3, so that keys keep their bytes when an application upgrades.
+   * Configured with the defaults of Jackson 3, so that keys keep their bytes when an application
+   * upgrades.
    */
   private static final class Jackson2 {
     private static final ObjectMapper MAPPER =

@@ -1,19 +1,16 @@
 package io.escrowmq.streams;
 
-/**
- * The handling of an event for which a function or format has failed three times.
- */
+/** The handling of an event for which a function or format has failed three times. */
 public enum OnPoison {
   /**
    * Parks the event's task until an operator resumes it. Other tasks continue, and nothing is lost.
    */
   STOP,
   /**
-   * Turns the event into a dead letter of the application's consumer group, which can be resent. A timer is not a message, so a failing timer parks its task.
+   * Turns the event into a dead letter of the application's consumer group, which can be resent. A
+   * timer is not a message, so a failing timer parks its task.
    */
   DEAD_LETTER,
-  /**
-   * Skips the event and counts it as failed.
-   */
+  /** Skips the event and counts it as failed. */
   SKIP
 }

@@ -5,43 +5,45 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/**
- * A sequence of events. Several steps may follow the same stream, and each receives all events.
- */
+/** A sequence of events. Several steps may follow the same stream, and each receives all events. */
 public sealed interface Stream<V> permits StreamNode {
   /**
-   * Assigns the event time. By default, the event time is the time at which the message was sent. This step must come before {@link #keyBy}, and must be the same for all events of a topic that reach a {@code keyBy}.
+   * Assigns the event time. By default, the event time is the time at which the message was sent.
+   * This step must come before {@link #keyBy}, and must be the same for all events of a topic that
+   * reach a {@code keyBy}.
    */
   Stream<V> timestamps(Function<V, Instant> time);
 
   Stream<V> filter(Predicate<V> test);
 
-  /**
-   * Transforms each event. A null result fails the event.
-   */
+  /** Transforms each event. A null result fails the event. */
   <R> Stream<R> map(Function<V, R> change, Format<R> values);
 
   <R> Stream<R> flatMap(Function<V, List<R>> change, Format<R> values);
 
   /**
-   * Splits the stream. Each event goes to the stream of the first test that it passes; an additional last stream receives the remaining events.
+   * Splits the stream. Each event goes to the stream of the first test that it passes; an
+   * additional last stream receives the remaining events.
    */
   List<Stream<V>> branch(List<Predicate<V>> tests);
 
-  /**
-   * Returns the events of both streams, in the format of this stream.
-   */
+  /** Returns the events of both streams, in the format of this stream. */
   Stream<V> merge(Stream<V> other);
 
   /**
-   * Repartitions the events, so that equal keys are processed together. Events from the same queue keep their order.
-   * @param name the step's name, which follows the rules for application names, must be unique in the topology, and must stay the same in later versions
-   * @param key returns the key, which must have 1 to 512 bytes when encoded; a null key fails the event
+   * Repartitions the events, so that equal keys are processed together. Events from the same queue
+   * keep their order.
+   *
+   * @param name the step's name, which follows the rules for application names, must be unique in
+   *     the topology, and must stay the same in later versions
+   * @param key returns the key, which must have 1 to 512 bytes when encoded; a null key fails the
+   *     event
    */
   <K> Keyed<K, V> keyBy(String name, Function<V, K> key, Format<K> keys);
 
   /**
-   * Sends each event to a topic as a message, with its key as the ordering key and with its event time.
+   * Sends each event to a topic as a message, with its key as the ordering key and with its event
+   * time.
    */
   void to(String topic);
 }

@@ -1,11 +1,10 @@
 package io.escrowmq.streams;
 
-/**
- * Events grouped by key and window. A window's state is deleted when the window closes.
- */
+/** Events grouped by key and window. A window's state is deleted when the window closes. */
 public sealed interface Windowed<K, V> extends Aggregates<Window<K>, V> permits WindowedNode {
   /**
-   * Emits one result per window, when the window closes. By default, a result is emitted on every change.
+   * Emits one result per window, when the window closes. By default, a result is emitted on every
+   * change.
    */
   Windowed<K, V> whenClosed();
 

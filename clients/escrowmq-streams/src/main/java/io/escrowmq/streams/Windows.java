@@ -4,46 +4,44 @@ import java.time.Duration;
 import java.time.ZoneId;
 
 /**
- * Defines how event time is divided into windows. Lengths are whole milliseconds, from 1 ms to ten years. Immutable.
+ * Defines how event time is divided into windows. Lengths are whole milliseconds, from 1 ms to ten
+ * years. Immutable.
  */
 public sealed interface Windows permits WindowRules {
-  /**
-   * Returns consecutive, non-overlapping windows, aligned to the start of 1970 in UTC.
-   */
+  /** Returns consecutive, non-overlapping windows, aligned to the start of 1970 in UTC. */
   static Windows tumbling(Duration size) {
     return hopping(size, size);
   }
 
   /**
-   * Returns overlapping windows that start at the given interval. An event may belong to at most 500 windows.
+   * Returns overlapping windows that start at the given interval. An event may belong to at most
+   * 500 windows.
    */
   static Windows hopping(Duration size, Duration advance) {
     return WindowRules.hopping(size, advance);
   }
 
   /**
-   * Returns one window per event, which covers the time up to that event. The cost of an event is proportional to the number of events in its window.
+   * Returns one window per event, which covers the time up to that event. The cost of an event is
+   * proportional to the number of events in its window.
    */
   static Windows trailing(Duration size) {
     return WindowRules.of(WindowRules.Kind.TRAILING, size);
   }
 
-  /**
-   * Returns session windows, which group events that follow each other within the given gap.
-   */
+  /** Returns session windows, which group events that follow each other within the given gap. */
   static Windows session(Duration gap) {
     return WindowRules.of(WindowRules.Kind.SESSION, gap);
   }
 
-  /**
-   * Returns one window per calendar day in the time zone, regardless of the day's length.
-   */
+  /** Returns one window per calendar day in the time zone, regardless of the day's length. */
   static Windows days(ZoneId zone) {
     return WindowRules.days(zone);
   }
 
   /**
-   * Sets how long after its end a window still accepts events. The default is 10 s, and zero is allowed.
+   * Sets how long after its end a window still accepts events. The default is 10 s, and zero is
+   * allowed.
    */
   Windows grace(Duration lateness);
 }

@@ -8,9 +8,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.test.context.BootstrapWith;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 
-/**
- * Finds the server of a test's Spring application. Loaded only if Spring is present.
- */
+/** Finds the server of a test's Spring application. Loaded only if Spring is present. */
 final class ApplicationServer {
 
   private ApplicationServer() {}

@@ -11,9 +11,7 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/**
- * Provides tests with their server: that of their Spring application, or one per test class.
- */
+/** Provides tests with their server: that of their Spring application, or one per test class. */
 final class EscrowExtension
     implements BeforeAllCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
 
@@ -40,9 +38,7 @@ final class EscrowExtension
     }
   }
 
-  /**
-   * JUnit 5.12 does not close stored resources automatically.
-   */
+  /** JUnit 5.12 does not close stored resources automatically. */
   @Override
   public void afterAll(ExtensionContext context) {
     EscrowServer server =
@@ -69,9 +65,7 @@ final class EscrowExtension
     return parameter.getParameter().getType() == TestClock.class ? server.clock() : server;
   }
 
-  /**
-   * Returns one instance for a test and its before and after methods.
-   */
+  /** Returns one instance for a test and its before and after methods. */
   private static Object steps(ExtensionContext context) {
     ExtensionContext.Store store = context.getStore(OURS);
     if (store.get(STEPS) == null) {

@@ -9,7 +9,10 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Provides a test class with a running server. In a Spring Boot test, the application is connected automatically, and the server lives as long as the application context. Otherwise the server lives for one test class. Tests receive the server as a parameter of type {@link EscrowServer}, and its clock as {@link TestClock}.
+ * Provides a test class with a running server. In a Spring Boot test, the application is connected
+ * automatically, and the server lives as long as the application context. Otherwise the server
+ * lives for one test class. Tests receive the server as a parameter of type {@link EscrowServer},
+ * and its clock as {@link TestClock}.
  */
 @Documented
 @Inherited

@@ -17,13 +17,12 @@ import java.util.jar.JarFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locates the server's jar. It is nested in this library's jar, which keeps the server's classes off the test class path, and is extracted once per version.
+ * Locates the server's jar. It is nested in this library's jar, which keeps the server's classes
+ * off the test class path, and is extracted once per version.
  */
 final class ServerJar {
 
-  /**
-   * The system property that selects another server jar, for server developers.
-   */
+  /** The system property that selects another server jar, for server developers. */
   private static final String PROPERTY = "escrowmq.server.jar";
 
   private static final String INSIDE = "escrowmq-server/";
@@ -31,9 +30,7 @@ final class ServerJar {
 
   private ServerJar() {}
 
-  /**
-   * Returns the path of the server's jar.
-   */
+  /** Returns the path of the server's jar. */
   static Path path() {
     @Nullable String named = System.getProperty(PROPERTY);
     return named == null ? unpacked(library()) : Path.of(named);

@@ -7,6 +7,7 @@ import java.util.List;
 
 /**
  * A message that is visible to consumers.
+ *
  * @param queue the number of its queue
  * @param offset its offset in that queue
  * @param tag empty if there is none
@@ -21,9 +22,7 @@ public record StoredMessage(int queue, long offset, String tag, List<String> key
     keys = List.copyOf(keys);
   }
 
-  /**
-   * Parses a line of the server's response.
-   */
+  /** Parses a line of the server's response. */
   static StoredMessage parse(String line) {
     String[] fields = line.split("\t", FIELDS);
     return new StoredMessage(

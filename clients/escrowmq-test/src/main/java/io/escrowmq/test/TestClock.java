@@ -6,7 +6,8 @@ import java.time.Duration;
 public interface TestClock {
 
   /**
-   * Advances the clock. Delayed messages, retries and check-backs that become due happen immediately. Connected clients stay connected.
+   * Advances the clock. Delayed messages, retries and check-backs that become due happen
+   * immediately. Connected clients stay connected.
    */
   void advance(Duration time);
 }

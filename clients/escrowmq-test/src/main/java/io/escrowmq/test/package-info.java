@@ -1,5 +1,6 @@
 /**
- * A server for application tests. {@link io.escrowmq.test.EscrowTest} on a test class provides the server, and {@link io.escrowmq.test.EscrowServer} controls it.
+ * A server for application tests. {@link io.escrowmq.test.EscrowTest} on a test class provides the
+ * server, and {@link io.escrowmq.test.EscrowServer} controls it.
  */
 @NullMarked
 package io.escrowmq.test;

@@ -6,6 +6,7 @@ import java.util.Map;
 
 /**
  * The health of a node.
+ *
  * @param canSend true only if a message sent at this moment would be accepted
  * @param reason one sentence; empty when healthy
  * @param remedy the action that the operator should take; empty when healthy

@@ -3,9 +3,7 @@ package io.escrowmq.node;
 import io.escrowmq.spi.storage.OwnCommand;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Thrown when a node fails to start. Carries a summary, the location, the reason and a remedy.
- */
+/** Thrown when a node fails to start. Carries a summary, the location, the reason and a remedy. */
 public final class NodeStartException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -16,7 +14,8 @@ public final class NodeStartException extends RuntimeException {
   private final String remedy;
 
   /**
-   * Creates an exception from a short summary without a final period; the affected directory, address or setting; the reason, as far as it is known; and the remedy.
+   * Creates an exception from a short summary without a final period; the affected directory,
+   * address or setting; the reason, as far as it is known; and the remedy.
    */
   public NodeStartException(
       String what, String where, String why, String remedy, @Nullable Throwable cause) {

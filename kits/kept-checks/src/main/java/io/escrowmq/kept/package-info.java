@@ -1,6 +1,4 @@
-/**
- * Contains {@code KeptChecks}, which {@code ./mq} adds to Maven's JVM to speed up builds.
- */
+/** Contains {@code KeptChecks}, which {@code ./mq} adds to Maven's JVM to speed up builds. */
 @NullMarked
 package io.escrowmq.kept;
 

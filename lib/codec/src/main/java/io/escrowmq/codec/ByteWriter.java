@@ -28,7 +28,8 @@ public final class ByteWriter {
   }
 
   /**
-   * Writes a zigzag varint: seven bits per byte, least significant first, with the sign in the lowest bit.
+   * Writes a zigzag varint: seven bits per byte, least significant first, with the sign in the
+   * lowest bit.
    */
   public ByteWriter number(long value) {
     return varint((value << 1) ^ (value >> 63));
@@ -50,16 +51,12 @@ public final class ByteWriter {
     return number(value ? 1 : 0);
   }
 
-  /**
-   * Writes the length, then the bytes.
-   */
+  /** Writes the length, then the bytes. */
   public ByteWriter bytes(byte[] value) {
     return number(value.length).raw(value);
   }
 
-  /**
-   * Writes the bytes without a length.
-   */
+  /** Writes the bytes without a length. */
   public ByteWriter raw(byte[] value) {
     room(value.length);
     System.arraycopy(value, 0, bytes, size, value.length);
@@ -71,9 +68,7 @@ public final class ByteWriter {
     return value.isEmpty() ? number(0) : bytes(value.getBytes(UTF_8));
   }
 
-  /**
-   * Writes the item count, then each item.
-   */
+  /** Writes the item count, then each item. */
   public <T> ByteWriter list(Collection<T> items, BiConsumer<T, ByteWriter> each) {
     number(items.size());
     items.forEach(item -> each.accept(item, this));
@@ -84,17 +79,13 @@ public final class ByteWriter {
     return list(items, (item, out) -> out.text(item));
   }
 
-  /**
-   * Writes a list of name-number pairs, in name order.
-   */
+  /** Writes a list of name-number pairs, in name order. */
   public ByteWriter numbers(Map<String, Long> named) {
     return list(
         new TreeMap<>(named).entrySet(), (it, out) -> out.text(it.getKey()).number(it.getValue()));
   }
 
-  /**
-   * Writes a list of zero or one items.
-   */
+  /** Writes a list of zero or one items. */
   public <T> ByteWriter optional(Optional<T> item, BiConsumer<T, ByteWriter> write) {
     return list(item.map(List::of).orElse(List.of()), write);
   }
@@ -165,9 +156,7 @@ public final class ByteWriter {
     return this;
   }
 
-  /**
-   * Returns the number of bytes written.
-   */
+  /** Returns the number of bytes written. */
   public int size() {
     return size;
   }

@@ -9,21 +9,19 @@ import java.util.zip.InflaterInputStream;
 import java.util.zip.ZipException;
 
 /**
- * The compression formats of clients: gzip for gRPC, zlib for the remoting protocol. A few bytes can expand to gigabytes, so the decompressed length is determined first, in constant memory, and only that many bytes are then decompressed.
+ * The compression formats of clients: gzip for gRPC, zlib for the remoting protocol. A few bytes
+ * can expand to gigabytes, so the decompressed length is determined first, in constant memory, and
+ * only that many bytes are then decompressed.
  */
 public enum Packing {
-  /**
-   * The gzip format.
-   */
+  /** The gzip format. */
   GZIP {
     @Override
     InputStream open(InputStream packed) throws IOException {
       return new GZIPInputStream(packed);
     }
   },
-  /**
-   * The zlib format.
-   */
+  /** The zlib format. */
   ZLIB {
     @Override
     InputStream open(InputStream packed) {
@@ -65,9 +63,7 @@ public enum Packing {
 
   abstract InputStream open(InputStream packed) throws IOException;
 
-  /**
-   * Opens a stream of the decompressed bytes.
-   */
+  /** Opens a stream of the decompressed bytes. */
   public final InputStream open(ByteBuffer packed) throws IOException {
     return open(new BufferInputStream(packed.duplicate()));
   }
@@ -80,7 +76,9 @@ public enum Packing {
   }
 
   /**
-   * Returns the decompressed length, or some value above {@code most} if the length exceeds that limit.
+   * Returns the decompressed length, or some value above {@code most} if the length exceeds that
+   * limit.
+   *
    * @throws IOException if the input is not in this format
    */
   public final long length(ByteBuffer packed, long most) throws IOException {
@@ -96,6 +94,7 @@ public enum Packing {
 
   /**
    * Returns the decompressed bytes.
+   *
    * @param length the decompressed length, as determined before
    */
   public final byte[] unpack(ByteBuffer packed, int length) throws IOException {

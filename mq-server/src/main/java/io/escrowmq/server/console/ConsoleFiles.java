@@ -14,7 +14,9 @@ import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 
 /**
- * All files of the console, held in memory (a few hundred kilobytes). Only the files listed here can be requested. The index page refers to the other files under a folder that is named after a hash of their content, so that browsers can cache them indefinitely.
+ * All files of the console, held in memory (a few hundred kilobytes). Only the files listed here
+ * can be requested. The index page refers to the other files under a folder that is named after a
+ * hash of their content, so that browsers can cache them indefinitely.
  */
 record ConsoleFiles(String version, Map<String, ConsoleFile> files) {
 
@@ -24,7 +26,8 @@ record ConsoleFiles(String version, Map<String, ConsoleFile> files) {
   private static final int VERSION_LENGTH = 12;
 
   /**
-   * Reads the files from the class path. There are none if the server is distributed without the console.
+   * Reads the files from the class path. There are none if the server is distributed without the
+   * console.
    */
   static ConsoleFiles read() throws IOException {
     SortedMap<String, byte[]> contents = new TreeMap<>();
@@ -45,15 +48,14 @@ record ConsoleFiles(String version, Map<String, ConsoleFile> files) {
     return new ConsoleFiles(version, Map.copyOf(files));
   }
 
-  /**
-   * Returns the index page, which loads all other files.
-   */
+  /** Returns the index page, which loads all other files. */
   Optional<ConsoleFile> page() {
     return Optional.ofNullable(files.get(PAGE));
   }
 
   /**
-   * Returns the file with the path {@code version/name}. Returns empty for another version, so that a browser never caches a file under the wrong version.
+   * Returns the file with the path {@code version/name}. Returns empty for another version, so that
+   * a browser never caches a file under the wrong version.
    */
   Optional<ConsoleFile> file(String path) {
     return path.startsWith(version + "/")
@@ -78,7 +80,8 @@ record ConsoleFiles(String version, Map<String, ConsoleFile> files) {
       });
       return HexFormat.of().formatHex(digest.digest()).substring(0, VERSION_LENGTH);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available, although every Java platform must provide it", e);
+      throw new IllegalStateException(
+          "SHA-256 is not available, although every Java platform must provide it", e);
     }
   }
 }

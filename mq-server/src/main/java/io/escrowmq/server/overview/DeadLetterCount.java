@@ -12,17 +12,17 @@ import java.util.List;
 
 /**
  * The number of a consumer group's dead letters that have not been resent.
+ *
  * @param all the count regardless of age
  * @param lately the count for the last 24 hours
- * @param sinceMs when the oldest dead letter of the last 24 hours was stored, in milliseconds since the epoch
+ * @param sinceMs when the oldest dead letter of the last 24 hours was stored, in milliseconds since
+ *     the epoch
  */
 public record DeadLetterCount(String group, long all, long lately, long sinceMs) {
 
   private static final long DAY_MS = Duration.ofDays(1).toMillis();
 
-  /**
-   * Returns the count of each group that has dead letters. Blocks.
-   */
+  /** Returns the count of each group that has dead letters. Blocks. */
   public static List<DeadLetterCount> of(BrokerServices broker, long nowMs) {
     DeadLetterDesk desk = broker.operations().messageDesk().deadLetters();
     return broker.topics().list().stream()

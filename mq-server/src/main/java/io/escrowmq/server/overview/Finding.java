@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A condition that an operator should know about.
+ *
  * @param count the number of affected transactions, messages or clients
  * @param subject the affected group or other subject, if there is one
  * @param since when the condition began, if known
@@ -30,107 +31,59 @@ public record Finding(
     command = OwnCommand.in(command);
   }
 
-  /**
-   * The urgency of a finding.
-   */
+  /** The urgency of a finding. */
   public enum Severity {
-    /**
-     * An operator must act.
-     */
+    /** An operator must act. */
     ACT,
-    /**
-     * The condition may resolve by itself.
-     */
+    /** The condition may resolve by itself. */
     LOOK
   }
 
-  /**
-   * The kind of a finding.
-   */
+  /** The kind of a finding. */
   public enum Code {
-    /**
-     * The server accepts no messages.
-     */
+    /** The server accepts no messages. */
     NOT_ACCEPTING(Severity.ACT),
-    /**
-     * Messages are accepted, but the store is degraded.
-     */
+    /** Messages are accepted, but the store is degraded. */
     STORE_DEGRADED(Severity.ACT),
-    /**
-     * A port's certificate expires soon, or a changed certificate cannot be used.
-     */
+    /** A port's certificate expires soon, or a changed certificate cannot be used. */
     CERTIFICATE(Severity.ACT),
-    /**
-     * Transactions are parked: they get no more check-backs.
-     */
+    /** Transactions are parked: they get no more check-backs. */
     TRANSACTIONS_PARKED(Severity.ACT),
-    /**
-     * Manual decisions wait for a second operator.
-     */
+    /** Manual decisions wait for a second operator. */
     DECISIONS_PROPOSED(Severity.ACT),
-    /**
-     * Transactions are open, and no producer of their group is connected to answer check-backs.
-     */
+    /** Transactions are open, and no producer of their group is connected to answer check-backs. */
     TRANSACTIONS_WITHOUT_PRODUCER(Severity.LOOK),
-    /**
-     * Sagas are parked: their steps are no longer sent.
-     */
+    /** Sagas are parked: their steps are no longer sent. */
     SAGAS_PARKED(Severity.ACT),
     /** Steps of sagas have failed ten times or more. */
     SAGAS_FAILING(Severity.LOOK),
-    /**
-     * Sagas wait for a step to which no service has ever subscribed.
-     */
+    /** Sagas wait for a step to which no service has ever subscribed. */
     SAGA_STEP_UNSERVED(Severity.ACT),
-    /**
-     * Saga starts and step replies have waited for more than 10 s.
-     */
+    /** Saga starts and step replies have waited for more than 10 s. */
     SAGAS_STALLED(Severity.ACT),
-    /**
-     * Tasks of a stream application are parked at an event.
-     */
+    /** Tasks of a stream application are parked at an event. */
     STREAM_PARKED(Severity.ACT),
-    /**
-     * The last commit of a stream application was rejected, usually because of a limit.
-     */
+    /** The last commit of a stream application was rejected, usually because of a limit. */
     STREAM_REFUSED(Severity.ACT),
-    /**
-     * A stream application has pending events but no running instance.
-     */
+    /** A stream application has pending events but no running instance. */
     STREAM_WITHOUT_INSTANCE(Severity.ACT),
-    /**
-     * A stream application has pending events that have reached half their retention time.
-     */
+    /** A stream application has pending events that have reached half their retention time. */
     STREAM_NEAR_RETENTION(Severity.ACT),
-    /**
-     * The reset of a stream application has started but not finished.
-     */
+    /** The reset of a stream application has started but not finished. */
     STREAM_HALF_RESET(Severity.ACT),
-    /**
-     * A stream application is running but does not keep up.
-     */
+    /** A stream application is running but does not keep up. */
     STREAM_BEHIND(Severity.LOOK),
-    /**
-     * A group has unconsumed messages and no consumer.
-     */
+    /** A group has unconsumed messages and no consumer. */
     GROUP_WITHOUT_MEMBER(Severity.ACT),
-    /**
-     * A group has unconsumed messages and has had no consumer for a long time.
-     */
+    /** A group has unconsumed messages and has had no consumer for a long time. */
     GROUP_ABANDONED(Severity.LOOK),
-    /**
-     * Messages failed in a group and wait for a retry.
-     */
+    /** Messages failed in a group and wait for a retry. */
     GROUP_FAILING(Severity.LOOK),
     /** A group does not keep up. */
     GROUP_SLOW(Severity.LOOK),
-    /**
-     * Clients of a group share a client id, so each receives the messages of all of them.
-     */
+    /** Clients of a group share a client id, so each receives the messages of all of them. */
     CLIENT_ID_SHARED(Severity.ACT),
-    /**
-     * Devices with the same client id keep disconnecting each other.
-     */
+    /** Devices with the same client id keep disconnecting each other. */
     DEVICE_ID_SHARED(Severity.ACT),
     /** Messages were deleted before the session of a device had read them. */
     DEVICE_MISSED_MESSAGES(Severity.ACT),
@@ -138,23 +91,18 @@ public record Finding(
      * Other brokers hold part of a topic that devices read, and devices do not receive that part.
      */
     DEVICE_TOPIC_ELSEWHERE(Severity.ACT),
-    /**
-     * Messages of a group became dead letters in the last 24 hours and have not been resent.
-     */
+    /** Messages of a group became dead letters in the last 24 hours and have not been resent. */
     DEAD_LETTERS(Severity.LOOK),
     /** Messages were deleted before they were read. */
     UNREAD_DELETED(Severity.ACT),
-    /**
-     * Retention will soon delete messages that a group has not read.
-     */
+    /** Retention will soon delete messages that a group has not read. */
     UNREAD_EXPIRING(Severity.ACT),
     /**
-     * The clock advanced by time that the server did not observe. Messages are retained longer by that amount.
+     * The clock advanced by time that the server did not observe. Messages are retained longer by
+     * that amount.
      */
     TIME_UNSEEN(Severity.LOOK),
-    /**
-     * Messages were rejected in the last minute because too many were in flight.
-     */
+    /** Messages were rejected in the last minute because too many were in flight. */
     OVERLOADED(Severity.LOOK);
 
     private final Severity severity;
@@ -163,9 +111,7 @@ public record Finding(
       this.severity = severity;
     }
 
-    /**
-     * Returns the severity of this kind of finding.
-     */
+    /** Returns the severity of this kind of finding. */
     public Severity severity() {
       return severity;
     }

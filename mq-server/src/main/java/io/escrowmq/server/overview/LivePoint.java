@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A broker's metrics for the two seconds before a point in time. Unknown values are absent.
+ *
  * @param inPerSecond the rate of accepted messages
  * @param outPerSecond the rate of messages delivered to consumers
  * @param acknowledgeP50Ms the median acknowledgment latency in milliseconds

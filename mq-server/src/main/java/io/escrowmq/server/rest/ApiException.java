@@ -9,43 +9,31 @@ import java.util.Map;
 import org.springframework.http.HttpStatus;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * An error that the REST API itself raises to reject a request.
- */
+/** An error that the REST API itself raises to reject a request. */
 public final class ApiException extends HttpProblemException {
 
-  /**
-   * The media type of an error response (RFC 9457).
-   */
+  /** The media type of an error response (RFC 9457). */
   static final String TYPE = "application/problem+json";
 
   private static final long serialVersionUID = 1L;
   private static final JsonMapper JSON = new JsonMapper();
 
-  /**
-   * Creates an error with a stable code for programs and a hint that describes the remedy.
-   */
+  /** Creates an error with a stable code for programs and a hint that describes the remedy. */
   public ApiException(HttpStatus status, String code, String message, String hint) {
     super(status.value(), code, message, OwnCommand.in(hint));
   }
 
-  /**
-   * Returns the error for an invalid request (400).
-   */
+  /** Returns the error for an invalid request (400). */
   public static ApiException invalid(String message, String hint) {
     return new ApiException(HttpStatus.BAD_REQUEST, "INVALID_PARAMETER", message, hint);
   }
 
-  /**
-   * Returns the error for a request that conflicts with the current state (409).
-   */
+  /** Returns the error for a request that conflicts with the current state (409). */
   public static ApiException conflict(String code, String message, String hint) {
     return new ApiException(HttpStatus.CONFLICT, code, message, hint);
   }
 
-  /**
-   * Returns the error for a resource that does not exist (404).
-   */
+  /** Returns the error for a resource that does not exist (404). */
   public static ApiException notFound(String code, String message, String hint) {
     return new ApiException(HttpStatus.NOT_FOUND, code, message, hint);
   }
@@ -59,9 +47,7 @@ public final class ApiException extends HttpProblemException {
         Map.of("status", statusCode(), "code", code(), "detail", detail(), "hint", hint()));
   }
 
-  /**
-   * Writes the error as the response, for filters that respond instead of a controller.
-   */
+  /** Writes the error as the response, for filters that respond instead of a controller. */
   public void write(HttpServletResponse response) throws IOException {
     response.setStatus(statusCode());
     response.setContentType(TYPE);

@@ -37,16 +37,15 @@ record StreamResponses(Map<String, BrokerResponse> answers) {
   }
 
   /**
-   * Whether the broker gave no usable response. This includes a server of an earlier release, which does not know the route.
+   * Whether the broker gave no usable response. This includes a server of an earlier release, which
+   * does not know the route.
    */
   private static boolean isSilent(BrokerResponse answer) {
     return answer.status() >= HttpStatus.INTERNAL_SERVER_ERROR.value()
         || (answer.status() == HttpStatus.NOT_FOUND.value() && !lacksIt(answer));
   }
 
-  /**
-   * Returns the rejection of any broker or, if no broker succeeded, the most relevant error.
-   */
+  /** Returns the rejection of any broker or, if no broker succeeded, the most relevant error. */
   Optional<BrokerResponse> failure() {
     List<BrokerResponse> failed = answers.values().stream().filter(it -> !it.ok()).toList();
     Optional<BrokerResponse> refusal =
@@ -147,7 +146,8 @@ record StreamResponses(Map<String, BrokerResponse> answers) {
   }
 
   /**
-   * Resets the application on each broker. The preview showed that no instance is running, and none can start after the first broker's reset.
+   * Resets the application on each broker. The preview showed that no instance is running, and none
+   * can start after the first broker's reset.
    */
   static final class ResetMerge implements MergeFunction {
     @Override
@@ -167,7 +167,8 @@ record StreamResponses(Map<String, BrokerResponse> answers) {
                     + silent.broker()
                     + " does not answer: "
                     + silent.detail(),
-                "Retry when all brokers are served; './mq cluster status' shows which" + " server serves each broker."));
+                "Retry when all brokers are served; './mq cluster status' shows which"
+                    + " server serves each broker."));
       }
       List<Forgotten> parts = preview.parts(Forgotten.class);
       List<String> having = parts.stream().flatMap(it -> it.brokers().stream()).toList();

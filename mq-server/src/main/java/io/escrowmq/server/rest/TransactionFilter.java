@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The transaction filter of a request. An absent criterion matches all transactions.
+ *
  * @param state the states, separated by commas
  * @param minAge the minimum time since the half message arrived
  */
@@ -23,9 +24,7 @@ public record TransactionFilter(
     @Nullable String key,
     @Nullable String minAge) {
 
-  /**
-   * Returns the requested states; empty if the request names none.
-   */
+  /** Returns the requested states; empty if the request names none. */
   public Set<State> states() {
     if (state == null || state.isBlank()) {
       return Set.of();
@@ -40,9 +39,7 @@ public record TransactionFilter(
     }
   }
 
-  /**
-   * Returns the query for the broker's list of transactions.
-   */
+  /** Returns the query for the broker's list of transactions. */
   public TransactionDesk.Query query(Set<State> states, int limit, @Nullable String cursor) {
     return new TransactionDesk.Query(
         states,

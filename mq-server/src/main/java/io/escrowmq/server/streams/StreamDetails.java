@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The details of a stream application.
+ *
  * @param inputs the topics that the application reads
  * @param missingInputs the inputs that have no task because the topic does not exist
  * @param outputs the topics to which the application sends
@@ -34,7 +35,9 @@ public record StreamDetails(
 
   /**
    * An application's usage of one broker. The limits apply to each broker separately.
-   * @param refusal the reason why the application's last commit on this broker was rejected, and the remedy; absent if it was accepted
+   *
+   * @param refusal the reason why the application's last commit on this broker was rejected, and
+   *     the remedy; absent if it was accepted
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Share(
@@ -45,9 +48,7 @@ public record StreamDetails(
       long maxStateBytes,
       @Nullable String refusal) {
 
-    /**
-     * Returns the used percentage of the row limit or the byte limit, whichever is higher.
-     */
+    /** Returns the used percentage of the row limit or the byte limit, whichever is higher. */
     public long usedPercent() {
       return (long)
           (100 * Math.max((double) stateRows / maxStateRows, (double) stateBytes / maxStateBytes));
@@ -56,6 +57,7 @@ public record StreamDetails(
 
   /**
    * Combines the parts of several brokers.
+   *
    * @param answered the brokers that responded, including those that do not know the application
    */
   public static StreamDetails of(

@@ -1,35 +1,22 @@
 package io.escrowmq.server.streams;
 
-/**
- * The state of a stream application. If several states apply, the first one is reported.
- */
+/** The state of a stream application. If several states apply, the first one is reported. */
 public enum StreamState {
   /**
-   * A reset has started but not finished, or a broker has lost the application. No instance can start.
+   * A reset has started but not finished, or a broker has lost the application. No instance can
+   * start.
    */
   HALF_RESET,
-  /**
-   * A task has stopped at an event and waits for an operator.
-   */
+  /** A task has stopped at an event and waits for an operator. */
   PARKED,
-  /**
-   * A broker rejected the application's last commit.
-   */
+  /** A broker rejected the application's last commit. */
   REFUSED,
-  /**
-   * Events are pending, and no instance is running.
-   */
+  /** Events are pending, and no instance is running. */
   NO_INSTANCE,
-  /**
-   * The application is running, and an event has been pending for more than a minute.
-   */
+  /** The application is running, and an event has been pending for more than a minute. */
   BEHIND,
-  /**
-   * The application keeps up.
-   */
+  /** The application keeps up. */
   RUNNING,
-  /**
-   * No instance is running, and no events are pending.
-   */
+  /** No instance is running, and no events are pending. */
   STOPPED
 }

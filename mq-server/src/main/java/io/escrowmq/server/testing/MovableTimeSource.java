@@ -4,9 +4,7 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * The machine's clocks, plus the time by which a test has advanced them. Thread-safe.
- */
+/** The machine's clocks, plus the time by which a test has advanced them. Thread-safe. */
 final class MovableTimeSource implements TimeSource {
 
   private final TimeSource machine = TimeSource.system();

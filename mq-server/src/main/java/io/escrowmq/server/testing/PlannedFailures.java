@@ -7,22 +7,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * The failures that a test has planned for upcoming requests. Thread-safe.
- */
+/** The failures that a test has planned for upcoming requests. Thread-safe. */
 final class PlannedFailures {
 
-  /**
-   * The kinds of requests that can fail, identified by the names of the broker's methods.
-   */
+  /** The kinds of requests that can fail, identified by the names of the broker's methods. */
   private enum Request {
-    /**
-     * A message is rejected permanently, so clients do not retry it.
-     */
+    /** A message is rejected permanently, so clients do not retry it. */
     SEND(ErrorCode.MESSAGE_ILLEGAL),
-    /**
-     * A commit or rollback does not reach the broker.
-     */
+    /** A commit or rollback does not reach the broker. */
     DECISION(ErrorCode.NOT_SERVING);
 
     private final ErrorCode code;
@@ -42,16 +34,12 @@ final class PlannedFailures {
 
   private final Map<Request, Integer> left = new EnumMap<>(Request.class);
 
-  /**
-   * Makes the next requests of a kind fail. The kind is {@code send} or {@code decision}.
-   */
+  /** Makes the next requests of a kind fail. The kind is {@code send} or {@code decision}. */
   synchronized void plan(String request, int times) {
     left.put(Request.valueOf(request.toUpperCase(Locale.ROOT)), times);
   }
 
-  /**
-   * Returns the exception for a call of the method, if the call is to fail.
-   */
+  /** Returns the exception for a call of the method, if the call is to fail. */
   synchronized Optional<BrokerException> next(String method) {
     return Request.of(method).filter(request -> left.getOrDefault(request, 0) > 0).map(this::fail);
   }

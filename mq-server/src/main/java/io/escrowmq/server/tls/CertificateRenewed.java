@@ -1,6 +1,4 @@
 package io.escrowmq.server.tls;
 
-/**
- * Published when the REST API starts to present a new certificate.
- */
+/** Published when the REST API starts to present a new certificate. */
 public record CertificateRenewed() {}

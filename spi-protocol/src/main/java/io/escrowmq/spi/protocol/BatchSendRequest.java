@@ -5,6 +5,7 @@ import java.util.List;
 
 /**
  * Several messages for one queue, stored atomically at consecutive offsets.
+ *
  * @param envelope the fields shared by all entries: everything except body, flag and properties
  */
 public record BatchSendRequest(SendRequest envelope, List<Entry> entries) {
@@ -14,7 +15,8 @@ public record BatchSendRequest(SendRequest envelope, List<Entry> entries) {
   }
 
   /**
-   * Creates a batch from messages that one client sent to one topic. Only the application flag of each message is kept; the system flag comes from the first message.
+   * Creates a batch from messages that one client sent to one topic. Only the application flag of
+   * each message is kept; the system flag comes from the first message.
    */
   public static BatchSendRequest of(List<SendRequest> messages) {
     return new BatchSendRequest(

@@ -4,7 +4,8 @@ import io.escrowmq.spi.storage.OwnCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when the broker rejects a request. Carries an error code for programs, and a message and a remedy for users.
+ * Thrown when the broker rejects a request. Carries an error code for programs, and a message and a
+ * remedy for users.
  */
 public final class BrokerException extends RuntimeException {
 
@@ -15,6 +16,7 @@ public final class BrokerException extends RuntimeException {
 
   /**
    * Creates an exception.
+   *
    * @param message the error and its reason
    * @param remedy the action that resolves the error
    */
@@ -22,32 +24,24 @@ public final class BrokerException extends RuntimeException {
     this(code, message, remedy, null);
   }
 
-  /**
-   * Creates an exception with a cause.
-   */
+  /** Creates an exception with a cause. */
   public BrokerException(ErrorCode code, String message, String remedy, @Nullable Throwable cause) {
     super(message, cause);
     this.code = code;
     this.remedy = OwnCommand.in(remedy);
   }
 
-  /**
-   * Returns the error code.
-   */
+  /** Returns the error code. */
   public ErrorCode code() {
     return code;
   }
 
-  /**
-   * Returns the action that resolves the error; may be empty.
-   */
+  /** Returns the action that resolves the error; may be empty. */
   public String remedy() {
     return remedy;
   }
 
-  /**
-   * Returns the message and the remedy, as shown to a client.
-   */
+  /** Returns the message and the remedy, as shown to a client. */
   public String describe() {
     return remedy.isEmpty() ? getMessage() + "" : getMessage() + ". " + remedy;
   }

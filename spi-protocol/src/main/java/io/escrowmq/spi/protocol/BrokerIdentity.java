@@ -7,11 +7,13 @@ import java.util.Optional;
 
 /**
  * The names and addresses by which clients know a broker.
+ *
  * @param cluster the cluster name; also a routable topic name
  * @param name the broker name; also a routable topic name
  * @param region the MSG_REGION reported to producers
  * @param address the resolved advertised address; part of message ids
- * @param addresses the resolved address for the clients of each protocol, by {@link ProtocolProvider#id}
+ * @param addresses the resolved address for the clients of each protocol, by {@link
+ *     ProtocolProvider#id}
  */
 public record BrokerIdentity(
     String cluster,
@@ -24,32 +26,27 @@ public record BrokerIdentity(
     addresses = Map.copyOf(addresses);
   }
 
-  /**
-   * Creates an identity without per-protocol addresses.
-   */
+  /** Creates an identity without per-protocol addresses. */
   public BrokerIdentity(String cluster, String name, String region, InetSocketAddress address) {
     this(cluster, name, region, address, Map.of());
   }
 
   /**
-   * Returns the address for clients of the protocol, or empty if the broker does not serve the protocol.
+   * Returns the address for clients of the protocol, or empty if the broker does not serve the
+   * protocol.
    */
   public Optional<InetSocketAddress> address(String protocol) {
     return Optional.ofNullable(addresses.get(protocol));
   }
 
-  /**
-   * Returns a copy with a different address for one protocol.
-   */
+  /** Returns a copy with a different address for one protocol. */
   public BrokerIdentity with(String protocol, InetSocketAddress resolved) {
     Map<String, InetSocketAddress> changed = new HashMap<>(addresses);
     changed.put(protocol, resolved);
     return new BrokerIdentity(cluster, name, region, address, changed);
   }
 
-  /**
-   * Returns a copy with a different advertised address.
-   */
+  /** Returns a copy with a different advertised address. */
   public BrokerIdentity at(InetSocketAddress advertised) {
     return new BrokerIdentity(cluster, name, region, advertised, addresses);
   }

@@ -4,17 +4,20 @@ import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
 
 /**
- * The entry point through which protocols call the broker. Thread-safe. <p>Methods that return a stage never block and may be called on an event loop; a stage fails with a {@link BrokerException}. All other methods may block for I/O and throw {@link BrokerException}, so call them on virtual threads.
+ * The entry point through which protocols call the broker. Thread-safe.
+ *
+ * <p>Methods that return a stage never block and may be called on an event loop; a stage fails with
+ * a {@link BrokerException}. All other methods may block for I/O and throw {@link BrokerException},
+ * so call them on virtual threads.
  */
 public interface BrokerServices {
 
-  /**
-   * Returns the names and addresses of this broker.
-   */
+  /** Returns the names and addresses of this broker. */
   BrokerIdentity identity();
 
   /**
-   * Whether these services belong to a name server without a broker. Clients can look up routes here, but cannot register, send or consume.
+   * Whether these services belong to a name server without a broker. Clients can look up routes
+   * here, but cannot register, send or consume.
    */
   default boolean isNameServer() {
     return false;
@@ -23,9 +26,7 @@ public interface BrokerServices {
   /** Topics and routes. */
   TopicServices topics();
 
-  /**
-   * Sending, sending back, replying and ending transactions.
-   */
+  /** Sending, sending back, replying and ending transactions. */
   SendServices sending();
 
   /** Pulling and queue locks. */
@@ -34,9 +35,7 @@ public interface BrokerServices {
   /** Clients, groups and their membership. */
   GroupServices groups();
 
-  /**
-   * Consumer offsets, queue bounds and message lookups.
-   */
+  /** Consumer offsets, queue bounds and message lookups. */
   OffsetServices offsets();
 
   /** Tasks, state and commits of stream applications. */
@@ -47,23 +46,24 @@ public interface BrokerServices {
         "Ask a broker that a route names.");
   }
 
-  /**
-   * Monitoring and administration.
-   */
+  /** Monitoring and administration. */
   Operations operations();
 
-  /**
-   * Users and permissions.
-   */
+  /** Users and permissions. */
   Authority authority();
 
   /**
-   * Returns these services for one caller. Every call checks the caller's current permissions on the resource that the call actually affects, and fails with {@link ErrorCode#NO_PERMISSION} if the permission is missing. Returns this instance if authentication is disabled. <p>The result is cheap to create and to keep; one instance per user of a connection is enough.
+   * Returns these services for one caller. Every call checks the caller's current permissions on
+   * the resource that the call actually affects, and fails with {@link ErrorCode#NO_PERMISSION} if
+   * the permission is missing. Returns this instance if authentication is disabled.
+   *
+   * <p>The result is cheap to create and to keep; one instance per user of a connection is enough.
    */
   default BrokerServices as(Caller caller) {
     if (authority().enforced()) {
       throw new UnsupportedOperationException(
-          getClass().getName() + " enforces permissions but does not implement per-caller services");
+          getClass().getName()
+              + " enforces permissions but does not implement per-caller services");
     }
     return this;
   }

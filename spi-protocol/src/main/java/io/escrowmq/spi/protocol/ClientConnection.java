@@ -5,45 +5,42 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * A client's connection, implemented by the protocol. Compared by identity. Thread-safe and non-blocking.
+ * A client's connection, implemented by the protocol. Compared by identity. Thread-safe and
+ * non-blocking.
  */
 public interface ClientConnection {
 
-  /**
-   * Returns a unique id for logs.
-   */
+  /** Returns a unique id for logs. */
   String id();
 
-  /**
-   * Returns the client's address.
-   */
+  /** Returns the client's address. */
   InetSocketAddress remoteAddress();
 
-  /**
-   * Describes the client's software for operators; see {@link ClientSoftware#text}.
-   */
+  /** Describes the client's software for operators; see {@link ClientSoftware#text}. */
   String clientDescription();
 
   /**
-   * Returns the broker name that the client connected to, if the broker has several names. A client has one connection per name.
+   * Returns the broker name that the client connected to, if the broker has several names. A client
+   * has one connection per name.
    */
   default String brokerName() {
     return "";
   }
 
-  /**
-   * Whether the connection is still open.
-   */
+  /** Whether the connection is still open. */
   boolean isOpen();
 
   /**
    * Sends a server-initiated request to this client.
-   * @return true if the request was passed to a connection that was open and within its outbound limit; false if the client certainly did not receive the request
+   *
+   * @return true if the request was passed to a connection that was open and within its outbound
+   *     limit; false if the client certainly did not receive the request
    */
   boolean push(ServerPush push);
 
   /**
-   * Returns the caller of the last authenticated request on this connection, or empty if authentication is disabled. The broker pushes only data that this caller may see.
+   * Returns the caller of the last authenticated request on this connection, or empty if
+   * authentication is disabled. The broker pushes only data that this caller may see.
    */
   default Optional<Caller> caller() {
     return Optional.empty();

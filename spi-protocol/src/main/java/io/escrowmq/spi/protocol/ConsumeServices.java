@@ -9,28 +9,25 @@ import java.util.concurrent.CompletionStage;
 public interface ConsumeServices {
 
   /**
-   * Reads messages, or waits until messages are available. May block for I/O before returning, so call this method on a virtual thread; the wait itself occupies no thread. The stage may complete on any thread.
+   * Reads messages, or waits until messages are available. May block for I/O before returning, so
+   * call this method on a virtual thread; the wait itself occupies no thread. The stage may
+   * complete on any thread.
    */
   CompletionStage<PullAnswer> pull(PullRequest request);
 
   /**
    * Locks queues for one client of a group, or renews the client's locks. A lock lasts 60 s.
+   *
    * @return the queues that the client has locked after this call
    */
   Set<QueueId> lock(String consumerGroup, String clientId, Collection<QueueId> queues);
 
-  /**
-   * Releases locks. Queues locked by other clients are not affected.
-   */
+  /** Releases locks. Queues locked by other clients are not affected. */
   void unlock(String consumerGroup, String clientId, Collection<QueueId> queues);
 
-  /**
-   * Consumption without queue ownership, with an acknowledgement for each message.
-   */
+  /** Consumption without queue ownership, with an acknowledgement for each message. */
   PopServices popping();
 
-  /**
-   * Coordination of the members that take over queues from each other.
-   */
+  /** Coordination of the members that take over queues from each other. */
   QueueHandover handover();
 }

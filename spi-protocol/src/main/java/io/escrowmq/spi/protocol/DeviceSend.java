@@ -6,8 +6,10 @@ import java.util.List;
 
 /**
  * A message that a device publishes.
+ *
  * @param request the message, whose topic and tag are derived from a path; see {@link DevicePaths}
- * @param retain whether the message becomes the retained message of its path; an empty body deletes the retained message
+ * @param retain whether the message becomes the retained message of its path; an empty body deletes
+ *     the retained message
  * @param rows the changes to write atomically with the message, as for {@link DeviceRows#write}
  */
 public record DeviceSend(SendRequest request, boolean retain, List<Mutation> rows) {

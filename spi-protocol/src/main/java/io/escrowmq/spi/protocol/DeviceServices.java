@@ -10,42 +10,50 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The broker services for device protocols. Thread-safe. Stages fail with a {@link BrokerException}. <p>One read serves the subscribers of many users, so only publishing checks permissions here. A protocol must check {@code PathRights} before delivering a message to a device.
+ * The broker services for device protocols. Thread-safe. Stages fail with a {@link
+ * BrokerException}.
+ *
+ * <p>One read serves the subscribers of many users, so only publishing checks permissions here. A
+ * protocol must check {@code PathRights} before delivering a message to a device.
  */
 public interface DeviceServices {
 
   /**
-   * Returns the general broker services, covering all queues under all names of the broker and not yet bound to a caller.
+   * Returns the general broker services, covering all queues under all names of the broker and not
+   * yet bound to a caller.
    */
   BrokerServices broker();
 
   /**
-   * Stores a message and changes rows atomically. Never blocks. The caller needs {@code Pub} on the message's path. Without an ordering key, the path determines the queue.
+   * Stores a message and changes rows atomically. Never blocks. The caller needs {@code Pub} on the
+   * message's path. Without an ordering key, the path determines the queue.
+   *
    * @return false if a precondition among the rows failed
    */
   CompletionStage<Boolean> publish(Caller caller, DeviceSend send);
 
   /**
-   * Like {@link #publish} without rows, but stores the message only once per key; see {@link SendServices#sendOnce}.
+   * Like {@link #publish} without rows, but stores the message only once per key; see {@link
+   * SendServices#sendOnce}.
    */
   CompletionStage<SendServices.SentOnce> publishOnce(
       Caller caller, SendRequest request, SendServices.SendKey key);
 
   /**
-   * Returns messages to their group for immediate redelivery. Checks no permission, because the member that popped the messages may have lost its permission since. Never blocks.
+   * Returns messages to their group for immediate redelivery. Checks no permission, because the
+   * member that popped the messages may have lost its permission since. Never blocks.
    */
   default CompletionStage<List<Delivery.Outcome>> giveBack(
       String consumerGroup, List<Delivery> deliveries) {
     return broker().consuming().popping().leases().hold(consumerGroup, deliveries, 0);
   }
 
-  /**
-   * Direct access to queues, without a consumer group.
-   */
+  /** Direct access to queues, without a consumer group. */
   DeviceLog log();
 
   /**
-   * Whether the topic has the read permission, without which devices receive none of its messages. Served from memory.
+   * Whether the topic has the read permission, without which devices receive none of its messages.
+   * Served from memory.
    */
   boolean isReadable(String topic);
 
@@ -55,8 +63,6 @@ public interface DeviceServices {
   /** The last retained message of each path. */
   RetainedMessages retained();
 
-  /**
-   * Makes sessions visible to operators until the registration is closed.
-   */
+  /** Makes sessions visible to operators until the registration is closed. */
   Registration show(DeviceSessions sessions);
 }

@@ -1,8 +1,6 @@
 package io.escrowmq.spi.protocol;
 
-/**
- * The reason why the broker rejected a request. Each protocol maps these codes to its own.
- */
+/** The reason why the broker rejected a request. Each protocol maps these codes to its own. */
 public enum ErrorCode {
   TOPIC_NOT_FOUND(Kind.USER),
   GROUP_NOT_FOUND(Kind.USER),
@@ -17,29 +15,20 @@ public enum ErrorCode {
   CONSUMER_NOT_ONLINE(Kind.USER),
   TRANSACTION_DUPLICATE(Kind.USER),
   TRANSACTION_NOT_FOUND(Kind.USER),
-  /**
-   * The transaction is decided and accepts no more messages.
-   */
+  /** The transaction is decided and accepts no more messages. */
   TRANSACTION_DECIDED(Kind.USER),
-  /**
-   * Too many requests are in flight; nothing changed.
-   */
+  /** Too many requests are in flight; nothing changed. */
   OVERLOADED(Kind.RETRIABLE),
-  /**
-   * The group has reached its rate limit; nothing changed.
-   */
+  /** The group has reached its rate limit; nothing changed. */
   THROTTLED(Kind.RETRIABLE),
-  /**
-   * The disk is full; nothing changed.
-   */
+  /** The disk is full; nothing changed. */
   STORE_FULL(Kind.RETRIABLE),
   /**
-   * The store is read-only or has failed. The outcome of the request is unknown unless the message states otherwise.
+   * The store is read-only or has failed. The outcome of the request is unknown unless the message
+   * states otherwise.
    */
   STORE_UNAVAILABLE(Kind.FATAL),
-  /**
-   * The broker is starting or shutting down.
-   */
+  /** The broker is starting or shutting down. */
   NOT_SERVING(Kind.RETRIABLE),
   ADDRESS_IN_USE(Kind.FATAL),
   INTERNAL(Kind.FATAL);
@@ -50,16 +39,12 @@ public enum ErrorCode {
     this.kind = kind;
   }
 
-  /**
-   * Returns the category of the error.
-   */
+  /** Returns the category of the error. */
   public Kind kind() {
     return kind;
   }
 
-  /**
-   * The category of an error, which determines the required reaction.
-   */
+  /** The category of an error, which determines the required reaction. */
   public enum Kind {
     /** Fix the request. */
     USER,

@@ -4,35 +4,39 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Traffic statistics for each topic and group since the broker started. Served from memory; thread-safe.
+ * Traffic statistics for each topic and group since the broker started. Served from memory;
+ * thread-safe.
  */
 public interface Flow {
 
   /**
    * Returns the recent traffic.
+   *
    * @param consumerGroup an empty string for {@link Kind#SENT}
    * @return empty if there was no traffic in the last day
    */
   Optional<Volume> of(Kind kind, String topic, String consumerGroup);
 
-  /**
-   * Returns the totals since the broker started, or empty if this broker does not count them.
-   */
+  /** Returns the totals since the broker started, or empty if this broker does not count them. */
   default Optional<Totals> totals() {
     return Optional.empty();
   }
 
   /**
    * The traffic totals since the broker started.
+   *
    * @param sent the accepted messages, including those that are still held
    * @param pulled the deliveries to groups, including redeliveries
-   * @param acknowledged the latency from a message's arrival until the message was stored with the durability promised to the sender
+   * @param acknowledged the latency from a message's arrival until the message was stored with the
+   *     durability promised to the sender
    */
   record Totals(long sent, long pulled, Times acknowledged) {}
 
   /**
    * A latency histogram.
-   * @param upperBoundsUs the inclusive upper bounds of the buckets in microseconds; the last bucket is unbounded
+   *
+   * @param upperBoundsUs the inclusive upper bounds of the buckets in microseconds; the last bucket
+   *     is unbounded
    * @param counts the count of each bucket; one more element than there are bounds
    * @param sumUs the sum of all samples in microseconds
    */
@@ -43,45 +47,33 @@ public interface Flow {
     }
   }
 
-  /**
-   * The kind of traffic.
-   */
+  /** The kind of traffic. */
   enum Kind {
-    /**
-     * Messages accepted for a topic, including those that are still held.
-     */
+    /** Messages accepted for a topic, including those that are still held. */
     SENT,
-    /**
-     * Messages of a topic that were delivered to a group.
-     */
+    /** Messages of a topic that were delivered to a group. */
     PULLED,
-    /**
-     * Messages of a topic that a group sent back for a retry.
-     */
+    /** Messages of a topic that a group sent back for a retry. */
     GIVEN_BACK
   }
 
-  /**
-   * The traffic of the last minute, hour and day.
-   */
+  /** The traffic of the last minute, hour and day. */
   record Volume(Window minute, Window hour, Window day) {}
 
   /**
    * The traffic in a time window that ends at the present.
-   * @param seconds the window's length, which is shorter than its nominal length if counting began later
+   *
+   * @param seconds the window's length, which is shorter than its nominal length if counting began
+   *     later
    */
   record Window(long messages, long bytes, double seconds) {
 
-    /**
-     * Returns the messages per second, or 0 if the window has no length.
-     */
+    /** Returns the messages per second, or 0 if the window has no length. */
     public double messagesPerSecond() {
       return seconds <= 0 ? 0 : messages / seconds;
     }
 
-    /**
-     * Returns the bytes per second, or 0 if the window has no length.
-     */
+    /** Returns the bytes per second, or 0 if the window has no length. */
     public double bytesPerSecond() {
       return seconds <= 0 ? 0 : bytes / seconds;
     }

@@ -4,14 +4,18 @@ import java.util.Map;
 
 /**
  * The configuration of a consumer group.
+ *
  * @param consumes if false, the group's pulls are rejected
  * @param broadcasts if false, members in broadcast mode are rejected
  * @param ordered whether members consume each queue in order; reported to clients but not enforced
- * @param notifies whether members are notified of membership changes immediately; otherwise they notice at their next rebalance, every 20 s
+ * @param notifies whether members are notified of membership changes immediately; otherwise they
+ *     notice at their next rebalance, every 20 s
  * @param retryQueues the number of queues of the retry topic
- * @param maxRetries the number of retries before a message becomes a dead letter; applies if the client sets no limit of its own
+ * @param maxRetries the number of retries before a message becomes a dead letter; applies if the
+ *     client sets no limit of its own
  * @param attributes the attributes, with names that have no leading sign
- * @param others settings that a protocol's tools set and read back but that this broker ignores, under the tools' own names
+ * @param others settings that a protocol's tools set and read back but that this broker ignores,
+ *     under the tools' own names
  * @param retryPolicy the backoff for a message that was sent back
  */
 public record GroupConfig(
@@ -31,9 +35,7 @@ public record GroupConfig(
     others = Map.copyOf(others);
   }
 
-  /**
-   * Returns the configuration of a group without restrictions.
-   */
+  /** Returns the configuration of a group without restrictions. */
   public static GroupConfig of(String name, int maxRetries) {
     return new GroupConfig(
         name, true, true, false, true, 1, maxRetries, Map.of(), Map.of(), RetryPolicy.LEVELS);

@@ -5,9 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Administration of groups. Blocking and thread-safe.
- */
+/** Administration of groups. Blocking and thread-safe. */
 public interface GroupDirectory {
 
   /** All consumer groups, in name order. */
@@ -18,19 +16,20 @@ public interface GroupDirectory {
 
   /**
    * Creates or updates a consumer group and its retry topic.
+   *
    * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} for an illegal name or number
    */
   void createOrUpdate(GroupConfig group);
 
   /**
-   * Deletes a consumer group with its retry and dead-letter topics. Does nothing if the group does not exist. If auto-creation is enabled, a client that is still consuming recreates the group.
+   * Deletes a consumer group with its retry and dead-letter topics. Does nothing if the group does
+   * not exist. If auto-creation is enabled, a client that is still consuming recreates the group.
+   *
    * @param withOffsets whether to delete the group's offsets too
    */
   void delete(String consumerGroup, boolean withOffsets);
 
-  /**
-   * Returns the live members of a consumer group, in no particular order.
-   */
+  /** Returns the live members of a consumer group, in no particular order. */
   List<Consumer> consumers(String consumerGroup);
 
   /**
@@ -48,19 +47,13 @@ public interface GroupDirectory {
         .toList();
   }
 
-  /**
-   * Returns the live producers by group, in name order. Groups without producers are omitted.
-   */
+  /** Returns the live producers by group, in name order. Groups without producers are omitted. */
   Map<String, List<Producer>> producers();
 
-  /**
-   * The offsets of the groups.
-   */
+  /** The offsets of the groups. */
   GroupProgress progress();
 
-  /**
-   * The topics that groups are forbidden to read.
-   */
+  /** The topics that groups are forbidden to read. */
   ReadRules readRules();
 
   /** A member of a consumer group. */

@@ -6,23 +6,21 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/**
- * Administration of consumer group offsets. Blocking and thread-safe.
- */
+/** Administration of consumer group offsets. Blocking and thread-safe. */
 public interface GroupProgress {
 
-  /**
-   * Returns a consumer group's committed offsets.
-   */
+  /** Returns a consumer group's committed offsets. */
   Map<QueueId, Long> of(String consumerGroup);
 
   /**
-   * Returns the committed offsets of all consumer groups, in name order, from one scan of the store.
+   * Returns the committed offsets of all consumer groups, in name order, from one scan of the
+   * store.
    */
   Map<String, Map<QueueId, Long>> all();
 
   /**
-   * Returns the committed offsets in the queues of a topic, by group. Groups without an offset in the topic are omitted.
+   * Returns the committed offsets in the queues of a topic, by group. Groups without an offset in
+   * the topic are omitted.
    */
   default Map<String, Map<QueueId, Long>> ofTopic(String topic) {
     Map<String, Map<QueueId, Long>> found = new TreeMap<>();
@@ -38,7 +36,8 @@ public interface GroupProgress {
   }
 
   /**
-   * Returns a consumer group's position in every readable queue of these topics. Topics that do not exist are omitted.
+   * Returns a consumer group's position in every readable queue of these topics. Topics that do not
+   * exist are omitted.
    */
   default Map<QueueId, Place> places(String consumerGroup, Set<String> topics) {
     throw new UnsupportedOperationException("this server does not report the positions of groups");
@@ -46,36 +45,42 @@ public interface GroupProgress {
 
   /**
    * A group's position in a queue.
-   * @param offset the offset of the group's next message; the first available offset if the group has committed nothing or its next message was deleted
+   *
+   * @param offset the offset of the group's next message; the first available offset if the group
+   *     has committed nothing or its next message was deleted
    * @param maxOffset the offset that the next appended message will get
-   * @param consumedUntilMs the store time of the last consumed message; 0 if that message was deleted or there was none
+   * @param consumedUntilMs the store time of the last consumed message; 0 if that message was
+   *     deleted or there was none
    */
   record Place(long offset, long maxOffset, long consumedUntilMs) {
 
-    /**
-     * Returns the lag in messages.
-     */
+    /** Returns the lag in messages. */
     public long behind() {
       return Math.max(0, maxOffset - offset);
     }
   }
 
   /**
-   * Resets a consumer group's offsets in one write, regardless of the number of queues. Members that track their own offsets, such as lite pull consumers, continue from the new offsets with their next pull.
+   * Resets a consumer group's offsets in one write, regardless of the number of queues. Members
+   * that track their own offsets, such as lite pull consumers, continue from the new offsets with
+   * their next pull.
    */
   default void move(String consumerGroup, Map<QueueId, Long> offsets) {
     throw new UnsupportedOperationException("groups cannot be moved here");
   }
 
   /**
-   * Returns, by group, the number of messages that were sent back and are waiting for a retry. Groups without such messages are omitted.
+   * Returns, by group, the number of messages that were sent back and are waiting for a retry.
+   * Groups without such messages are omitted.
    */
   default Map<String, Long> waitingForRetry() {
     return Map.of();
   }
 
   /**
-   * Notifies the online members that the group's offsets were reset; otherwise the members would continue from their own positions and overwrite the offsets. Stores nothing.
+   * Notifies the online members that the group's offsets were reset; otherwise the members would
+   * continue from their own positions and overwrite the offsets. Stores nothing.
+   *
    * @param offsets the new offsets in the queues of the topic
    */
   void announce(String consumerGroup, String topic, Map<QueueId, Long> offsets);

@@ -2,37 +2,36 @@ package io.escrowmq.spi.protocol;
 
 import java.util.List;
 
-/**
- * Client registration and group membership. Blocking.
- */
+/** Client registration and group membership. Blocking. */
 public interface GroupServices {
 
   /**
-   * Registers or renews a client on its connection, creates groups and retry topics as needed, and notifies the other members if membership or subscriptions changed.
+   * Registers or renews a client on its connection, creates groups and retry topics as needed, and
+   * notifies the other members if membership or subscriptions changed.
+   *
    * @return true if a subscription of a group changed
    */
   boolean heartbeat(ClientConnection connection, Heartbeat heartbeat);
 
   /**
    * Removes a client from groups.
+   *
    * @param producerGroup an empty string for none
    * @param consumerGroup an empty string for none
    */
   void unregister(
       ClientConnection connection, String clientId, String producerGroup, String consumerGroup);
 
-  /**
-   * Removes all registrations of a closed connection. Never fails.
-   */
+  /** Removes all registrations of a closed connection. Never fails. */
   void connectionClosed(ClientConnection connection);
 
-  /**
-   * Returns the sorted ids of the group's live consumers; empty if none is online.
-   */
+  /** Returns the sorted ids of the group's live consumers; empty if none is online. */
   List<String> members(String consumerGroup);
 
   /**
-   * Returns the client ids that more than one live client of the group uses, in name order. Each such client considers itself the only one with its id, so all of them receive the same messages.
+   * Returns the client ids that more than one live client of the group uses, in name order. Each
+   * such client considers itself the only one with its id, so all of them receive the same
+   * messages.
    */
   default List<String> sharedClientIds(String consumerGroup) {
     return List.of();
@@ -40,6 +39,7 @@ public interface GroupServices {
 
   /**
    * Validates a filter expression by compiling it.
+   *
    * @throws BrokerException with {@link ErrorCode#FILTER_INVALID} and the position of the error
    */
   void checkSubscription(String consumerGroup, Subscription subscription);

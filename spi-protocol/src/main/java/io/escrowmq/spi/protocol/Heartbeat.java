@@ -5,6 +5,7 @@ import java.util.Set;
 
 /**
  * The registration data in a client's heartbeat.
+ *
  * @param producerGroups the client's producer groups
  * @param consumers the client's consumer group memberships
  */
@@ -15,25 +16,19 @@ public record Heartbeat(String clientId, Set<String> producerGroups, List<Consum
     consumers = List.copyOf(consumers);
   }
 
-  /**
-   * Whether the members share the messages or each member receives all messages.
-   */
+  /** Whether the members share the messages or each member receives all messages. */
   public enum MessageModel {
     CLUSTERING,
     BROADCASTING
   }
 
-  /**
-   * Whether the application pulls messages or the client pushes them to a listener.
-   */
+  /** Whether the application pulls messages or the client pushes them to a listener. */
   public enum ConsumeType {
     ACTIVELY,
     PASSIVELY
   }
 
-  /**
-   * The start position of a group without committed offsets.
-   */
+  /** The start position of a group without committed offsets. */
   public enum ConsumeFrom {
     LAST_OFFSET,
     FIRST_OFFSET,

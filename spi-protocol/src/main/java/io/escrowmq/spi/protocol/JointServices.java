@@ -8,40 +8,38 @@ import java.util.SortedSet;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Multi-message transactions: open a transaction, add messages, and decide once. Non-blocking. Every call is idempotent; a repeated call gets the same response as the first. Calls fail with {@link ErrorCode#TRANSACTION_NOT_FOUND}, {@link ErrorCode#TRANSACTION_DECIDED} (no more messages can be added), {@link ErrorCode#NO_PERMISSION} (the transaction belongs to another group), or the errors of a send.
+ * Multi-message transactions: open a transaction, add messages, and decide once. Non-blocking.
+ * Every call is idempotent; a repeated call gets the same response as the first. Calls fail with
+ * {@link ErrorCode#TRANSACTION_NOT_FOUND}, {@link ErrorCode#TRANSACTION_DECIDED} (no more messages
+ * can be added), {@link ErrorCode#NO_PERMISSION} (the transaction belongs to another group), or the
+ * errors of a send.
  */
 public interface JointServices {
 
   /**
-   * The maximum number of messages in one transaction. Sequence numbers range from 0 to this value minus one.
+   * The maximum number of messages in one transaction. Sequence numbers range from 0 to this value
+   * minus one.
    */
   int MAX_MESSAGES = 1024;
 
-  /**
-   * The topic of the placeholder message in check-backs. Clients do not send to this topic.
-   */
+  /** The topic of the placeholder message in check-backs. Clients do not send to this topic. */
   String TOPIC = "EMQ_SYS_TX_JOINT";
 
-  /**
-   * Opens a transaction, or returns the transaction already opened under this key.
-   */
+  /** Opens a transaction, or returns the transaction already opened under this key. */
   CompletionStage<Opened> open(OpenRequest request);
 
   /** Holds one more message until the decision. */
   CompletionStage<Added> add(AddRequest request);
 
-  /**
-   * Commits or rolls back all messages of a transaction.
-   */
+  /** Commits or rolls back all messages of a transaction. */
   CompletionStage<Ended> end(EndRequest request);
 
-  /**
-   * Returns the state of a transaction.
-   */
+  /** Returns the state of a transaction. */
   CompletionStage<View> view(String transactionId, String producerGroup);
 
   /**
    * A request to open a transaction.
+   *
    * @param key the producer's name for the transaction, 1 to 255 bytes, unique within the group
    * @param clientId the client's id or address
    * @param immunity the time until the first check-back, if the producer overrides the default
@@ -51,27 +49,33 @@ public interface JointServices {
 
   /**
    * An open transaction.
+   *
    * @param transactionId 32 hexadecimal digits; the capability to add messages and to decide
    * @param repeated true if the transaction was already open
    */
   record Opened(String transactionId, boolean repeated) {}
 
   /**
-   * A request to hold a message. The message's properties may specify a delivery time. A negative queue lets the broker choose, by the sharding key if there is one.
+   * A request to hold a message. The message's properties may specify a delivery time. A negative
+   * queue lets the broker choose, by the sharding key if there is one.
+   *
    * @param sequence the producer's sequence number of the message
    */
   record AddRequest(String transactionId, int sequence, SendRequest message) {}
 
   /**
    * The result of adding a message.
+   *
    * @param repeated true if the message had already been added
    */
   record Added(int queue, boolean repeated) {}
 
   /**
    * A request to decide a transaction.
+   *
    * @param clientId the client's id or address
-   * @param named for a commit, the sequence numbers of the messages to commit; empty for all added messages
+   * @param named for a commit, the sequence numbers of the messages to commit; empty for all added
+   *     messages
    * @param fromCheck true if the request answers a check-back
    */
   record EndRequest(
@@ -82,40 +86,32 @@ public interface JointServices {
       Optional<SortedSet<Integer>> named,
       boolean fromCheck) {}
 
-  /**
-   * The result of a decision.
-   */
+  /** The result of a decision. */
   sealed interface Ended {
 
-    /**
-     * This call decided the transaction or repeated the earlier decision.
-     */
+    /** This call decided the transaction or repeated the earlier decision. */
     record Decided(Decision decision, boolean repeated, List<Placed> messages) implements Ended {}
 
-    /**
-     * The transaction already has the opposite decision; nothing changed.
-     */
+    /** The transaction already has the opposite decision; nothing changed. */
     record Conflict(Decision recorded) implements Ended {}
 
     /**
      * The transaction was already committed with a different set of messages; nothing changed.
+     *
      * @param committed the sequence numbers of the committed messages, in order
      */
     record OtherMessages(List<Integer> committed) implements Ended {}
 
-    /**
-     * The listed messages were never added; nothing changed, and the transaction stays open.
-     */
+    /** The listed messages were never added; nothing changed, and the transaction stays open. */
     record Incomplete(List<Integer> missing) implements Ended {}
 
-    /**
-     * The producer reported an unknown outcome; the transaction stays open.
-     */
+    /** The producer reported an unknown outcome; the transaction stays open. */
     record StillOpen() implements Ended {}
   }
 
   /**
    * A committed message.
+   *
    * @param queueOffset -1 if the message is waiting for its delivery time
    * @param visibleAtMs milliseconds since the epoch; 0 if the message is already visible
    */
@@ -123,6 +119,7 @@ public interface JointServices {
 
   /**
    * The state of a transaction.
+   *
    * @param state OPEN, PARKED, COMMITTED or ROLLED_BACK
    * @param messages the added messages; empty once the transaction is decided
    */
@@ -130,6 +127,7 @@ public interface JointServices {
 
   /**
    * A held message.
+   *
    * @param deliverAtMs milliseconds since the epoch; 0 for immediate delivery
    */
   record Held(int sequence, String topic, int queue, long deliverAtMs) {}

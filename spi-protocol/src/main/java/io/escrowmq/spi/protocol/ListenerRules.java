@@ -4,36 +4,34 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Derives the options of a protocol's listeners where the protocol's own settings do not determine them. Stateless.
+ * Derives the options of a protocol's listeners where the protocol's own settings do not determine
+ * them. Stateless.
  */
 @FunctionalInterface
 public interface ListenerRules {
 
-  /**
-   * The option that every protocol has: {@code false} prevents the protocol from starting.
-   */
+  /** The option that every protocol has: {@code false} prevents the protocol from starting. */
   String ENABLED = "enabled";
 
   /**
-   * The value of {@link #ENABLED} that lets the server start without the protocol if the port is in use.
+   * The value of {@link #ENABLED} that lets the server start without the protocol if the port is in
+   * use.
    */
   String IF_PORT_IS_FREE = "if-port-is-free";
 
-  /**
-   * Returns the options of one listener, including {@link #ENABLED} if that option has a value.
-   */
+  /** Returns the options of one listener, including {@link #ENABLED} if that option has a value. */
   Map<String, String> options(ListenerPlace place, ServerPlan plan);
 
   /**
-   * Returns the reason why the server must not start on a network-reachable address unless the operator accepts the risk. Empty for a protocol whose listeners are simply restricted to this machine while they are not {@link ProtocolProvider#isProtected protected}.
+   * Returns the reason why the server must not start on a network-reachable address unless the
+   * operator accepts the risk. Empty for a protocol whose listeners are simply restricted to this
+   * machine while they are not {@link ProtocolProvider#isProtected protected}.
    */
   default Optional<String> danger(ServerPlan plan) {
     return Optional.empty();
   }
 
-  /**
-   * Returns a notice about an effect of these settings that operators may not expect.
-   */
+  /** Returns a notice about an effect of these settings that operators may not expect. */
   default Optional<String> notice(ServerPlan plan) {
     return Optional.empty();
   }

@@ -4,7 +4,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Small string values that tools store on a name server, by namespace and key. Durable, blocking and thread-safe.
+ * Small string values that tools store on a name server, by namespace and key. Durable, blocking
+ * and thread-safe.
  */
 public interface NamedValues {
 
@@ -16,12 +17,11 @@ public interface NamedValues {
 
   /**
    * Sets a value.
+   *
    * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} if the value is too long
    */
   void put(String namespace, String key, String value);
 
-  /**
-   * Removes a value. Does nothing if the value does not exist.
-   */
+  /** Removes a value. Does nothing if the value does not exist. */
   void remove(String namespace, String key);
 }

@@ -9,85 +9,66 @@ import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import java.util.Map;
 
 /**
- * The monitoring and administration services for operators and their tools. Blocking and thread-safe.
+ * The monitoring and administration services for operators and their tools. Blocking and
+ * thread-safe.
  */
 public interface Operations {
 
   /** Consumer and producer groups. */
   GroupDirectory groups();
 
-  /**
-   * The values that tools store here.
-   */
+  /** The values that tools store here. */
   NamedValues values();
 
   /**
-   * Returns gauges and counters by name (kebab-case, unit last). Reads the store, and omits the values that the store does not provide.
+   * Returns gauges and counters by name (kebab-case, unit last). Reads the store, and omits the
+   * values that the store does not provide.
    */
   Map<String, Long> statistics();
 
-  /**
-   * Returns the rates of the counters in {@link #statistics()}, by name. Served from memory.
-   */
+  /** Returns the rates of the counters in {@link #statistics()}, by name. Served from memory. */
   Map<String, Rate> rates();
 
   /**
-   * Per-second rates over the last 10 s, minute and 10 minutes, or since startup if that is shorter.
+   * Per-second rates over the last 10 s, minute and 10 minutes, or since startup if that is
+   * shorter.
    */
   record Rate(double tenSeconds, double minute, double tenMinutes) {}
 
-  /**
-   * Transaction queries and manual decisions.
-   */
+  /** Transaction queries and manual decisions. */
   TransactionDesk transactionDesk();
 
-  /**
-   * Message tracing and dead letters.
-   */
+  /** Message tracing and dead letters. */
   default MessageDesk messageDesk() {
     throw new UnsupportedOperationException("this server does not trace single messages");
   }
 
-  /**
-   * Saga administration.
-   */
+  /** Saga administration. */
   default SagaDesk sagaDesk() {
     throw new UnsupportedOperationException("this server runs no sagas");
   }
 
-  /**
-   * Stream application administration.
-   */
+  /** Stream application administration. */
   default StreamDesk streamDesk() {
     throw new UnsupportedOperationException("this server runs no streams");
   }
 
-  /**
-   * Device session administration.
-   */
+  /** Device session administration. */
   default DeviceDesk deviceDesk() {
     throw new UnsupportedOperationException("this server has no sessions of devices");
   }
 
-  /**
-   * The record of changes made by operators.
-   */
+  /** The record of changes made by operators. */
   AuditLog auditLog();
 
-  /**
-   * Traffic statistics for topics and groups. Served from memory.
-   */
+  /** Traffic statistics for topics and groups. Served from memory. */
   Flow flow();
 
-  /**
-   * The effect of retention on unread messages.
-   */
+  /** The effect of retention on unread messages. */
   default RetentionReport retention() {
     return RetentionReport.UNKNOWN;
   }
 
-  /**
-   * Returns the time at which the broker started serving, in milliseconds since the epoch.
-   */
+  /** Returns the time at which the broker started serving, in milliseconds since the epoch. */
   long startedAtMs();
 }

@@ -6,7 +6,9 @@ import java.util.List;
 
 /**
  * The response to a pop. Must be closed after the messages have been encoded.
- * @param messages in offset order within each queue, each carrying its own reconsume count; the bytes are valid until the response is closed
+ *
+ * @param messages in offset order within each queue, each carrying its own reconsume count; the
+ *     bytes are valid until the response is closed
  * @param lease the lease of all the messages
  * @param rest the number of further messages waiting for the group, as far as the broker checked
  * @param sources the batches that back the messages' bytes
@@ -20,18 +22,12 @@ public record PopAnswer(
     sources = List.copyOf(sources);
   }
 
-  /**
-   * The result of a pop.
-   */
+  /** The result of a pop. */
   public enum Status {
     FOUND,
-    /**
-     * No message arrived within the wait time.
-     */
+    /** No message arrived within the wait time. */
     NOTHING_NEW,
-    /**
-     * No message is available, and too many requests are already waiting.
-     */
+    /** No message is available, and too many requests are already waiting. */
     TOO_MANY_WAITING
   }
 

@@ -2,8 +2,10 @@ package io.escrowmq.spi.protocol;
 
 /**
  * The period for which a consumer has exclusive access to messages.
+ *
  * @param popTimeMs the start, in milliseconds since the epoch
  * @param invisibleMs the duration in milliseconds
- * @param generation the delivery number; not negative and never 999, which has a special meaning to Apache RocketMQ clients
+ * @param generation the delivery number; not negative and never 999, which has a special meaning to
+ *     Apache RocketMQ clients
  */
 public record PopLease(long popTimeMs, long invisibleMs, int generation) {}

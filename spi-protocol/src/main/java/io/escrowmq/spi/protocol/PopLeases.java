@@ -4,20 +4,23 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Operations on popped messages other than acknowledgement. The threading rules of {@link PopServices} apply.
+ * Operations on popped messages other than acknowledgement. The threading rules of {@link
+ * PopServices} apply.
  */
 public interface PopLeases {
 
   /**
-   * Extends the lease of messages to the given time, counted from this call. Unlike {@link PopServices#changeInvisible}, this keeps the existing deliveries valid for the consumer's later requests. Messages that were delivered together are extended together.
-   * @param invisibleMs milliseconds; 0 returns the messages immediately; the broker's own limits also apply
+   * Extends the lease of messages to the given time, counted from this call. Unlike {@link
+   * PopServices#changeInvisible}, this keeps the existing deliveries valid for the consumer's later
+   * requests. Messages that were delivered together are extended together.
+   *
+   * @param invisibleMs milliseconds; 0 returns the messages immediately; the broker's own limits
+   *     also apply
    * @return one outcome per delivery, in the same order
    */
   CompletionStage<List<Delivery.Outcome>> hold(
       String consumerGroup, List<Delivery> deliveries, long invisibleMs);
 
-  /**
-   * Moves the message to the group's dead letters, regardless of the remaining attempts.
-   */
+  /** Moves the message to the group's dead letters, regardless of the remaining attempts. */
   CompletionStage<Delivery.Outcome> giveUp(String consumerGroup, Delivery delivery);
 }

@@ -3,16 +3,22 @@ package io.escrowmq.spi.protocol;
 import java.util.Optional;
 
 /**
- * A consumer's request for messages, which then stay invisible to the other members of the group until they are acknowledged or the lease expires.
+ * A consumer's request for messages, which then stay invisible to the other members of the group
+ * until they are acknowledged or the lease expires.
+ *
  * @param queue the queue number, or {@link #ANY_QUEUE} for any queue that has messages
  * @param stride restricts {@link #ANY_QUEUE} to a subset of the queues
  * @param maxMessages the client's limit; the broker's own limits also apply
  * @param invisibleMs the lease duration in milliseconds; the broker's own limits also apply
  * @param waitMs how long the broker may wait for a message; 0 for no wait
- * @param fromEnd whether a group without an offset starts with new messages instead of the oldest message. A queue from which no message was ever deleted is read from the beginning in either case, as with {@link OffsetServices#committed} for pulls
+ * @param fromEnd whether a group without an offset starts with new messages instead of the oldest
+ *     message. A queue from which no message was ever deleted is read from the beginning in either
+ *     case, as with {@link OffsetServices#committed} for pulls
  * @param subscription the group's filter; empty for all messages
- * @param ordered whether a queue's next messages are delivered only after every earlier message is acknowledged or its lease has expired
- * @param attemptId identifies the request when it is retried after a lost response: an ordered request with the same id as the previous one gets the same messages again. Empty for none
+ * @param ordered whether a queue's next messages are delivered only after every earlier message is
+ *     acknowledged or its lease has expired
+ * @param attemptId identifies the request when it is retried after a lost response: an ordered
+ *     request with the same id as the previous one gets the same messages again. Empty for none
  */
 public record PopRequest(
     ClientConnection connection,
@@ -31,15 +37,11 @@ public record PopRequest(
   /** Any queue of the topic. */
   public static final int ANY_QUEUE = -1;
 
-  /**
-   * Whether this request accepts messages from the queue.
-   */
+  /** Whether this request accepts messages from the queue. */
   public boolean wants(int number) {
     return queue == ANY_QUEUE ? stride.has(number) : queue == number;
   }
 
-  /**
-   * The maximum length of an attempt id in characters.
-   */
+  /** The maximum length of an attempt id in characters. */
   public static final int MAX_ATTEMPT_ID_LENGTH = 255;
 }

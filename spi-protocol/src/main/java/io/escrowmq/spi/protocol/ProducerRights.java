@@ -10,7 +10,9 @@ import io.escrowmq.spi.protocol.security.Role;
 import java.util.Optional;
 
 /**
- * The permission rules for acting as the producer of a transaction: beginning it, adding to it and deciding it. Every protocol uses these rules, so that a user has the same permissions in all protocols.
+ * The permission rules for acting as the producer of a transaction: beginning it, adding to it and
+ * deciding it. Every protocol uses these rules, so that a user has the same permissions in all
+ * protocols.
  */
 public final class ProducerRights {
 
@@ -18,7 +20,9 @@ public final class ProducerRights {
 
   /**
    * Returns the permission required to decide or view a transaction.
-   * @param topic the destination of the message; {@link JointServices#TOPIC} for a multi-message transaction
+   *
+   * @param topic the destination of the message; {@link JointServices#TOPIC} for a multi-message
+   *     transaction
    */
   public static Need toDecide(String topic, String producerGroup) {
     // No client sends to the placeholder topic, so the permission is checked on the group.
@@ -28,22 +32,29 @@ public final class ProducerRights {
   }
 
   /**
-   * Returns the permission required to open, view and decide multi-message transactions. The permission is on the group, because a caller that knows a key could otherwise reach another producer's transaction.
+   * Returns the permission required to open, view and decide multi-message transactions. The
+   * permission is on the group, because a caller that knows a key could otherwise reach another
+   * producer's transaction.
    */
   public static Need ofSeveral(String producerGroup) {
     return new Need(Resource.group(producerGroup), Action.PUB);
   }
 
   /**
-   * Whether the user is barred from producing transactions regardless of permissions. Under the four-eyes rule, an operator could otherwise decide alone by acting as the producer.
+   * Whether the user is barred from producing transactions regardless of permissions. Under the
+   * four-eyes rule, an operator could otherwise decide alone by acting as the producer.
    */
   public static boolean barred(Authority authority, Principal user) {
     return authority.fourEyes() && user.has(Role.SETTLE);
   }
 
   /**
-   * Whether a client may receive a transaction's check-back, which contains the half message. Any client can claim to be in a producer group, so only clients that could have sent the message and could answer the check-back qualify.
-   * @param topic the destination of the message; {@link JointServices#TOPIC} for a multi-message transaction
+   * Whether a client may receive a transaction's check-back, which contains the half message. Any
+   * client can claim to be in a producer group, so only clients that could have sent the message
+   * and could answer the check-back qualify.
+   *
+   * @param topic the destination of the message; {@link JointServices#TOPIC} for a multi-message
+   *     transaction
    */
   public static boolean mayBeAsked(
       Authority authority, ClientConnection client, String topic, String producerGroup) {
@@ -60,9 +71,7 @@ public final class ProducerRights {
         .isPresent();
   }
 
-  /**
-   * Returns the exception for a user that is {@link #barred}.
-   */
+  /** Returns the exception for a user that is {@link #barred}. */
   public static BrokerException refusal(Principal user) {
     return new BrokerException(
         ErrorCode.NO_PERMISSION,

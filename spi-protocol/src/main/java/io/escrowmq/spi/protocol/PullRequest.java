@@ -6,6 +6,7 @@ import java.util.OptionalLong;
 
 /**
  * A consumer's request for messages of a queue.
+ *
  * @param clientId empty if the protocol does not know the id
  * @param maxMessages the client's limit; the broker's own limits also apply
  * @param maxBytes the client's limit; {@link Integer#MAX_VALUE} for none

@@ -2,9 +2,7 @@ package io.escrowmq.spi.protocol;
 
 import java.util.Set;
 
-/**
- * The topics that consumer groups are forbidden to read. Blocking and thread-safe.
- */
+/** The topics that consumer groups are forbidden to read. Blocking and thread-safe. */
 public interface ReadRules {
 
   /** Topics that a consumer group may not read, in name order. */

@@ -4,24 +4,23 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The backoff before the next attempt of a message that a consumer sent back without specifying a delay (source of the rules: {@code groupRetryPolicy} of Apache RocketMQ 5.x).
+ * The backoff before the next attempt of a message that a consumer sent back without specifying a
+ * delay (source of the rules: {@code groupRetryPolicy} of Apache RocketMQ 5.x).
  */
 public sealed interface RetryPolicy {
 
-  /**
-   * The default policy.
-   */
+  /** The default policy. */
   RetryPolicy LEVELS = new Levels();
 
   /**
-   * Returns the delay before the next attempt in milliseconds, or empty if the broker's delay levels apply.
+   * Returns the delay before the next attempt in milliseconds, or empty if the broker's delay
+   * levels apply.
+   *
    * @param attempts the number of retries so far, 0 or more
    */
   OptionalLong delayMs(int attempts);
 
-  /**
-   * Uses the broker's delay levels.
-   */
+  /** Uses the broker's delay levels. */
   record Levels() implements RetryPolicy {
     @Override
     public OptionalLong delayMs(int attempts) {
@@ -31,6 +30,7 @@ public sealed interface RetryPolicy {
 
   /**
    * Exponential backoff.
+   *
    * @param initialMs the delay before the second attempt, 1 or more
    * @param maxMs the maximum delay, at least the initial delay
    * @param multiplier the factor between consecutive delays, 1 or more
@@ -47,7 +47,9 @@ public sealed interface RetryPolicy {
   }
 
   /**
-   * An explicit list of delays. The list replaces the delay levels, so the first retry uses the third entry. Beyond the end of the list, the last entry applies.
+   * An explicit list of delays. The list replaces the delay levels, so the first retry uses the
+   * third entry. Beyond the end of the list, the last entry applies.
+   *
    * @param delaysMs at least one delay, each 0 or more
    */
   record Customized(List<Long> delaysMs) implements RetryPolicy {

@@ -4,9 +4,12 @@ import java.util.OptionalInt;
 
 /**
  * A consumer's request to retry a message later.
+ *
  * @param position the message's position in the store
- * @param messageId the consumer's id for the message: the unique key or the offset id; empty if not given. Needed because a position may refer to a different message after the store was moved
- * @param delayLevel the delay level; 0 to derive the level from the number of attempts; negative to make the message a dead letter immediately
+ * @param messageId the consumer's id for the message: the unique key or the offset id; empty if not
+ *     given. Needed because a position may refer to a different message after the store was moved
+ * @param delayLevel the delay level; 0 to derive the level from the number of attempts; negative to
+ *     make the message a dead letter immediately
  * @param maxReconsumeTimes the client's own retry limit
  */
 public record SendBackRequest(

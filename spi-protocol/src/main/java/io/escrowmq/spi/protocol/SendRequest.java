@@ -5,14 +5,19 @@ import java.nio.ByteBuffer;
 import java.util.OptionalInt;
 
 /**
- * A request to store a message. A message with the property TRAN_MSG=true is held as a half message; a message with a delivery time or delay level is held until that time. Built by {@link SendRequestBuilder}.
+ * A request to store a message. A message with the property TRAN_MSG=true is held as a half
+ * message; a message with a delivery time or delay level is held until that time. Built by {@link
+ * SendRequestBuilder}.
+ *
  * @param clientId the id of the sending client, or an empty string if the protocol does not know it
  * @param defaultTopic the template topic for auto-creation; empty if the client named none
- * @param defaultTopicQueues the number of queues for an auto-created topic; 0 to use the template's number
+ * @param defaultTopicQueues the number of queues for an auto-created topic; 0 to use the template's
+ *     number
  * @param queue the queue number; negative to let the broker choose
  * @param flag the application's flag
  * @param systemFlag the client's system flag bits
- * @param propertiesText the properties in text form, stored byte for byte together with the properties that the server adds
+ * @param propertiesText the properties in text form, stored byte for byte together with the
+ *     properties that the server adds
  * @param body the remaining bytes are the body; copied before the call returns
  * @param reconsumeTimes for retry topics, as given by the client
  * @param maxReconsumeTimes the client's own limit for retry topics
@@ -33,9 +38,7 @@ public record SendRequest(
     int reconsumeTimes,
     OptionalInt maxReconsumeTimes) {
 
-  /**
-   * Returns a builder initialized from this request.
-   */
+  /** Returns a builder initialized from this request. */
   public SendRequestBuilder toBuilder() {
     return new SendRequestBuilder(topic)
         .sender(producerGroup, clientId, bornHost, bornTimeMs)

@@ -3,25 +3,29 @@ package io.escrowmq.spi.protocol;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * The operations that write messages. Non-blocking and safe on an event loop.
- */
+/** The operations that write messages. Non-blocking and safe on an event loop. */
 public interface SendServices {
 
   /**
-   * Stores a message. The properties and the topic determine whether the message is plain, delayed, a half message or a retry.
+   * Stores a message. The properties and the topic determine whether the message is plain, delayed,
+   * a half message or a retry.
    */
   CompletionStage<SendReceipt> send(SendRequest request);
 
   /**
-   * Stores a message sent manually by an operator, together with an audit log record. The author is {@link io.escrowmq.spi.protocol.audit.Author#current}.
+   * Stores a message sent manually by an operator, together with an audit log record. The author is
+   * {@link io.escrowmq.spi.protocol.audit.Author#current}.
    */
   default CompletionStage<SendReceipt> sendByHand(SendRequest request) {
     return send(request);
   }
 
   /**
-   * Stores a message only once per key, so that a sender can retry after a lost response. Rejected calls do not use up the key. Keys are kept for the decision retention. <p>Messages with a delivery time have a separate key space and cannot be recalled. Half messages, retries and dead letters cannot have a key.
+   * Stores a message only once per key, so that a sender can retry after a lost response. Rejected
+   * calls do not use up the key. Keys are kept for the decision retention.
+   *
+   * <p>Messages with a delivery time have a separate key space and cannot be recalled. Half
+   * messages, retries and dead letters cannot have a key.
    */
   default CompletionStage<SentOnce> sendOnce(SendRequest request, SendKey key) {
     return CompletableFuture.failedFuture(
@@ -31,9 +35,7 @@ public interface SendServices {
             "Send in a transaction of several messages, whose requests can be repeated."));
   }
 
-  /**
-   * Deduplicated sends for producers that mark their retries.
-   */
+  /** Deduplicated sends for producers that mark their retries. */
   default RepeatableSends repeatable() {
     return (request, repeated) ->
         repeated
@@ -45,51 +47,50 @@ public interface SendServices {
             : send(request);
   }
 
-  /**
-   * Stores several messages for one queue atomically.
-   */
+  /** Stores several messages for one queue atomically. */
   CompletionStage<SendReceipt> sendBatch(BatchSendRequest request);
 
-  /**
-   * Schedules a retry of a consumed message, or moves the message to the dead letters.
-   */
+  /** Schedules a retry of a consumed message, or moves the message to the dead letters. */
   CompletionStage<Void> sendBack(SendBackRequest request);
 
   /**
    * Forwards a reply to the requesting client (request-reply).
-   * @return completes with the receipt once the requester's connection has accepted the reply; fails with {@link ErrorCode#CONSUMER_NOT_ONLINE} if the requester is not connected
+   *
+   * @return completes with the receipt once the requester's connection has accepted the reply;
+   *     fails with {@link ErrorCode#CONSUMER_NOT_ONLINE} if the requester is not connected
    */
   CompletionStage<SendReceipt> reply(SendRequest request);
 
   /**
    * Recalls a delayed message before its delivery.
-   * @return the message's unique key; fails with {@link ErrorCode#ILLEGAL_OPERATION} if the handle is malformed or the message was already delivered
+   *
+   * @return the message's unique key; fails with {@link ErrorCode#ILLEGAL_OPERATION} if the handle
+   *     is malformed or the message was already delivered
    */
   CompletionStage<String> recall(String topic, String recallHandle);
 
   /** Ending transactions that began with a send. */
   TransactionServices transactions();
 
-  /**
-   * Multi-message transactions.
-   */
+  /** Multi-message transactions. */
   JointServices joint();
 
   /**
    * A sender's idempotency key for one or more messages.
-   * @param owner the user that scopes the key; other users may use the same text. Per-caller services overwrite the owner with the caller's name. Empty if authentication is disabled
+   *
+   * @param owner the user that scopes the key; other users may use the same text. Per-caller
+   *     services overwrite the owner with the caller's name. Empty if authentication is disabled
    * @param text 1 to {@link #MAX_LENGTH} characters
    * @param number the index of the message among the messages with this key
    */
   record SendKey(String owner, String text, int number) {
 
-    /**
-     * The maximum length of a key in characters.
-     */
+    /** The maximum length of a key in characters. */
     public static final int MAX_LENGTH = 255;
 
     /**
      * Validates the key.
+     *
      * @throws BrokerException if the text is empty or too long
      */
     public SendKey {
@@ -101,36 +102,30 @@ public interface SendServices {
       }
     }
 
-    /**
-     * Returns the key for a single message.
-     */
+    /** Returns the key for a single message. */
     public static SendKey of(String text) {
       return new SendKey("", text, 0);
     }
 
-    /**
-     * Returns a copy with a different owner.
-     */
+    /** Returns a copy with a different owner. */
     public SendKey ownedBy(String other) {
       return new SendKey(other, text, number);
     }
 
-    /**
-     * Returns a copy for another message with the same key.
-     */
+    /** Returns a copy for another message with the same key. */
     public SendKey numbered(int other) {
       return new SendKey(owner, text, other);
     }
   }
 
-  /**
-   * The result of a send with an idempotency key.
-   */
+  /** The result of a send with an idempotency key. */
   sealed interface SentOnce {
 
     /**
      * Returns the receipt, for protocols that cannot express the other results.
-     * @throws BrokerException with {@link ErrorCode#ILLEGAL_OPERATION} if the result is not {@link Stored}
+     *
+     * @throws BrokerException with {@link ErrorCode#ILLEGAL_OPERATION} if the result is not {@link
+     *     Stored}
      */
     default SendReceipt receiptOrRefusal() {
       return switch (this) {
@@ -144,25 +139,30 @@ public interface SendServices {
         case Deleted _ ->
             throw new BrokerException(
                 ErrorCode.ILLEGAL_OPERATION,
-                "a message with this key was stored, and has been deleted since. The server" + " cannot tell whether it was the same; nothing was stored",
-                "If this is a retry, the original request succeeded. Send a new message" + " with a new key.");
+                "a message with this key was stored, and has been deleted since. The server"
+                    + " cannot tell whether it was the same; nothing was stored",
+                "If this is a retry, the original request succeeded. Send a new message"
+                    + " with a new key.");
       };
     }
 
     /**
      * The message is stored.
+     *
      * @param repeated true if an earlier call stored the message
      */
     record Stored(SendReceipt receipt, boolean repeated) implements SentOnce {}
 
     /**
      * A different message was stored with this key; this message was not stored.
+     *
      * @param uniqueKey the UNIQ_KEY of the other message
      */
     record OtherMessage(String uniqueKey) implements SentOnce {}
 
     /**
-     * A message was stored with this key but has since been deleted, so the two messages cannot be compared. Nothing was stored.
+     * A message was stored with this key but has since been deleted, so the two messages cannot be
+     * compared. Nothing was stored.
      */
     record Deleted() implements SentOnce {}
   }

@@ -5,6 +5,7 @@ import java.util.Map;
 
 /**
  * The operator's settings that determine the listeners of protocols.
+ *
  * @param protocols the options set for each protocol, by protocol id and option key
  * @param local whether the server is reachable only from this machine
  * @param insecure whether the operator accepts unprotected listeners
@@ -25,16 +26,12 @@ public record ServerPlan(
     hostNames = List.copyOf(hostNames);
   }
 
-  /**
-   * Returns the options set for a protocol.
-   */
+  /** Returns the options set for a protocol. */
   public Map<String, String> of(String protocol) {
     return protocols.getOrDefault(protocol, Map.of());
   }
 
-  /**
-   * Returns false only if the protocol is explicitly disabled.
-   */
+  /** Returns false only if the protocol is explicitly disabled. */
   public boolean isOn(String protocol) {
     return !"false".equals(of(protocol).get(ListenerRules.ENABLED));
   }

@@ -9,36 +9,29 @@ import io.escrowmq.stream.coordinator.Take;
 import java.util.List;
 
 /**
- * The broker's side of {@link StreamRequests}, which documents each call. Thread-safe and blocking. A request for an unknown or reset application fails with {@link ErrorCode#GROUP_NOT_FOUND}; a request that violates a rule or a limit fails with {@link ErrorCode#ILLEGAL_OPERATION}.
+ * The broker's side of {@link StreamRequests}, which documents each call. Thread-safe and blocking.
+ * A request for an unknown or reset application fails with {@link ErrorCode#GROUP_NOT_FOUND}; a
+ * request that violates a rule or a limit fails with {@link ErrorCode#ILLEGAL_OPERATION}.
  */
 public interface StreamServices {
-  /**
-   * Looks up or registers an application, and creates its group and any missing output topics.
-   */
+  /** Looks up or registers an application, and creates its group and any missing output topics. */
   Open.Answer open(Open request);
 
-  /**
-   * Takes tasks for a member. The membership ends when the connection closes.
-   */
+  /** Takes tasks for a member. The membership ends when the connection closes. */
   Take.Answer take(Take request, ClientConnection from);
 
-  /**
-   * Reads events, waiting for as long as the request allows.
-   */
+  /** Reads events, waiting for as long as the request allows. */
   ReadEvents.Answer events(ReadEvents request);
 
-  /**
-   * Reads committed state.
-   */
+  /** Reads committed state. */
   ReadState.Answer state(ReadState request);
 
-  /**
-   * Commits in one atomic write.
-   */
+  /** Commits in one atomic write. */
   Commit.Verdict commit(Commit request, ClientConnection from);
 
   /**
-   * Returns the topics that the application reads or has read, on which permissions are checked. Empty for an unknown application. Served from memory.
+   * Returns the topics that the application reads or has read, on which permissions are checked.
+   * Empty for an unknown application. Served from memory.
    */
   List<String> inputs(String application);
 }

@@ -4,10 +4,12 @@ import java.util.Map;
 
 /**
  * The configuration of a topic.
+ *
  * @param permission bits: 1 inherit, 2 write, 4 read (RocketMQ's values)
  * @param systemFlag opaque to the broker
  * @param ordered true if producers were promised a fixed queue list
- * @param attributes the attributes, with names that have no leading sign, for example {@code message.type}
+ * @param attributes the attributes, with names that have no leading sign, for example {@code
+ *     message.type}
  */
 public record TopicConfig(
     String name,
@@ -36,9 +38,7 @@ public record TopicConfig(
     return new TopicConfig(name, queues, queues, READ | WRITE, 0, false, Map.of());
   }
 
-  /**
-   * Returns a copy without the write permission.
-   */
+  /** Returns a copy without the write permission. */
   public TopicConfig closedToSenders() {
     return new TopicConfig(
         name, readQueues, writeQueues, permission & ~WRITE, systemFlag, ordered, attributes);

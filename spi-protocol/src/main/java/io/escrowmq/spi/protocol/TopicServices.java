@@ -7,13 +7,13 @@ import java.util.Optional;
 public interface TopicServices {
 
   /**
-   * Returns the topic as clients see it, including names that exist only as routes (the auto-create template TBW102, cluster and broker names, and retry topics of known groups). Empty if the topic does not exist. Served from memory and safe on an event loop.
+   * Returns the topic as clients see it, including names that exist only as routes (the auto-create
+   * template TBW102, cluster and broker names, and retry topics of known groups). Empty if the
+   * topic does not exist. Served from memory and safe on an event loop.
    */
   Optional<TopicConfig> route(String topic);
 
-  /**
-   * Returns the topic if it has a configuration. Names that exist only as routes have none.
-   */
+  /** Returns the topic if it has a configuration. Names that exist only as routes have none. */
   default Optional<TopicConfig> configured(String topic) {
     return list().stream().filter(config -> config.name().equals(topic)).findFirst();
   }
@@ -29,13 +29,14 @@ public interface TopicServices {
   List<TopicConfig> list();
 
   /**
-   * Checks that the caller may send to the topic. A send performs its own check; this method is for a protocol that has expensive work to do first, such as decompression. Served from memory and safe on an event loop.
+   * Checks that the caller may send to the topic. A send performs its own check; this method is for
+   * a protocol that has expensive work to do first, such as decompression. Served from memory and
+   * safe on an event loop.
+   *
    * @throws BrokerException with {@link ErrorCode#NO_PERMISSION} if the permission is missing
    */
   default void requireToSend(String topic) {}
 
-  /**
-   * Deletes a topic and its messages. Does nothing if the topic does not exist.
-   */
+  /** Deletes a topic and its messages. Does nothing if the topic does not exist. */
   void delete(String topic);
 }

@@ -5,18 +5,18 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Ends transactions. Non-blocking unless stated otherwise.
- */
+/** Ends transactions. Non-blocking unless stated otherwise. */
 public interface TransactionServices {
 
   /**
-   * Applies a producer's decision about its half message, sent either spontaneously or in response to a check-back.
+   * Applies a producer's decision about its half message, sent either spontaneously or in response
+   * to a check-back.
    */
   CompletionStage<Ended> end(EndRequest request);
 
   /**
    * Applies the decision of a caller with limited permissions.
+   *
    * @param approval called with the transaction's topic and group before anything changes
    */
   default CompletionStage<Ended> end(EndRequest request, Approval approval) {
@@ -28,58 +28,61 @@ public interface TransactionServices {
   }
 
   /**
-   * Whether the server resolves the group's undecided transactions through a group-specific check, in a database or over HTTP, instead of check-backs to the group's members.
+   * Whether the server resolves the group's undecided transactions through a group-specific check,
+   * in a database or over HTTP, instead of check-backs to the group's members.
    */
   default boolean hasOwnCheck(String producerGroup) {
     return false;
   }
 
   /**
-   * Returns the half message of a parked transaction, for operators. The message's offset is not the handle's, so the message is not sufficient to end the transaction. Blocks.
+   * Returns the half message of a parked transaction, for operators. The message's offset is not
+   * the handle's, so the message is not sufficient to end the transaction. Blocks.
+   *
    * @param position the number contained in the half message's id
    */
   Optional<Message> parked(long position);
 
   /**
    * Resumes the check-backs of a parked transaction, starting again with the first attempt.
+   *
    * @param position the number contained in the half message's id
    * @param operator the requesting operator, for the audit record
    * @return false if the topic has no such parked transaction
    */
   CompletionStage<Boolean> resumeChecks(String topic, long position, String operator);
 
-  /**
-   * Authorizes a decision about a transaction.
-   */
+  /** Authorizes a decision about a transaction. */
   @FunctionalInterface
   interface Approval {
 
     /**
-     * Returns normally if the caller may decide, and throws otherwise. May be called on any thread and more than once.
-     * @param topic the destination of the held message; {@link JointServices#TOPIC} for a multi-message transaction; empty if the topic is no longer known
+     * Returns normally if the caller may decide, and throws otherwise. May be called on any thread
+     * and more than once.
+     *
+     * @param topic the destination of the held message; {@link JointServices#TOPIC} for a
+     *     multi-message transaction; empty if the topic is no longer known
      * @param producerGroup the group that sent the message
      */
     void ask(String topic, String producerGroup);
   }
 
-  /**
-   * The outcome that a producer reports.
-   */
+  /** The outcome that a producer reports. */
   enum Decision {
     COMMIT,
     ROLLBACK,
-    /**
-     * The outcome is not known yet. Nothing changes, and the server checks back later.
-     */
+    /** The outcome is not known yet. Nothing changes, and the server checks back later. */
     UNKNOWN
   }
 
   /**
    * A producer's request to end a transaction.
+   *
    * @param clientId the client's id or address
    * @param transactionId the client's id for the transaction; empty if not given
    * @param fromCheck true if the request answers a check-back
-   * @param awaited false if the producer does not wait for the result. The decision may then be delayed by a fraction of a millisecond, which speeds up the producer's next send
+   * @param awaited false if the producer does not wait for the result. The decision may then be
+   *     delayed by a fraction of a millisecond, which speeds up the producer's next send
    */
   record EndRequest(
       TransactionHandle handle,
@@ -90,32 +93,22 @@ public interface TransactionServices {
       boolean fromCheck,
       boolean awaited) {}
 
-  /**
-   * The result of an end request.
-   */
+  /** The result of an end request. */
   sealed interface Ended {
 
-    /**
-     * This call decided the transaction or repeated the earlier decision.
-     */
+    /** This call decided the transaction or repeated the earlier decision. */
     record Decided(Decision decision, boolean repeated) implements Ended {}
 
-    /**
-     * The transaction already has the opposite decision; nothing changed.
-     */
+    /** The transaction already has the opposite decision; nothing changed. */
     record Conflict(Decision recorded) implements Ended {}
 
-    /**
-     * The transaction does not exist, or was decided longer ago than the decision retention.
-     */
+    /** The transaction does not exist, or was decided longer ago than the decision retention. */
     record NotFound() implements Ended {}
 
     /** The half message was sent by another producer group; nothing changed. */
     record WrongGroup() implements Ended {}
 
-    /**
-     * The producer reported an unknown outcome; the transaction stays open.
-     */
+    /** The producer reported an unknown outcome; the transaction stays open. */
     record StillOpen() implements Ended {}
   }
 }

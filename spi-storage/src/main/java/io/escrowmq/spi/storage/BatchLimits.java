@@ -1,8 +1,6 @@
 package io.escrowmq.spi.storage;
 
-/**
- * Validates batches for engines, before any mutation is applied. Stateless.
- */
+/** Validates batches for engines, before any mutation is applied. Stateless. */
 public final class BatchLimits {
 
   private static final int MAX_TABLE_NAME = 64;
@@ -10,7 +8,9 @@ public final class BatchLimits {
   private BatchLimits() {}
 
   /**
-   * Checks a batch against the limits of the SPI and returns the total size of its messages, keys and values in bytes.
+   * Checks a batch against the limits of the SPI and returns the total size of its messages, keys
+   * and values in bytes.
+   *
    * @throws StorageException.TooLarge if a size exceeds its limit
    * @throws IllegalArgumentException if a mutation is inconsistent or has an invalid table name
    */

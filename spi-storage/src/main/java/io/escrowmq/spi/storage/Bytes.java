@@ -21,9 +21,7 @@ public final class Bytes implements Comparable<Bytes> {
     return bytes.length == 0 ? EMPTY : new Bytes(bytes.clone());
   }
 
-  /**
-   * Takes ownership of the array, which the caller must no longer modify.
-   */
+  /** Takes ownership of the array, which the caller must no longer modify. */
   public static Bytes wrap(byte[] bytes) {
     return new Bytes(bytes);
   }

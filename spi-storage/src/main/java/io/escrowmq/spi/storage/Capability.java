@@ -1,15 +1,15 @@
 package io.escrowmq.spi.storage;
 
-/**
- * The optional capabilities of an engine. Mandatory behavior is not listed here.
- */
+/** The optional capabilities of an engine. Mandatory behavior is not listed here. */
 public enum Capability {
   /**
-   * The engine calls {@link AppendListener}. Without this capability, the broker polls {@link MessageLog#bounds}.
+   * The engine calls {@link AppendListener}. Without this capability, the broker polls {@link
+   * MessageLog#bounds}.
    */
   PUSH_NOTIFICATIONS,
   /**
    * Several servers may open the same store at once.
+   *
    * @deprecated Unused; such an engine provides a {@link SharedStore} instead.
    */
   @Deprecated
@@ -18,7 +18,8 @@ public enum Capability {
   REPLICATION,
 
   /**
-   * The engine accepts a {@link WriteBatch#large} batch with up to {@link WriteBatch#MAX_LARGE_MUTATIONS} mutations.
+   * The engine accepts a {@link WriteBatch#large} batch with up to {@link
+   * WriteBatch#MAX_LARGE_MUTATIONS} mutations.
    */
   LARGE_BATCHES
 }

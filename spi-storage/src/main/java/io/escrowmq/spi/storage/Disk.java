@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * An abstraction of an engine's file access, so that the contract kit can inject torn writes, a full disk and failed syncs. Thread-safe.
+ * An abstraction of an engine's file access, so that the contract kit can inject torn writes, a
+ * full disk and failed syncs. Thread-safe.
  */
 public interface Disk {
 
@@ -20,9 +21,7 @@ public interface Disk {
   /** Size in bytes of the file system that holds the directory. */
   long totalBytes(Path directory) throws IOException;
 
-  /**
-   * Returns the real file system.
-   */
+  /** Returns the real file system. */
   static Disk real() {
     return RealDisk.INSTANCE;
   }

@@ -4,9 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/**
- * A file with positional access. Safe for concurrent readers and one writer.
- */
+/** A file with positional access. Safe for concurrent readers and one writer. */
 public interface DiskFile extends Closeable {
 
   /** Writes all remaining bytes at the position. On an exception any part may have been written. */
@@ -16,7 +14,8 @@ public interface DiskFile extends Closeable {
   int read(ByteBuffer target, long position) throws IOException;
 
   /**
-   * Reads until the buffer is full or the file ends. At the end of the file, the buffer has bytes remaining.
+   * Reads until the buffer is full or the file ends. At the end of the file, the buffer has bytes
+   * remaining.
    */
   default void readWhole(ByteBuffer target, long position) throws IOException {
     long start = position - target.position();
@@ -26,7 +25,8 @@ public interface DiskFile extends Closeable {
   }
 
   /**
-   * Makes all previous writes durable (fdatasync). After a failure, no write since the last successful call can be trusted, even if a later call succeeds.
+   * Makes all previous writes durable (fdatasync). After a failure, no write since the last
+   * successful call can be trusted, even if a later call succeeds.
    */
   void force() throws IOException;
 

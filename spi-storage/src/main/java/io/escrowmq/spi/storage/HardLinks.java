@@ -5,15 +5,14 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * Creates hard links to immutable files, for engines and backups that own files.
- */
+/** Creates hard links to immutable files, for engines and backups that own files. */
 public final class HardLinks {
 
   private HardLinks() {}
 
   /**
    * Creates a hard link to a file.
+   *
    * @return false if the link is on another file system, or the file system has no hard links
    * @throws IOException if the link's directory is not writable or the name already exists
    */
@@ -33,7 +32,8 @@ public final class HardLinks {
   }
 
   /**
-   * Whether a file has another hard link, so that deleting this name frees no space. Returns false if the file system cannot tell.
+   * Whether a file has another hard link, so that deleting this name frees no space. Returns false
+   * if the file system cannot tell.
    */
   public static boolean isShared(Path file) throws IOException {
     boolean known = file.getFileSystem().supportedFileAttributeViews().contains("unix");
@@ -43,9 +43,7 @@ public final class HardLinks {
         && names > 1;
   }
 
-  /**
-   * Creates a hard link to a file, or copies the file if a link is not possible.
-   */
+  /** Creates a hard link to a file, or copies the file if a link is not possible. */
   public static void linkOrCopy(Path file, Path name) throws IOException {
     if (!link(file, name)) {
       Files.copy(file, name);

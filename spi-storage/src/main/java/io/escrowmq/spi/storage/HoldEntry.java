@@ -2,6 +2,7 @@ package io.escrowmq.spi.storage;
 
 /**
  * A hold without its body.
+ *
  * @param queue the queue in which the message appears when released
  * @param heldAtMs when the message was first held, in milliseconds since the epoch
  * @param wakeAtMs the next wake-up time, or {@link Mutation.Hold#NEVER}
@@ -10,9 +11,7 @@ package io.escrowmq.spi.storage;
 public record HoldEntry(
     HoldId id, QueueId queue, HoldKind kind, long heldAtMs, long wakeAtMs, Bytes attributes) {
 
-  /**
-   * Returns this hold as changed by a {@link Mutation.Reschedule}.
-   */
+  /** Returns this hold as changed by a {@link Mutation.Reschedule}. */
   public HoldEntry rescheduled(HoldKind newKind, long newWakeAtMs, Bytes newAttributes) {
     return new HoldEntry(id, queue, newKind, heldAtMs, newWakeAtMs, newAttributes);
   }

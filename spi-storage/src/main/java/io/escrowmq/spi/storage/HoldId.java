@@ -24,9 +24,7 @@ public record HoldId(long high, long low) implements Comparable<HoldId> {
     return hex.toHexDigits(high) + hex.toHexDigits(low);
   }
 
-  /**
-   * Parses the output of {@link #toString()}.
-   */
+  /** Parses the output of {@link #toString()}. */
   public static HoldId parse(String text) {
     if (text.length() != 2 * BYTES) {
       throw new IllegalArgumentException("a hold id has 32 hexadecimal digits: " + text);

@@ -3,19 +3,20 @@ package io.escrowmq.spi.storage;
 import java.util.Map;
 
 /**
- * Opens intake tables in any database. Discovered through {@link java.util.ServiceLoader}. Stateless.
+ * Opens intake tables in any database. Discovered through {@link java.util.ServiceLoader}.
+ * Stateless.
  */
 public interface IntakeProvider {
 
-  /**
-   * Whether this provider supports the database at the URL.
-   */
+  /** Whether this provider supports the database at the URL. */
   boolean accepts(String url);
 
   /**
    * Opens a table. The database need not be reachable yet.
+   *
    * @param options {@code url}, {@code username}, {@code password}, {@code schema}
-   * @param store the identity of the store that receives the messages; only one store may move a table's rows
+   * @param store the identity of the store that receives the messages; only one store may move a
+   *     table's rows
    * @throws IllegalArgumentException if an option is invalid
    */
   ForeignIntake open(Map<String, String> options, String store, TimeSource time);

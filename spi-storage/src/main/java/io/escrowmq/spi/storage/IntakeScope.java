@@ -2,9 +2,11 @@ package io.escrowmq.spi.storage;
 
 /**
  * The rows of an intake table that one store moves.
+ *
  * @param schema the table's schema; empty for the schema in the connection's URL
  * @param part the index of this store among the stores that share the table, from 0
- * @param parts the number of stores that share the table; all rows with the same ordering key belong to one part
+ * @param parts the number of stores that share the table; all rows with the same ordering key
+ *     belong to one part
  */
 public record IntakeScope(String schema, int part, int parts) {
 

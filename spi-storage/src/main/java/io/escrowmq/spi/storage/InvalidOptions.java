@@ -3,9 +3,7 @@ package io.escrowmq.spi.storage;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/**
- * Reports all invalid options of an engine at once.
- */
+/** Reports all invalid options of an engine at once. */
 public final class InvalidOptions extends IllegalArgumentException {
 
   private static final long serialVersionUID = 1L;
@@ -17,9 +15,7 @@ public final class InvalidOptions extends IllegalArgumentException {
     this.reasons = new LinkedHashMap<>(reasons);
   }
 
-  /**
-   * Returns the reasons by option key. Each reason is a sentence that names the option.
-   */
+  /** Returns the reasons by option key. Each reason is a sentence that names the option. */
   public Map<String, String> reasons() {
     return Map.copyOf(reasons);
   }

@@ -3,33 +3,32 @@ package io.escrowmq.spi.storage;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Maintenance operations of a store. Thread-safe; all methods may block for I/O.
- */
+/** Maintenance operations of a store. Thread-safe; all methods may block for I/O. */
 public interface Maintenance {
 
   /**
-   * Deletes the data that the store's retention policy allows to delete; live holds are kept. Age is determined by {@link #clock()}, never by a single reading of the wall clock.
+   * Deletes the data that the store's retention policy allows to delete; live holds are kept. Age
+   * is determined by {@link #clock()}, never by a single reading of the wall clock.
    */
   void retain();
 
   /**
-   * Registers the source of the queues' read positions. Until then no message counts as read, and none is deleted early because a disk is nearly full.
+   * Registers the source of the queues' read positions. Until then no message counts as read, and
+   * none is deleted early because a disk is nearly full.
    */
   default Registration readBy(QueueReaders readers) {
     return () -> {};
   }
 
   /**
-   * Returns the clock that determines the age of stored data, or empty if the engine uses the wall clock.
+   * Returns the clock that determines the age of stored data, or empty if the engine uses the wall
+   * clock.
    */
   default Optional<RetentionClock> clock() {
     return Optional.empty();
   }
 
-  /**
-   * Persists in-memory state, which bounds the recovery work at the next start.
-   */
+  /** Persists in-memory state, which bounds the recovery work at the next start. */
   void checkpoint();
 
   /**
@@ -40,17 +39,18 @@ public interface Maintenance {
   Verification verify();
 
   /**
-   * Returns gauges and counters by name (kebab-case, unit last), for metrics. Cheap. Two of them appear in operators' charts if the engine provides them: {@code used-bytes}, the size of the store, and {@code free-bytes}, the space still available to the store.
+   * Returns gauges and counters by name (kebab-case, unit last), for metrics. Cheap. Two of them
+   * appear in operators' charts if the engine provides them: {@code used-bytes}, the size of the
+   * store, and {@code free-bytes}, the space still available to the store.
    */
   Map<String, Long> statistics();
 
-  /**
-   * Returns whether the store accepts writes and, if not, the reason and the remedy. Cheap.
-   */
+  /** Returns whether the store accepts writes and, if not, the reason and the remedy. Cheap. */
   StorageHealth health();
 
   /**
    * The result of a verification.
+   *
    * @param records the number of records with correct checksums
    * @param bytes the total size of those records
    */

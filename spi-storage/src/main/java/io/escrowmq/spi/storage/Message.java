@@ -13,20 +13,21 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message, as a read-only view of bytes in the canonical layout ({@link MessageFormat}). Accessors decode on demand. Immutable and thread-safe, provided that the underlying bytes do not change.
+ * A message, as a read-only view of bytes in the canonical layout ({@link MessageFormat}).
+ * Accessors decode on demand. Immutable and thread-safe, provided that the underlying bytes do not
+ * change.
  */
 public final class Message {
 
   /** The bits of a body's checksum that the layout keeps. */
   static final int STORED_CHECKSUM = 0x7FFFFFFF;
 
-  /**
-   * Never modified, and exposed only through read-only views.
-   */
+  /** Never modified, and exposed only through read-only views. */
   private final ByteBuffer bytes;
 
   /**
-   * The properties text if already known, cached because the code that builds a message reads the properties again.
+   * The properties text if already known, cached because the code that builds a message reads the
+   * properties again.
    */
   private final @Nullable String properties;
 
@@ -53,6 +54,7 @@ public final class Message {
 
   /**
    * Wraps a freshly encoded record without validating the lengths.
+   *
    * @param properties the text that {@link #propertiesText()} would decode
    */
   static Message built(ByteBuffer record, String properties) {
@@ -69,9 +71,7 @@ public final class Message {
     return bytes.limit();
   }
 
-  /**
-   * Returns a copy that owns its bytes.
-   */
+  /** Returns a copy that owns its bytes. */
   public Message copy() {
     return new Message(writable());
   }
@@ -80,25 +80,19 @@ public final class Message {
     return ByteBuffer.allocate(size()).put(bytes()).flip();
   }
 
-  /**
-   * Returns a copy with the fields that the engine assigns.
-   */
+  /** Returns a copy with the fields that the engine assigns. */
   public Message stamped(long queueOffset, long position, long storeTimeMs) {
     ByteBuffer copy = writable();
     stamp(copy, queueOffset, position, storeTimeMs);
     return new Message(copy);
   }
 
-  /**
-   * Returns a copy with a different queue number.
-   */
+  /** Returns a copy with a different queue number. */
   public Message withQueue(int queue) {
     return new Message(writable().putInt(MessageFormat.QUEUE, queue));
   }
 
-  /**
-   * Returns a copy with a different queue number and store host.
-   */
+  /** Returns a copy with a different queue number and store host. */
   public Message withPlace(int queue, InetSocketAddress storeHost) {
     byte[] address = storeHost.getAddress().getAddress();
     int size = MessageFormat.hostSize(systemFlag(), MessageFormat.FLAG_STORE_HOST_V6);
@@ -115,9 +109,7 @@ public final class Message {
     return new Message(copy);
   }
 
-  /**
-   * Returns a copy with a different reconsume count.
-   */
+  /** Returns a copy with a different reconsume count. */
   public Message withReconsumeTimes(int times) {
     int at = MessageFormat.reconsumeTimesAt(systemFlag());
     return new Message(writable().putInt(at, times));
@@ -161,9 +153,7 @@ public final class Message {
     return bytes.getLong(MessageFormat.QUEUE_OFFSET);
   }
 
-  /**
-   * Position in the store; meaningful once visible.
-   */
+  /** Position in the store; meaningful once visible. */
   public long position() {
     return bytes.getLong(MessageFormat.POSITION);
   }
@@ -193,15 +183,14 @@ public final class Message {
     return host(MessageFormat.storeHostAt(systemFlag()), MessageFormat.FLAG_STORE_HOST_V6);
   }
 
-  /**
-   * The number of times that consumers have sent this message back.
-   */
+  /** The number of times that consumers have sent this message back. */
   public int reconsumeTimes() {
     return bytes.getInt(MessageFormat.reconsumeTimesAt(systemFlag()));
   }
 
   /**
-   * For a transactional message, the half of the transaction handle that clients know as the commit log offset; otherwise 0.
+   * For a transactional message, the half of the transaction handle that clients know as the commit
+   * log offset; otherwise 0.
    */
   public long preparedTransactionOffset() {
     return bytes.getLong(MessageFormat.preparedOffsetAt(systemFlag()));
@@ -254,9 +243,7 @@ public final class Message {
     return property(MessageProperties.TAGS);
   }
 
-  /**
-   * Returns a builder initialized from this message.
-   */
+  /** Returns a builder initialized from this message. */
   public MessageBuilder toBuilder() {
     return new MessageBuilder()
         .queue(queueId())
@@ -271,9 +258,7 @@ public final class Message {
         .propertiesText(propertiesText());
   }
 
-  /**
-   * Returns the body checksum that the wire format requires: CRC-32 without the top bit.
-   */
+  /** Returns the body checksum that the wire format requires: CRC-32 without the top bit. */
   public static int crcOf(ByteBuffer body) {
     return checksum(body) & STORED_CHECKSUM;
   }

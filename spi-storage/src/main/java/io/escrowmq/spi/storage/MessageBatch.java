@@ -3,7 +3,8 @@ package io.escrowmq.spi.storage;
 import java.util.List;
 
 /**
- * The result of a read. The messages' bytes are valid until {@link #close()}; use {@link Message#copy()} to keep a message longer. Not thread-safe.
+ * The result of a read. The messages' bytes are valid until {@link #close()}; use {@link
+ * Message#copy()} to keep a message longer. Not thread-safe.
  */
 public interface MessageBatch extends AutoCloseable {
 

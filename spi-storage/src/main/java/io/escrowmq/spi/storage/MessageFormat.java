@@ -35,7 +35,8 @@ public final class MessageFormat {
   public static final int FLAG_TRANSACTION_COMMIT = 0x8;
 
   /**
-   * The mask of the system flag bits for the transaction state. With both bits set, the state is rollback.
+   * The mask of the system flag bits for the transaction state. With both bits set, the state is
+   * rollback.
    */
   public static final int FLAG_TRANSACTION_MASK = 0xC;
 
@@ -45,32 +46,24 @@ public final class MessageFormat {
   /** System flag bit: the store host is an IPv6 address. */
   public static final int FLAG_STORE_HOST_V6 = 0x20;
 
-  /**
-   * The maximum size of the properties text in bytes.
-   */
+  /** The maximum size of the properties text in bytes. */
   public static final int MAX_PROPERTIES_BYTES = Short.MAX_VALUE;
 
   static final int TOTAL_SIZE = 0;
   static final int MAGIC = 4;
   static final int BODY_CRC = 8;
 
-  /**
-   * The byte offset of the queue number (4 bytes).
-   */
+  /** The byte offset of the queue number (4 bytes). */
   public static final int QUEUE = 12;
 
   static final int FLAG = 16;
 
-  /**
-   * The byte offset of the queue offset (8 bytes), which is followed by the position (8 bytes).
-   */
+  /** The byte offset of the queue offset (8 bytes), which is followed by the position (8 bytes). */
   public static final int QUEUE_OFFSET = 20;
 
   static final int POSITION = 28;
 
-  /**
-   * The byte offset of the system flag (4 bytes).
-   */
+  /** The byte offset of the system flag (4 bytes). */
   public static final int SYSTEM_FLAG = 36;
 
   static final int BORN_TIME = 40;
@@ -86,9 +79,7 @@ public final class MessageFormat {
     return (systemFlag & bit) == 0 ? V4_HOST : V6_HOST;
   }
 
-  /**
-   * Returns the byte offset of the store time (8 bytes) in a record with this system flag.
-   */
+  /** Returns the byte offset of the store time (8 bytes) in a record with this system flag. */
   public static int storeTimeAt(int systemFlag) {
     return BORN_HOST + hostSize(systemFlag, FLAG_BORN_HOST_V6);
   }

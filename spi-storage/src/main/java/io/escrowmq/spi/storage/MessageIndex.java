@@ -3,9 +3,7 @@ package io.escrowmq.spi.storage;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Finds visible messages by key or unique id. Thread-safe. Reads may block for I/O.
- */
+/** Finds visible messages by key or unique id. Thread-safe. Reads may block for I/O. */
 public interface MessageIndex {
 
   /** Messages that match the query, newest store time first, as owned copies. */
@@ -13,9 +11,7 @@ public interface MessageIndex {
 
   /** Which property of the message is looked up. */
   enum Field {
-    /**
-     * One of the space-separated words of the KEYS property.
-     */
+    /** One of the space-separated words of the KEYS property. */
     KEY,
     /** The UNIQ_KEY property, given by the client or the server. */
     UNIQUE_ID
@@ -23,6 +19,7 @@ public interface MessageIndex {
 
   /**
    * An index query.
+   *
    * @param fromMs the first store time, inclusive
    * @param toMs the last store time, inclusive
    * @param limit the maximum number of messages, 1 to 1024
@@ -37,9 +34,7 @@ public interface MessageIndex {
       int limit,
       Optional<Bytes> continuation) {
 
-    /**
-     * Whether a message matches the topic and the value. The time range is not checked.
-     */
+    /** Whether a message matches the topic and the value. The time range is not checked. */
     public boolean matches(Message message) {
       return message.topic().equals(topic)
           && switch (field) {
@@ -51,6 +46,7 @@ public interface MessageIndex {
 
   /**
    * A page of results.
+   *
    * @param continuation present if there are more results; pass it to the next query
    */
   record Answer(List<Message> messages, Optional<Bytes> continuation) {

@@ -4,17 +4,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Read access to visible messages. Thread-safe. Reads may block for I/O, so call them on virtual threads and not on event loops.
+ * Read access to visible messages. Thread-safe. Reads may block for I/O, so call them on virtual
+ * threads and not on event loops.
  */
 public interface MessageLog {
 
   /**
-   * Reads consecutive messages of a queue, starting at the offset. For an offset within the bounds, the result has at least one message regardless of its size; otherwise the result is empty. An unknown queue is treated as empty.
+   * Reads consecutive messages of a queue, starting at the offset. For an offset within the bounds,
+   * the result has at least one message regardless of its size; otherwise the result is empty. An
+   * unknown queue is treated as empty.
    */
   MessageBatch read(QueueId queue, long fromOffset, ReadLimits limits);
 
   /**
-   * Returns the first readable offset and the next offset to be assigned; (0, 0) for an unknown queue.
+   * Returns the first readable offset and the next offset to be assigned; (0, 0) for an unknown
+   * queue.
    */
   QueueBounds bounds(QueueId queue);
 
@@ -24,13 +28,12 @@ public interface MessageLog {
    */
   long offsetAt(QueueId queue, long timeMs);
 
-  /**
-   * Returns the visible message at a position from a receipt, as an owned copy.
-   */
+  /** Returns the visible message at a position from a receipt, as an owned copy. */
   Optional<Message> at(long position);
 
   /**
    * Lists the queues whose next offset is not 0, in an engine-specific order.
+   *
    * @param after the last queue of the previous page; empty for the first page
    */
   List<QueueId> queues(Optional<QueueId> after, int limit);

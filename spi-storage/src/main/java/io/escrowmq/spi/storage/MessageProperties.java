@@ -33,21 +33,15 @@ public final class MessageProperties {
   public static final String CORRELATION_ID = "CORRELATION_ID";
   public static final String REPLY_TO_CLIENT = "REPLY_TO_CLIENT";
 
-  /**
-   * Separates a name from its value.
-   */
+  /** Separates a name from its value. */
   public static final char NAME_END = '\u0001';
 
-  /**
-   * Terminates a value; optional at the end of the text.
-   */
+  /** Terminates a value; optional at the end of the text. */
   public static final char VALUE_END = '\u0002';
 
   private MessageProperties() {}
 
-  /**
-   * Parses all properties in text order. If a name is repeated, the last value wins.
-   */
+  /** Parses all properties in text order. If a name is repeated, the last value wins. */
   public static Map<String, String> parse(String text) {
     Map<String, String> properties = new LinkedHashMap<>();
     int at = 0;
@@ -95,7 +89,8 @@ public final class MessageProperties {
   }
 
   /**
-   * Appends a property, leaving the other properties byte for byte unchanged. An existing property with that name is overridden (readers use the last value) but not removed.
+   * Appends a property, leaving the other properties byte for byte unchanged. An existing property
+   * with that name is overridden (readers use the last value) but not removed.
    */
   public static String append(String text, String name, String value) {
     boolean ended = text.isEmpty() || text.charAt(text.length() - 1) == VALUE_END;

@@ -3,9 +3,13 @@ package io.escrowmq.spi.storage;
 import java.util.List;
 
 /**
- * Identifies the rows of an {@link IntakeTable} that were read and are to be deleted once their messages are stored. Ids alone are not sufficient: a database that continues from a replica or a backup may reuse its latest ids for rows that have not been read.
+ * Identifies the rows of an {@link IntakeTable} that were read and are to be deleted once their
+ * messages are stored. Ids alone are not sufficient: a database that continues from a replica or a
+ * backup may reuse its latest ids for rows that have not been read.
+ *
  * @param ids the ids of the rows
- * @param newestMs when the newest of the rows was enqueued, in milliseconds since the epoch; a newer row is a different row, regardless of its id
+ * @param newestMs when the newest of the rows was enqueued, in milliseconds since the epoch; a
+ *     newer row is a different row, regardless of its id
  */
 public record MovedRows(List<Long> ids, long newestMs) {
 
@@ -13,9 +17,7 @@ public record MovedRows(List<Long> ids, long newestMs) {
     ids = List.copyOf(ids);
   }
 
-  /**
-   * Returns the identification of these rows.
-   */
+  /** Returns the identification of these rows. */
   public static MovedRows of(List<IntakeRow> rows) {
     return new MovedRows(
         rows.stream().map(IntakeRow::id).toList(),

@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The directories into which engines extract their native libraries. The temporary directory is preferred, unless it is mounted {@code noexec}, full, read-only or missing.
+ * The directories into which engines extract their native libraries. The temporary directory is
+ * preferred, unless it is mounted {@code noexec}, full, read-only or missing.
  */
 public final class NativeParts {
 
@@ -14,16 +15,12 @@ public final class NativeParts {
 
   private NativeParts() {}
 
-  /**
-   * Sets a process-wide fallback directory, which is tried after the temporary directory.
-   */
+  /** Sets a process-wide fallback directory, which is tried after the temporary directory. */
   public static void fallBackTo(Path folder) {
     System.setProperty(FOLDER, folder.toAbsolutePath().toString());
   }
 
-  /**
-   * Returns the directories in the order in which they are tried. They may not exist.
-   */
+  /** Returns the directories in the order in which they are tried. They may not exist. */
   public static List<Path> folders() {
     return Stream.of("java.io.tmpdir", FOLDER, "user.dir")
         .flatMap(name -> Optional.ofNullable(System.getProperty(name)).stream())

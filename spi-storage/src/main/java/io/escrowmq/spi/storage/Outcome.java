@@ -2,15 +2,15 @@ package io.escrowmq.spi.storage;
 
 /**
  * The result of one mutation.
+ *
  * @param result see {@link Result}
- * @param queueOffset the offset assigned to an append or a release, including an earlier release; otherwise -1
+ * @param queueOffset the offset assigned to an append or a release, including an earlier release;
+ *     otherwise -1
  * @param position the position of that message for {@link MessageLog#at}; otherwise -1
  */
 public record Outcome(Result result, long queueOffset, long position) {
 
-  /**
-   * A success without an offset or position.
-   */
+  /** A success without an offset or position. */
   public static final Outcome APPLIED = of(Result.APPLIED);
 
   /** The batch was rejected, so this mutation did nothing. */
@@ -18,19 +18,17 @@ public record Outcome(Result result, long queueOffset, long position) {
 
   /** The possible results. */
   public enum Result {
-    /**
-     * The mutation took effect or, for a precondition, was satisfied.
-     */
+    /** The mutation took effect or, for a precondition, was satisfied. */
     APPLIED,
     /**
-     * The mutation had no effect because another precondition of the batch failed. In a rejected batch, every mutation that is not itself a failed precondition has this result. In an applied batch, this result means that a first offset was set on a queue that had already been used.
+     * The mutation had no effect because another precondition of the batch failed. In a rejected
+     * batch, every mutation that is not itself a failed precondition has this result. In an applied
+     * batch, this result means that a first offset was set on a queue that had already been used.
      */
     NOT_APPLIED,
     /** This table precondition failed. */
     PRECONDITION_FAILED,
-    /**
-     * The id is already held (the result of a repeated hold).
-     */
+    /** The id is already held (the result of a repeated hold). */
     ALREADY_HELD,
     /** The id was released earlier; offset and position are those of that release. */
     ALREADY_RELEASED,
@@ -40,16 +38,12 @@ public record Outcome(Result result, long queueOffset, long position) {
     UNKNOWN
   }
 
-  /**
-   * Returns an outcome without an offset or position.
-   */
+  /** Returns an outcome without an offset or position. */
   public static Outcome of(Result result) {
     return new Outcome(result, -1, -1);
   }
 
-  /**
-   * Returns the outcome of an attempt to hold or decide an id that has this status.
-   */
+  /** Returns the outcome of an attempt to hold or decide an id that has this status. */
   public static Outcome of(HoldStatus status) {
     return switch (status.state()) {
       case HELD -> of(Result.ALREADY_HELD);
@@ -60,9 +54,7 @@ public record Outcome(Result result, long queueOffset, long position) {
     };
   }
 
-  /**
-   * Returns the outcome for a message that became visible at this offset and position.
-   */
+  /** Returns the outcome for a message that became visible at this offset and position. */
   public static Outcome appended(long queueOffset, long position) {
     return new Outcome(Result.APPLIED, queueOffset, position);
   }

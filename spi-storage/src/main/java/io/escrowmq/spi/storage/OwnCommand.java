@@ -7,13 +7,14 @@ import java.security.CodeSource;
 import java.util.Optional;
 
 /**
- * The way to invoke this product's command on this machine. All texts in the code write the command as {@code ./mq}, like the manual; errors, findings and log lines substitute the local form. The command passes that form to the programs that it starts in the variable {@code MQ_COMMAND}. A server started without the variable checks whether it is running from an installation.
+ * The way to invoke this product's command on this machine. All texts in the code write the command
+ * as {@code ./mq}, like the manual; errors, findings and log lines substitute the local form. The
+ * command passes that form to the programs that it starts in the variable {@code MQ_COMMAND}. A
+ * server started without the variable checks whether it is running from an installation.
  */
 public final class OwnCommand {
 
-  /**
-   * The form used in all texts.
-   */
+  /** The form used in all texts. */
   public static final String IN_TEXTS = "./mq";
 
   private static final String HERE =
@@ -33,16 +34,12 @@ public final class OwnCommand {
     return Optional.of(command.normalize()).filter(Files::isExecutable).map(Path::toString);
   }
 
-  /**
-   * Returns the local form of the command, for example {@code mq}.
-   */
+  /** Returns the local form of the command, for example {@code mq}. */
   public static String here() {
     return HERE;
   }
 
-  /**
-   * Returns the text with the command replaced by its local form.
-   */
+  /** Returns the text with the command replaced by its local form. */
   public static String in(String text) {
     return in(text, HERE);
   }

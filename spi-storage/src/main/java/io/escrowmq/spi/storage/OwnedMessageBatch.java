@@ -2,9 +2,7 @@ package io.escrowmq.spi.storage;
 
 import java.util.List;
 
-/**
- * A batch of messages on the Java heap.
- */
+/** A batch of messages on the Java heap. */
 record OwnedMessageBatch(List<Message> messages, QueueBounds bounds) implements MessageBatch {
 
   @Override

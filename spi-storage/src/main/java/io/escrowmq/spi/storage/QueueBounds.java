@@ -2,6 +2,7 @@ package io.escrowmq.spi.storage;
 
 /**
  * The offset range of a queue: {@code min} (inclusive) to {@code max} (exclusive).
+ *
  * @param min the first readable offset
  * @param max the offset that the next message will get
  */
@@ -15,9 +16,7 @@ public record QueueBounds(long min, long max) {
     return max - min;
   }
 
-  /**
-   * Returns the number of readable messages from an offset on, excluding deleted messages.
-   */
+  /** Returns the number of readable messages from an offset on, excluding deleted messages. */
   public long sizeFrom(long offset) {
     return Math.max(0, max - Math.max(offset, min));
   }

@@ -8,9 +8,7 @@ package io.escrowmq.spi.storage;
  */
 public record QueueId(String topic, int queue) implements Comparable<QueueId> {
 
-  /**
-   * The maximum length of a topic name in characters, including retry and dead-letter topics.
-   */
+  /** The maximum length of a topic name in characters, including retry and dead-letter topics. */
   public static final int MAX_TOPIC_LENGTH = 255;
 
   public QueueId {

@@ -2,6 +2,7 @@ package io.escrowmq.spi.storage;
 
 /**
  * The limits of one read.
+ *
  * @param maxMessages at least 1
  * @param maxBytes the size limit, which only the first message may exceed
  */

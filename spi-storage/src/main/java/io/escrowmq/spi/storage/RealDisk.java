@@ -26,7 +26,8 @@ enum RealDisk implements Disk {
   }
 
   /**
-   * Called several times per second. The {@code FileStore} API reports errors but reads all mounts first, so it is only the fallback.
+   * Called several times per second. The {@code FileStore} API reports errors but reads all mounts
+   * first, so it is only the fallback.
    */
   @Override
   public long usableBytes(Path directory) throws IOException {

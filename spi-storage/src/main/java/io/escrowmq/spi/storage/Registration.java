@@ -1,13 +1,12 @@
 package io.escrowmq.spi.storage;
 
-/**
- * A handle that cancels a registration.
- */
+/** A handle that cancels a registration. */
 @FunctionalInterface
 public interface Registration extends AutoCloseable {
 
   /**
-   * Cancels the registration. After this method returns, the listener is not called again, but a call in progress may finish. Idempotent.
+   * Cancels the registration. After this method returns, the listener is not called again, but a
+   * call in progress may finish. Idempotent.
    */
   @Override
   void close();

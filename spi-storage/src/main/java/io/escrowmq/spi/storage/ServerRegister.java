@@ -4,27 +4,23 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The registry of the servers that share a store. Blocking and thread-safe. Every method throws {@link StorageException.Unavailable} if the store does not respond.
+ * The registry of the servers that share a store. Blocking and thread-safe. Every method throws
+ * {@link StorageException.Unavailable} if the store does not respond.
  */
 public interface ServerRegister {
 
-  /**
-   * Returns the servers whose last {@link #announce} has not expired, ordered by name.
-   */
+  /** Returns the servers whose last {@link #announce} has not expired, ordered by name. */
   List<ServerState> servers();
 
-  /**
-   * Registers this server as alive for the given time.
-   */
+  /** Registers this server as alive for the given time. */
   void announce(ServerState self, Duration timeToLive);
 
-  /**
-   * Removes the registration made by {@link #announce}.
-   */
+  /** Removes the registration made by {@link #announce}. */
   void leave(String server);
 
   /**
    * A live server.
+   *
    * @param name the name of the server's process
    * @param address the address of its name server, {@code host:port}
    * @param http the address of its admin API, {@code host:port}; empty if not yet available
@@ -34,7 +30,9 @@ public interface ServerRegister {
 
   /**
    * Whether this server has lost contact with most of the other servers. Cheap.
-   * @return false if servers discover each other through the database, which either responds or throws
+   *
+   * @return false if servers discover each other through the database, which either responds or
+   *     throws
    */
   default boolean isCutOff() {
     return false;

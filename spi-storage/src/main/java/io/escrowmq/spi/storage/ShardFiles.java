@@ -3,29 +3,36 @@ package io.escrowmq.spi.storage;
 import java.util.List;
 
 /**
- * Offline access for commands to the files of an engine whose stores are opened by several servers together. Works on one shard at a time, while no server is running. Stateless and blocking.
+ * Offline access for commands to the files of an engine whose stores are opened by several servers
+ * together. Works on one shard at a time, while no server is running. Stateless and blocking.
  */
 public interface ShardFiles {
 
-  /**
-   * Returns the shards that have files, in ascending order. Creates nothing.
-   */
+  /** Returns the shards that have files, in ascending order. Creates nothing. */
   List<Integer> present(StorageSettings settings);
 
   /**
-   * Opens a shard for reading. The shard rejects writes and reports the health {@link StorageHealth.State#READ_ONLY}.
-   * @throws StorageException as for {@link StorageProvider#open}; also if this server was stopped before it had all the data
+   * Opens a shard for reading. The shard rejects writes and reports the health {@link
+   * StorageHealth.State#READ_ONLY}.
+   *
+   * @throws StorageException as for {@link StorageProvider#open}; also if this server was stopped
+   *     before it had all the data
    */
   Storage read(StorageSettings settings, StorageContext context, int shard);
 
   /**
-   * Opens a shard for filling, on the one server from which the others will replicate. The shard can be reopened in this way until a server has opened it.
-   * @throws StorageException as for {@link StorageProvider#open}; also if a server has opened the shard
+   * Opens a shard for filling, on the one server from which the others will replicate. The shard
+   * can be reopened in this way until a server has opened it.
+   *
+   * @throws StorageException as for {@link StorageProvider#open}; also if a server has opened the
+   *     shard
    */
   Storage fill(StorageSettings settings, StorageContext context, int shard);
 
   /**
-   * Initializes a shard from the files of another engine's store, as if the files had been copied. On the same file system, most files are hard links.
+   * Initializes a shard from the files of another engine's store, as if the files had been copied.
+   * On the same file system, most files are hard links.
+   *
    * @param engine the engine that wrote the files
    * @return false if only that engine can use the files; nothing changed
    * @throws StorageException as for {@link #fill}; also if the shard already has files

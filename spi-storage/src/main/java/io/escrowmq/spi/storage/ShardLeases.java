@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The leases of a {@link SharedStore}. Expiry is determined only by the store's clock. Blocking and thread-safe. Every method throws {@link StorageException.Unavailable} if the store does not respond.
+ * The leases of a {@link SharedStore}. Expiry is determined only by the store's clock. Blocking and
+ * thread-safe. Every method throws {@link StorageException.Unavailable} if the store does not
+ * respond.
  */
 public interface ShardLeases {
 
@@ -14,32 +16,36 @@ public interface ShardLeases {
 
   /**
    * Acquires a shard that has no current lease.
+   *
    * @param server the name of this server's process, never used by another process
    */
   Optional<ShardLease> acquire(int shard, String server, Duration timeToLive);
 
   /**
    * Extends a lease, even an expired one, unless another server has since acquired the shard.
-   * @param address the address at which clients reach the shard, {@code host:port}; empty while the shard is being opened
+   *
+   * @param address the address at which clients reach the shard, {@code host:port}; empty while the
+   *     shard is being opened
    * @return false if another server owns the shard
    */
   boolean renew(ShardLease lease, String address, Duration timeToLive);
 
-  /**
-   * Releases a lease early. Does nothing if the lease was already lost.
-   */
+  /** Releases a lease early. Does nothing if the lease was already lost. */
   void release(ShardLease lease);
 
   /**
    * A lease that permits opening a shard.
+   *
    * @param epoch increases with every acquisition of the shard and never repeats
    */
   record ShardLease(int shard, String server, long epoch) {}
 
   /**
    * A shard's latest lease.
+   *
    * @param server empty if the lease was released or never acquired
-   * @param address the address at which clients reach the shard; empty while the shard is not served
+   * @param address the address at which clients reach the shard; empty while the shard is not
+   *     served
    * @param current false if the lease has expired
    */
   record ShardState(int shard, String server, long epoch, String address, boolean current) {

@@ -6,9 +6,11 @@ import java.util.Optional;
 
 /**
  * The replicas of a shard, for a {@link SharedStore} with built-in replication.
+ *
  * @param shard the shard number
  * @param replicas in the order of the settings
- * @param refusals the members that would reject messages as leader, each with the reason, such as a full disk
+ * @param refusals the members that would reject messages as leader, each with the reason, such as a
+ *     full disk
  */
 public record ShardReplicas(int shard, List<Replica> replicas, Map<String, String> refusals) {
 
@@ -17,47 +19,36 @@ public record ShardReplicas(int shard, List<Replica> replicas, Map<String, Strin
     refusals = Map.copyOf(refusals);
   }
 
-  /**
-   * Creates an instance in which all members accept messages.
-   */
+  /** Creates an instance in which all members accept messages. */
   public ShardReplicas(int shard, List<Replica> replicas) {
     this(shard, replicas, Map.of());
   }
 
-  /**
-   * Returns the leader, if known.
-   */
+  /** Returns the leader, if known. */
   public Optional<Replica> leader() {
     return replicas.stream().filter(replica -> replica.role() == Role.LEADER).findFirst();
   }
 
-  /**
-   * The role of a replica.
-   */
+  /** The role of a replica. */
   public enum Role {
-    /**
-     * Orders the writes and serves the shard. Votes.
-     */
+    /** Orders the writes and serves the shard. Votes. */
     LEADER,
-    /**
-     * Acknowledges the leader's writes. Votes.
-     */
+    /** Acknowledges the leader's writes. Votes. */
     FOLLOWER,
-    /**
-     * Does not vote until it has replicated the whole shard.
-     */
+    /** Does not vote until it has replicated the whole shard. */
     JOINING,
-    /**
-     * No leader has reported the role.
-     */
+    /** No leader has reported the role. */
     UNKNOWN
   }
 
   /**
-   * A replica or a witness. A witness votes and keeps the tail of the log, but has no copy of the store.
+   * A replica or a witness. A witness votes and keeps the tail of the log, but has no copy of the
+   * store.
+   *
    * @param member the address that members use to communicate
    * @param server the name of the member's process; empty while the member is unreachable
-   * @param connected false if the leader, or this server when there is no leader, has not heard from the member recently
+   * @param connected false if the leader, or this server when there is no leader, has not heard
+   *     from the member recently
    * @param behindBytes the member's lag in log bytes at its last report; -1 if no leader reports it
    * @param behindMs how long the member has been lagging; -1 if no leader reports it
    * @param witness true if the member keeps no copy and never serves the shard
@@ -71,9 +62,7 @@ public record ShardReplicas(int shard, List<Replica> replicas, Map<String, Strin
       long behindMs,
       boolean witness) {
 
-    /**
-     * Creates a replica that is not a witness.
-     */
+    /** Creates a replica that is not a witness. */
     public Replica(
         String member,
         String server,

@@ -6,13 +6,14 @@ import java.util.Optional;
 @FunctionalInterface
 public interface SharedSnapshots {
 
-  /**
-   * The value for a store that has its own backup mechanism, such as a database.
-   */
+  /** The value for a store that has its own backup mechanism, such as a database. */
   SharedSnapshots NONE = Optional::empty;
 
   /**
-   * Returns snapshots of all shards, regardless of which server serves them. Each shard includes every write acknowledged before the call that takes the snapshot, and is captured at its own moment within that call.
+   * Returns snapshots of all shards, regardless of which server serves them. Each shard includes
+   * every write acknowledged before the call that takes the snapshot, and is captured at its own
+   * moment within that call.
+   *
    * @return empty if the servers do not back up this store
    */
   Optional<Snapshots> ofAllShards();

@@ -3,22 +3,25 @@ package io.escrowmq.spi.storage;
 import java.util.List;
 
 /**
- * A database that several servers use concurrently, divided into shards. Each shard is a complete {@link Storage}, and only the server with the latest lease may write to it. The lease determines which server may open a shard; fencing inside the store rejects late writes from a previous owner. <p>Expiry is determined only by the store's clock. Blocking and thread-safe. Every method throws {@link StorageException.Unavailable} if the database does not respond.
+ * A database that several servers use concurrently, divided into shards. Each shard is a complete
+ * {@link Storage}, and only the server with the latest lease may write to it. The lease determines
+ * which server may open a shard; fencing inside the store rejects late writes from a previous
+ * owner.
+ *
+ * <p>Expiry is determined only by the store's clock. Blocking and thread-safe. Every method throws
+ * {@link StorageException.Unavailable} if the database does not respond.
  */
 public interface SharedStore extends AutoCloseable {
 
-  /**
-   * Returns the shard leases.
-   */
+  /** Returns the shard leases. */
   ShardLeases leases();
 
-  /**
-   * Returns the registry of live servers.
-   */
+  /** Returns the registry of live servers. */
   ServerRegister register();
 
   /**
    * Opens the shard under a lease and fences any previous owner.
+   *
    * @throws StorageException.Unavailable if the lease is no longer the latest
    */
   Storage open(ShardLeases.ShardLease lease);
@@ -30,14 +33,20 @@ public interface SharedStore extends AutoCloseable {
 
   /**
    * Whether the store decides where each shard is served.
-   * @return false if the servers divide the shards among themselves; true if the store decides, because a shard can be served only by its leader. A server then immediately takes any shard that {@link ShardLeases#acquire} grants, and releases a shard only when {@link #isWantedElsewhere} returns true
+   *
+   * @return false if the servers divide the shards among themselves; true if the store decides,
+   *     because a shard can be served only by its leader. A server then immediately takes any shard
+   *     that {@link ShardLeases#acquire} grants, and releases a shard only when {@link
+   *     #isWantedElsewhere} returns true
    */
   default boolean placesShards() {
     return false;
   }
 
   /**
-   * Whether this server should release a shard because another server can serve it immediately. Polled if the store {@link #placesShards}. Cheap.
+   * Whether this server should release a shard because another server can serve it immediately.
+   * Polled if the store {@link #placesShards}. Cheap.
+   *
    * @param leaving whether this server is about to stop, so that any other server is acceptable
    */
   default boolean isWantedElsewhere(int shard, boolean leaving) {
@@ -46,28 +55,27 @@ public interface SharedStore extends AutoCloseable {
 
   /**
    * Returns the replicas and their state, as known to this server. Cheap.
+   *
    * @return the replicas by shard; empty if the store has no built-in replication, as on a database
    */
   default List<ShardReplicas> replicas() {
     return List.of();
   }
 
-  /**
-   * Returns the means to back up the store while its servers are running.
-   */
+  /** Returns the means to back up the store while its servers are running. */
   default SharedSnapshots snapshots() {
     return SharedSnapshots.NONE;
   }
 
-  /**
-   * Returns the membership of the replicated store.
-   */
+  /** Returns the membership of the replicated store. */
   default StoreMembers members() {
     return StoreMembers.NONE;
   }
 
   /**
-   * Sets the single listener that is called when {@link #leases} may have changed without an action by this server. Stores that cannot detect such changes never call the listener.
+   * Sets the single listener that is called when {@link #leases} may have changed without an action
+   * by this server. Stores that cannot detect such changes never call the listener.
+   *
    * @param listener called on any thread; must not block
    */
   default void onChange(Runnable listener) {}

@@ -6,31 +6,35 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Point-in-time snapshots of an open store, for backups. The point in time lies within the call: the snapshot contains every write acknowledged before the call, contains nothing that the store never had, and contains each batch completely or not at all. Writes continue during the call. Only one call may run at a time.
+ * Point-in-time snapshots of an open store, for backups. The point in time lies within the call:
+ * the snapshot contains every write acknowledged before the call, contains nothing that the store
+ * never had, and contains each batch completely or not at all. Writes continue during the call.
+ * Only one call may run at a time.
  */
 public sealed interface Snapshots {
 
-  /**
-   * Snapshots of a file-based engine.
-   */
+  /** Snapshots of a file-based engine. */
   non-sealed interface OfFiles extends Snapshots {
 
     /**
-     * Writes a snapshot as store files that the same engine can open. Immutable files are hard-linked if the file system allows it, so little is copied, and the links must be replaced by copies before the store is opened. Nothing is synced.
+     * Writes a snapshot as store files that the same engine can open. Immutable files are
+     * hard-linked if the file system allows it, so little is copied, and the links must be replaced
+     * by copies before the store is opened. Nothing is synced.
+     *
      * @param directory a new directory on the store's file system
-     * @return the immutable files that {@link Maintenance#verify} checks completely against checksums; the caller must checksum the other files
+     * @return the immutable files that {@link Maintenance#verify} checks completely against
+     *     checksums; the caller must checksum the other files
      * @throws StorageException.Full if there is no space
      */
     Set<Path> write(Path directory) throws IOException;
   }
 
-  /**
-   * Snapshots of an engine that stores its data elsewhere, for example in a database.
-   */
+  /** Snapshots of an engine that stores its data elsewhere, for example in a database. */
   non-sealed interface OfReads extends Snapshots {
 
     /**
      * Reads from a snapshot, with no time limit.
+     *
      * @param reader called on the caller's thread with a view that is invalid after the call
      * @throws StorageException.Unavailable if the database does not respond
      */

@@ -5,23 +5,44 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * An open store. Thread-safe. <p>The contract in brief: a batch is atomic. A receipt means that the batch is durable (as configured) and visible to every reader of this interface. The offsets of a queue are dense, start at 0 and follow the order of receipts. Every acknowledged batch survives a crash; an unacknowledged batch survives either completely or not at all.
+ * An open store. Thread-safe.
+ *
+ * <p>The contract in brief: a batch is atomic. A receipt means that the batch is durable (as
+ * configured) and visible to every reader of this interface. The offsets of a queue are dense,
+ * start at 0 and follow the order of receipts. Every acknowledged batch survives a crash; an
+ * unacknowledged batch survives either completely or not at all.
  */
 public interface Storage extends StoreReads, AutoCloseable {
 
   /**
-   * Returns the optional capabilities. An engine must declare them instead of revealing them through exceptions.
+   * Returns the optional capabilities. An engine must declare them instead of revealing them
+   * through exceptions.
    */
   Set<Capability> capabilities();
 
   /**
-   * Returns the failures that a write acknowledged at this durability survives. The engine declares the set, and the contract kit verifies it. Empty for a level that the store rejects. Cheap; may change while the store is open if the set depends on a database's settings.
+   * Returns the failures that a write acknowledged at this durability survives. The engine declares
+   * the set, and the contract kit verifies it. Empty for a level that the store rejects. Cheap; may
+   * change while the store is open if the set depends on a database's settings.
    */
   Set<Mishap> survives(Durability durability);
 
   /**
-   * Applies the batch, which is the only way to modify the store. Never blocks for I/O; safe on an event loop. <p>The engine copies the data before this method returns, so the caller may reuse the message bytes. The stage completes on an engine thread, which must not be blocked, and in queue order for batches that touch the same queue. The stage fails with a {@link StorageException}: after {@link StorageException.Unavailable} the outcome is unknown, and after any other failure the batch was not applied. A batch that exceeds a limit fails with {@link StorageException.TooLarge}. <p>Once a batch has its receipt, even if the batch changed nothing, every batch submitted earlier has either been applied or never will be.
-   * @throws IllegalArgumentException (possibly as the stage's failure) if a mutation is inconsistent: a message addressed to another queue, an invalid table name or an empty key
+   * Applies the batch, which is the only way to modify the store. Never blocks for I/O; safe on an
+   * event loop.
+   *
+   * <p>The engine copies the data before this method returns, so the caller may reuse the message
+   * bytes. The stage completes on an engine thread, which must not be blocked, and in queue order
+   * for batches that touch the same queue. The stage fails with a {@link StorageException}: after
+   * {@link StorageException.Unavailable} the outcome is unknown, and after any other failure the
+   * batch was not applied. A batch that exceeds a limit fails with {@link
+   * StorageException.TooLarge}.
+   *
+   * <p>Once a batch has its receipt, even if the batch changed nothing, every batch submitted
+   * earlier has either been applied or never will be.
+   *
+   * @throws IllegalArgumentException (possibly as the stage's failure) if a mutation is
+   *     inconsistent: a message addressed to another queue, an invalid table name or an empty key
    */
   CompletionStage<WriteReceipt> write(WriteBatch batch);
 
@@ -32,7 +53,9 @@ public interface Storage extends StoreReads, AutoCloseable {
   Ownership ownership();
 
   /**
-   * Returns an intake table in this store's own database, into which applications insert messages within their own transactions. Does not access the database yet; see {@link IntakeTable#check}.
+   * Returns an intake table in this store's own database, into which applications insert messages
+   * within their own transactions. Does not access the database yet; see {@link IntakeTable#check}.
+   *
    * @return empty if the engine does not run on a database that applications use
    */
   default Optional<StoreIntake> intake(IntakeScope scope) {
@@ -41,7 +64,9 @@ public interface Storage extends StoreReads, AutoCloseable {
 
   /**
    * Returns the means to back up this store while it is open.
-   * @return empty if the engine does not support that; the files of the closed store are then copied
+   *
+   * @return empty if the engine does not support that; the files of the closed store are then
+   *     copied
    */
   default Optional<Snapshots> snapshots() {
     return Optional.empty();

@@ -3,7 +3,8 @@ package io.escrowmq.spi.storage;
 import java.time.Duration;
 
 /**
- * The base class of all storage errors. The message states the error, its location and its reason; the remedy states the action to take.
+ * The base class of all storage errors. The message states the error, its location and its reason;
+ * the remedy states the action to take.
  */
 public abstract sealed class StorageException extends RuntimeException {
 
@@ -18,34 +19,24 @@ public abstract sealed class StorageException extends RuntimeException {
     this.remedy = OwnCommand.in(remedy);
   }
 
-  /**
-   * Creates an error for a request that is invalid or requires the caller to act first.
-   */
+  /** Creates an error for a request that is invalid or requires the caller to act first. */
   public static Unavailable refused(String message, String remedy, Throwable... cause) {
     return new Unavailable(Kind.USER, message, remedy, cause);
   }
 
-  /**
-   * Creates an error for a request that may succeed later.
-   */
+  /** Creates an error for a request that may succeed later. */
   public static Unavailable retriable(String message, String remedy, Throwable... cause) {
     return new Unavailable(Kind.RETRIABLE, message, remedy, cause);
   }
 
-  /**
-   * Creates an error that persists until an operator acts.
-   */
+  /** Creates an error that persists until an operator acts. */
   public static Unavailable fatal(String message, String remedy, Throwable... cause) {
     return new Unavailable(Kind.FATAL, message, remedy, cause);
   }
 
-  /**
-   * The category of an error, which determines the required reaction.
-   */
+  /** The category of an error, which determines the required reaction. */
   public enum Kind {
-    /**
-     * The request is invalid.
-     */
+    /** The request is invalid. */
     USER,
     /** Try again later. */
     RETRIABLE,
@@ -53,23 +44,17 @@ public abstract sealed class StorageException extends RuntimeException {
     FATAL
   }
 
-  /**
-   * Returns the category of the error.
-   */
+  /** Returns the category of the error. */
   public Kind kind() {
     return kind;
   }
 
-  /**
-   * Returns the action to take, in one sentence.
-   */
+  /** Returns the action to take, in one sentence. */
   public String remedy() {
     return remedy;
   }
 
-  /**
-   * Another server has taken over the writer's lease, so the writer must stop.
-   */
+  /** Another server has taken over the writer's lease, so the writer must stop. */
   public static final class Fenced extends StorageException {
     private static final long serialVersionUID = 1L;
     private static final String REMEDY =
@@ -83,17 +68,13 @@ public abstract sealed class StorageException extends RuntimeException {
           REMEDY);
     }
 
-    /**
-     * Creates the error for a writer that does not know its successor.
-     */
+    /** Creates the error for a writer that does not know its successor. */
     public Fenced(String message) {
       super(Kind.FATAL, message, REMEDY);
     }
   }
 
-  /**
-   * Too many writes are in flight; the batch was not applied.
-   */
+  /** Too many writes are in flight; the batch was not applied. */
   public static final class Overloaded extends StorageException {
     private static final long serialVersionUID = 1L;
 
@@ -104,9 +85,7 @@ public abstract sealed class StorageException extends RuntimeException {
       this.retryAfter = retryAfter;
     }
 
-    /**
-     * Returns the suggested delay before a retry.
-     */
+    /** Returns the suggested delay before a retry. */
     public Duration retryAfter() {
       return retryAfter;
     }
@@ -141,7 +120,8 @@ public abstract sealed class StorageException extends RuntimeException {
   }
 
   /**
-   * The device or database is not responding or has failed. The outcome of a pending write is unknown.
+   * The device or database is not responding or has failed. The outcome of a pending write is
+   * unknown.
    */
   public static final class Unavailable extends StorageException {
     private static final long serialVersionUID = 1L;
@@ -151,9 +131,7 @@ public abstract sealed class StorageException extends RuntimeException {
     }
   }
 
-  /**
-   * A message, key, value or batch exceeds its limit.
-   */
+  /** A message, key, value or batch exceeds its limit. */
   public static final class TooLarge extends StorageException {
     private static final long serialVersionUID = 1L;
 

@@ -2,6 +2,7 @@ package io.escrowmq.spi.storage;
 
 /**
  * Whether a store accepts writes.
+ *
  * @param reason one sentence; empty when healthy
  * @param remedy the action that the operator should take; empty when healthy
  */
@@ -12,34 +13,25 @@ public record StorageHealth(State state, String reason, String remedy) {
     remedy = OwnCommand.in(remedy);
   }
 
-  /**
-   * The healthy state.
-   */
+  /** The healthy state. */
   public static final StorageHealth UP = new StorageHealth(State.UP, "", "");
 
   /** The store was closed. */
   public static final StorageHealth CLOSED =
       new StorageHealth(State.DOWN, "the store is closed", "Open it again, or start the server.");
 
-  /**
-   * The health states, from best to worst.
-   */
+  /** The health states, from best to worst. */
   public enum State {
-    /**
-     * Reads and writes work.
-     */
+    /** Reads and writes work. */
     UP,
-    /**
-     * Reads and writes work, but the store needs attention.
-     */
+    /** Reads and writes work, but the store needs attention. */
     DEGRADED,
     /**
-     * Reads work. Messages are rejected until there is space, while batches without messages (decisions, table rows) may succeed. Recovers automatically.
+     * Reads work. Messages are rejected until there is space, while batches without messages
+     * (decisions, table rows) may succeed. Recovers automatically.
      */
     FULL,
-    /**
-     * Reads work. Writes are rejected until the server is restarted.
-     */
+    /** Reads work. Writes are rejected until the server is restarted. */
     READ_ONLY,
     /** Closed, or unable to read. */
     DOWN

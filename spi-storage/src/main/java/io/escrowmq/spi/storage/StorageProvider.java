@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A storage engine, discovered through {@link java.util.ServiceLoader}. Stateless; may open many stores.
+ * A storage engine, discovered through {@link java.util.ServiceLoader}. Stateless; may open many
+ * stores.
  */
 public interface StorageProvider {
 
@@ -14,9 +15,7 @@ public interface StorageProvider {
    */
   String id();
 
-  /**
-   * Returns the engine's own settings, in the order of the reference page.
-   */
+  /** Returns the engine's own settings, in the order of the reference page. */
   default List<StorageOption> options() {
     return List.of();
   }
@@ -32,12 +31,15 @@ public interface StorageProvider {
 
   /**
    * Validates the engine's options without opening or creating anything.
+   *
    * @throws InvalidOptions if an option is invalid
    */
   default void check(StorageSettings settings) {}
 
   /**
-   * Whether the store described by the settings exists, even if it is open elsewhere. Creates nothing.
+   * Whether the store described by the settings exists, even if it is open elsewhere. Creates
+   * nothing.
+   *
    * @throws StorageException.Unavailable if the database refuses connections
    */
   default boolean exists(StorageSettings settings) {
@@ -46,6 +48,7 @@ public interface StorageProvider {
 
   /**
    * Connects to a store that several servers share, creating any missing parts.
+   *
    * @param shards the number of shards; a store that already has more keeps them
    * @return empty if a store of this engine belongs to a single server
    * @throws StorageException.Unavailable if the database refuses connections
@@ -56,7 +59,9 @@ public interface StorageProvider {
   }
 
   /**
-   * Returns offline access for commands, if {@link #open} cannot open this engine's stores because the servers open them together.
+   * Returns offline access for commands, if {@link #open} cannot open this engine's stores because
+   * the servers open them together.
+   *
    * @return empty if {@link #open} can open the stores
    */
   default Optional<ShardFiles> shardFiles() {

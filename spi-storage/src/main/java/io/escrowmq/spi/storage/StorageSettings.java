@@ -6,6 +6,7 @@ import java.util.Map;
 
 /**
  * The operator's settings for a store.
+ *
  * @param directory the directory for an embedded engine's files; created if missing
  * @param durability the durability of a completed write, unless the batch overrides it
  * @param decisionRetention how long released and discarded hold ids are kept
@@ -19,9 +20,7 @@ public record StorageSettings(
     RetentionPolicy retention,
     Map<String, String> options) {
 
-  /**
-   * The default time for which decided hold ids are kept.
-   */
+  /** The default time for which decided hold ids are kept. */
   public static final Duration DEFAULT_DECISION_RETENTION = Duration.ofDays(7);
 
   public StorageSettings {
@@ -42,30 +41,22 @@ public record StorageSettings(
         Map.of());
   }
 
-  /**
-   * Returns a copy with a different durability.
-   */
+  /** Returns a copy with a different durability. */
   public StorageSettings withDurability(Durability other) {
     return new StorageSettings(directory, other, decisionRetention, retention, options);
   }
 
-  /**
-   * Returns a copy with a different decision retention.
-   */
+  /** Returns a copy with a different decision retention. */
   public StorageSettings withDecisionRetention(Duration other) {
     return new StorageSettings(directory, durability, other, retention, options);
   }
 
-  /**
-   * Returns a copy with a different retention policy.
-   */
+  /** Returns a copy with a different retention policy. */
   public StorageSettings withRetention(RetentionPolicy other) {
     return new StorageSettings(directory, durability, decisionRetention, other, options);
   }
 
-  /**
-   * Returns a copy whose options are replaced by these.
-   */
+  /** Returns a copy whose options are replaced by these. */
   public StorageSettings withOptions(Map<String, String> others) {
     return new StorageSettings(directory, durability, decisionRetention, retention, others);
   }

@@ -4,13 +4,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The membership of a {@link SharedStore} with built-in replication, and online membership changes. Blocking and thread-safe.
+ * The membership of a {@link SharedStore} with built-in replication, and online membership changes.
+ * Blocking and thread-safe.
  */
 public interface StoreMembers {
 
-  /**
-   * The value for a store without members, whose servers share a database.
-   */
+  /** The value for a store without members, whose servers share a database. */
   StoreMembers NONE =
       new StoreMembers() {
 
@@ -43,6 +42,7 @@ public interface StoreMembers {
 
   /**
    * The reason why this server is not a member.
+   *
    * @param text a one-sentence description
    * @param remedy the action that operators should take
    */
@@ -50,37 +50,40 @@ public interface StoreMembers {
 
   /**
    * A problem with the membership.
+   *
    * @param text a one-sentence description
    * @param remedy the action that operators should take
    */
   record Warning(String text, String remedy) {}
 
   /**
-   * Returns the addresses that the members use to communicate. Member n leads shard n if that member is healthy.
+   * Returns the addresses that the members use to communicate. Member n leads shard n if that
+   * member is healthy.
    */
   List<String> addresses();
 
-  /**
-   * Returns the reason why this server is not a member, or empty if it is one.
-   */
+  /** Returns the reason why this server is not a member, or empty if it is one. */
   Optional<Outsider> outsider();
 
-  /**
-   * Returns the membership problems that {@link SharedStore#replicas} does not show.
-   */
+  /** Returns the membership problems that {@link SharedStore#replicas} does not show. */
   default List<Warning> warnings() {
     return List.of();
   }
 
   /**
-   * Adds a server that was started for joining. Returns when the members have agreed; the new member receives its replicas and its votes afterwards, as {@link SharedStore#replicas} shows.
+   * Adds a server that was started for joining. Returns when the members have agreed; the new
+   * member receives its replicas and its votes afterwards, as {@link SharedStore#replicas} shows.
+   *
    * @param member the new member's address
-   * @throws StorageException.Unavailable if the change is impossible, temporarily or on this server; nothing changed. Only the leader of shard 0 can make the change
+   * @throws StorageException.Unavailable if the change is impossible, temporarily or on this
+   *     server; nothing changed. Only the leader of shard 0 can make the change
    */
   void add(String member);
 
   /**
-   * Removes a member. Returns when the members have agreed; the remaining members take over its shards and votes afterwards.
+   * Removes a member. Returns when the members have agreed; the remaining members take over its
+   * shards and votes afterwards.
+   *
    * @throws StorageException.Unavailable as for {@link #add}
    */
   void remove(String member);

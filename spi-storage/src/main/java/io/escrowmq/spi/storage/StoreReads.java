@@ -1,8 +1,6 @@
 package io.escrowmq.spi.storage;
 
-/**
- * The read interfaces of a store. Thread-safe.
- */
+/** The read interfaces of a store. Thread-safe. */
 public interface StoreReads {
 
   /** Visible messages. */

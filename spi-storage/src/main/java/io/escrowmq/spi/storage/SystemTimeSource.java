@@ -1,8 +1,6 @@
 package io.escrowmq.spi.storage;
 
-/**
- * The system clocks. No other class may read them directly.
- */
+/** The system clocks. No other class may read them directly. */
 enum SystemTimeSource implements TimeSource {
   INSTANCE;
 

@@ -6,7 +6,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /**
- * Implements {@link Ownership} as rows of the table {@link #TABLE} that are updated by compare-and-set, which works for any engine with atomic batches. The engine must {@link #check} each {@link Mutation.Fence}.
+ * Implements {@link Ownership} as rows of the table {@link #TABLE} that are updated by
+ * compare-and-set, which works for any engine with atomic batches. The engine must {@link #check}
+ * each {@link Mutation.Fence}.
  */
 public final class TableOwnership implements Ownership {
 
@@ -28,6 +30,7 @@ public final class TableOwnership implements Ownership {
 
   /**
    * Checks a fence.
+   *
    * @param lease the value of the scope's row, if there is one
    * @throws StorageException.Fenced if the lease has a different epoch
    */

@@ -12,21 +12,19 @@ import java.util.Optional;
  */
 public interface Tables {
 
-  /**
-   * The maximum key size in bytes.
-   */
+  /** The maximum key size in bytes. */
   int MAX_KEY_BYTES = 1024;
 
-  /**
-   * The maximum value size in bytes.
-   */
+  /** The maximum value size in bytes. */
   int MAX_VALUE_BYTES = 1024 * 1024;
 
   /** The row with this key. */
   Optional<TableRow> get(String table, Bytes key);
 
   /**
-   * Returns the rows with these keys, omitting keys without a row. Each row is read as by {@link #get}, so the result is not a consistent snapshot. An engine backed by a database should override this loop.
+   * Returns the rows with these keys, omitting keys without a row. Each row is read as by {@link
+   * #get}, so the result is not a consistent snapshot. An engine backed by a database should
+   * override this loop.
    */
   default Map<Bytes, TableRow> getAll(String table, List<Bytes> keys) {
     Map<Bytes, TableRow> rows = HashMap.newHashMap(keys.size());

@@ -4,8 +4,10 @@ import java.util.List;
 
 /**
  * The result of a batch.
+ *
  * @param applied false if a precondition failed and no mutation was applied
- * @param storeTimeMs the engine's time of the write, in milliseconds since the epoch; never decreases within a queue
+ * @param storeTimeMs the engine's time of the write, in milliseconds since the epoch; never
+ *     decreases within a queue
  * @param outcomes one per mutation, in the batch's order
  */
 public record WriteReceipt(boolean applied, long storeTimeMs, List<Outcome> outcomes) {

@@ -7,9 +7,7 @@ import io.escrowmq.storage.commitlog.log.DiskPressure;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The engine's own settings; the options below describe them.
- */
+/** The engine's own settings; the options below describe them. */
 record CommitLogOptions(
     int ringBytes,
     long segmentBytes,
@@ -49,11 +47,10 @@ record CommitLogOptions(
       StorageOption.number(
           "disk-refuse-segment-percent",
           90,
-          "Disk use in percent at which sends are refused; reads, decisions and offset" + " commits continue.");
+          "Disk use in percent at which sends are refused; reads, decisions and offset"
+              + " commits continue.");
 
-  /**
-   * All options, in the order of the reference page.
-   */
+  /** All options, in the order of the reference page. */
   static final List<StorageOption> ALL =
       List.of(
           SEGMENT,
@@ -67,9 +64,7 @@ record CommitLogOptions(
           DISK_REFUSE,
           FileStoreOptions.DISK_READ_ONLY);
 
-  /**
-   * Parses a store's options. An unknown key or an invalid value is an illegal argument.
-   */
+  /** Parses a store's options. An unknown key or an invalid value is an illegal argument. */
   static CommitLogOptions of(Map<String, String> options) {
     OptionReader reader = new OptionReader("commitlog", options);
     long segmentBytes = reader.number(SEGMENT, 64 * 1024, 4096 * MIB);

@@ -8,9 +8,7 @@ import io.escrowmq.spi.storage.StorageSettings;
 import java.nio.file.Files;
 import java.util.List;
 
-/**
- * Provides the storage engine with the id {@code commitlog}.
- */
+/** Provides the storage engine with the id {@code commitlog}. */
 public final class CommitLogStorageProvider implements StorageProvider {
 
   public static final String ID = "commitlog";

@@ -10,9 +10,7 @@ import io.escrowmq.storage.jdbc.database.JdbcOptions;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Provides the storage engine with the id {@code jdbc}.
- */
+/** Provides the storage engine with the id {@code jdbc}. */
 public final class JdbcStorageProvider implements StorageProvider {
 
   public static final String ID = "jdbc";

@@ -7,12 +7,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
 /**
- * Keeps a second server from opening an embedded database. The lock is released when its process ends.
+ * Keeps a second server from opening an embedded database. The lock is released when its process
+ * ends.
  */
 record StoreLock(DirectoryLock lock) implements AutoCloseable {
-  /**
-   * Locks the directory. Throws {@code Unavailable} if another process holds the lock.
-   */
+  /** Locks the directory. Throws {@code Unavailable} if another process holds the lock. */
   static StoreLock take(Path directory) {
     try {
       return new StoreLock(DirectoryLock.take(directory));

@@ -12,9 +12,7 @@ import io.escrowmq.storage.commitlog.CommitLogStorageProvider;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Provides the storage engine with the id {@code raft}.
- */
+/** Provides the storage engine with the id {@code raft}. */
 public final class RaftStorageProvider implements StorageProvider {
 
   /** The id of this engine. */
@@ -37,7 +35,8 @@ public final class RaftStorageProvider implements StorageProvider {
   }
 
   /**
-   * Always fails, because a single member cannot commit anything. A replica can be served only by a server of the group.
+   * Always fails, because a single member cannot commit anything. A replica can be served only by a
+   * server of the group.
    */
   @Override
   public Storage open(StorageSettings settings, StorageContext context) {

@@ -2,9 +2,7 @@ package io.escrowmq.storage.rocksdb;
 
 import org.rocksdb.RocksDBException;
 
-/**
- * Receives each group of batches. Confined to one thread.
- */
+/** Receives each group of batches. Confined to one thread. */
 @FunctionalInterface
 interface GroupSink {
 

@@ -9,7 +9,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Computes the 64-bit hashes under which a message is indexed. Hits are verified against the message. Stateless.
+ * Computes the 64-bit hashes under which a message is indexed. Hits are verified against the
+ * message. Stateless.
  */
 final class KeyHashes {
 
@@ -21,9 +22,7 @@ final class KeyHashes {
 
   private KeyHashes() {}
 
-  /**
-   * Returns the hashes of the keys and the unique id of a message in the topic.
-   */
+  /** Returns the hashes of the keys and the unique id of a message in the topic. */
   static long[] of(String topic, Message message) {
     String properties = message.propertiesText();
     if (properties.isEmpty()) {
@@ -49,7 +48,8 @@ final class KeyHashes {
   }
 
   /**
-   * Returns the hash of one value (FNV-1a, then mixed). The hash is persisted and must never change.
+   * Returns the hash of one value (FNV-1a, then mixed). The hash is persisted and must never
+   * change.
    */
   static long of(String topic, Field field, String value) {
     long hash = mix(OFFSET_BASIS, topic.getBytes(UTF_8));

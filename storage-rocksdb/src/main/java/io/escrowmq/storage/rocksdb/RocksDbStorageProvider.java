@@ -7,9 +7,7 @@ import io.escrowmq.spi.storage.StorageProvider;
 import io.escrowmq.spi.storage.StorageSettings;
 import java.util.List;
 
-/**
- * Provides the storage engine with the id {@code rocksdb}.
- */
+/** Provides the storage engine with the id {@code rocksdb}. */
 public final class RocksDbStorageProvider implements StorageProvider {
 
   public static final String ID = "rocksdb";

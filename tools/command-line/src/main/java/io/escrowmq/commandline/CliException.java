@@ -2,9 +2,7 @@ package io.escrowmq.commandline;
 
 import io.escrowmq.spi.storage.OwnCommand;
 
-/**
- * Thrown when a command fails. Carries the exit code, a message and a hint.
- */
+/** Thrown when a command fails. Carries the exit code, a message and a hint. */
 public final class CliException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -12,9 +10,7 @@ public final class CliException extends RuntimeException {
   private final int exitCode;
   private final String hint;
 
-  /**
-   * Creates an exception with an {@link ExitCode} and a hint, which may be empty.
-   */
+  /** Creates an exception with an {@link ExitCode} and a hint, which may be empty. */
   public CliException(int exitCode, String message, String hint) {
     super(OwnCommand.in(message));
     this.exitCode = exitCode;

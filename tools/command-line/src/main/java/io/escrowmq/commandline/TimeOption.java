@@ -5,7 +5,8 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Converts a duration option, which has a unit as in the settings, to the ISO form that the API expects.
+ * Converts a duration option, which has a unit as in the settings, to the ISO form that the API
+ * expects.
  */
 final class TimeOption implements ITypeConverter<String> {
 

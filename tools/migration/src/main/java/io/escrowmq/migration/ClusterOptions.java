@@ -5,9 +5,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/**
- * The options for connecting to the source cluster.
- */
+/** The options for connecting to the source cluster. */
 final class ClusterOptions {
 
   @Option(
@@ -42,6 +40,7 @@ final class ClusterOptions {
 
   /**
    * Returns the settings.
+   *
    * @throws IllegalArgumentException if a user is given without a secret
    */
   SourceSettings settings(Map<String, String> environment) {

@@ -3,9 +3,7 @@ package io.escrowmq.migration;
 import io.escrowmq.commandline.Cli;
 import java.io.PrintWriter;
 
-/**
- * The main class of {@code ./mq migrate}.
- */
+/** The main class of {@code ./mq migrate}. */
 public final class Migrate {
 
   private Migrate() {}

@@ -3,9 +3,7 @@ package io.escrowmq.migration;
 import io.escrowmq.spi.storage.OwnCommand;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Thrown when a migration cannot continue. Carries the reason and a remedy.
- */
+/** Thrown when a migration cannot continue. Carries the reason and a remedy. */
 final class MigrationException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -14,21 +12,16 @@ final class MigrationException extends RuntimeException {
   private final String remedy;
 
   enum Reason {
-    /**
-     * An address does not respond.
-     */
+    /** An address does not respond. */
     UNREACHABLE,
-    /**
-     * The cluster rejects the credentials, or none were given.
-     */
+    /** The cluster rejects the credentials, or none were given. */
     NO_PERMISSION,
     /**
-     * The target contains data that this run must not touch, or the source contains data that cannot be copied.
+     * The target contains data that this run must not touch, or the source contains data that
+     * cannot be copied.
      */
     NOT_POSSIBLE,
-    /**
-     * The run was aborted, or the copy differs from the data read.
-     */
+    /** The run was aborted, or the copy differs from the data read. */
     FAILED
   }
 
@@ -46,9 +39,7 @@ final class MigrationException extends RuntimeException {
     return reason;
   }
 
-  /**
-   * Returns the action to take, in one or two sentences.
-   */
+  /** Returns the action to take, in one or two sentences. */
   String remedy() {
     return remedy;
   }

@@ -7,6 +7,7 @@ import java.util.List;
 
 /**
  * The plan of a run.
+ *
  * @param topics sorted by name
  * @param groups sorted by name
  * @param offsets the consumer offsets in the target's queues
@@ -28,9 +29,7 @@ record MigrationPlan(
     obstacles = List.copyOf(obstacles);
   }
 
-  /**
-   * A topic's configuration in the target, and its queues in numeric order.
-   */
+  /** A topic's configuration in the target, and its queues in numeric order. */
   record Topic(TopicConfig config, List<Queue> queues) {
 
     long messages() {
@@ -40,6 +39,7 @@ record MigrationPlan(
 
   /**
    * The range to copy of one queue.
+   *
    * @param broker the broker of the source queue
    * @param from the first offset to copy
    * @param end the offset after the last one to copy, at which the target's queue will end
@@ -51,18 +51,14 @@ record MigrationPlan(
     }
   }
 
-  /**
-   * A group's next offset to consume.
-   */
+  /** A group's next offset to consume. */
   record Offset(String group, QueueId queue, long offset) {}
 
   List<Queue> queues() {
     return topics.stream().flatMap(topic -> topic.queues().stream()).toList();
   }
 
-  /**
-   * Returns the number of messages to copy.
-   */
+  /** Returns the number of messages to copy. */
   long messages() {
     return topics.stream().mapToLong(Topic::messages).sum();
   }

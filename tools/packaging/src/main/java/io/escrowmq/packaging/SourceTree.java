@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 
 /**
  * A source tree whose programs were built.
+ *
  * @param folder the folder with the root {@code pom.xml}
  * @param version the project version
  * @param time the timestamp of every file in a package, which makes builds reproducible
@@ -21,6 +22,7 @@ record SourceTree(Path folder, String version, Instant time) {
 
   /**
    * Reads the version and the timestamp from the root {@code pom.xml}.
+   *
    * @throws IOException if the file is missing or lacks either value
    */
   static SourceTree at(Path folder) throws IOException {

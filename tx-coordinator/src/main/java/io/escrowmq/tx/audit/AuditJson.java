@@ -33,6 +33,7 @@ public final class AuditJson {
 
   /**
    * Returns the fields of the object.
+   *
    * @throws IllegalArgumentException if the text is not exactly one JSON object
    */
   public static Map<String, Object> read(String text) {

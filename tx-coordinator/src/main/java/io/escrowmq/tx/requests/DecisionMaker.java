@@ -2,6 +2,7 @@ package io.escrowmq.tx.requests;
 
 /**
  * The originator of a decision, for the audit record.
+ *
  * @param kind the way in which the decision arrived
  * @param identity a client id, user name or rule name; not empty
  * @param reason free text, which may be empty
@@ -9,27 +10,17 @@ package io.escrowmq.tx.requests;
 public record DecisionMaker(Kind kind, String identity, String reason) {
 
   public enum Kind {
-    /**
-     * The producer decided without a check-back.
-     */
+    /** The producer decided without a check-back. */
     PRODUCER,
-    /**
-     * A member of the producer group answered a check-back.
-     */
+    /** A member of the producer group answered a check-back. */
     CHECK_ANSWER,
     /** A service of the producer group answered over HTTP. */
     HTTP_CHECK,
-    /**
-     * The journal table in the producer group's database gave the result.
-     */
+    /** The journal table in the producer group's database gave the result. */
     SQL_CHECK,
-    /**
-     * The producer group polled for its open transactions and decided.
-     */
+    /** The producer group polled for its open transactions and decided. */
     PULL_CHECK,
-    /**
-     * An operator, or a tool on an operator's behalf.
-     */
+    /** An operator, or a tool on an operator's behalf. */
     OPERATOR,
     /** The coordinator, following a configured rule. */
     POLICY
@@ -45,7 +36,8 @@ public record DecisionMaker(Kind kind, String identity, String reason) {
   }
 
   /**
-   * Whether the decision answers a check on behalf of the producer group that sent the half message.
+   * Whether the decision answers a check on behalf of the producer group that sent the half
+   * message.
    */
   public boolean answersForGroup() {
     return switch (kind) {
@@ -54,9 +46,7 @@ public record DecisionMaker(Kind kind, String identity, String reason) {
     };
   }
 
-  /**
-   * Returns an operator with the given reason.
-   */
+  /** Returns an operator with the given reason. */
   public static DecisionMaker operator(String user, String reason) {
     return new DecisionMaker(Kind.OPERATOR, user, reason);
   }

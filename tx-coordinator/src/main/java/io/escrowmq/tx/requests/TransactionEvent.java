@@ -3,7 +3,8 @@ package io.escrowmq.tx.requests;
 import io.escrowmq.spi.storage.HoldId;
 
 /**
- * A transaction event for other components. Events are delivered after the change is durable, on any thread. Listeners must not block or throw.
+ * A transaction event for other components. Events are delivered after the change is durable, on
+ * any thread. Listeners must not block or throw.
  */
 public sealed interface TransactionEvent {
 
@@ -14,6 +15,7 @@ public sealed interface TransactionEvent {
 
   /**
    * A message was committed and waits for its delivery time.
+   *
    * @param visibleAtMs the delivery time, in milliseconds since the epoch
    */
   record Scheduled(HoldId id, long visibleAtMs) implements TransactionEvent {}

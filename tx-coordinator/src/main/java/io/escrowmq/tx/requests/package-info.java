@@ -1,5 +1,6 @@
 /**
- * The coordinator's requests and results, and its channel to producers. Start at {@code HalfMessage} and {@code DecisionRequest}.
+ * The coordinator's requests and results, and its channel to producers. Start at {@code
+ * HalfMessage} and {@code DecisionRequest}.
  */
 @NullMarked
 package io.escrowmq.tx.requests;

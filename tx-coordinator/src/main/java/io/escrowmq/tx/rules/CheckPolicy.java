@@ -3,25 +3,24 @@ package io.escrowmq.tx.rules;
 import java.time.Duration;
 
 /**
- * The schedule and the rate limits of check-backs for undecided transactions. The defaults are those of RocketMQ's broker, except that a transaction is finally parked instead of being lost.
+ * The schedule and the rate limits of check-backs for undecided transactions. The defaults are
+ * those of RocketMQ's broker, except that a transaction is finally parked instead of being lost.
+ *
  * @param rules the rules for transactions whose message, topic and group override nothing
  * @param groupRatePerSecond the maximum check-backs per second to one producer group
  * @param groupBurst the maximum burst of check-backs to one producer group
  * @param ramp the time in which a reconnected group reaches its full rate
- * @param parksOnly true if no rule ever rolls a transaction back, whatever a group configures. A single operator sets rules, whereas manual decisions may require two
+ * @param parksOnly true if no rule ever rolls a transaction back, whatever a group configures. A
+ *     single operator sets rules, whereas manual decisions may require two
  */
 public record CheckPolicy(
     CheckRules rules, int groupRatePerSecond, int groupBurst, Duration ramp, boolean parksOnly) {
 
-  /**
-   * The default rules, with 500 check-backs per second and group.
-   */
+  /** The default rules, with 500 check-backs per second and group. */
   public static final CheckPolicy DEFAULT =
       new CheckPolicy(CheckRules.DEFAULT, 500, 100, Duration.ofSeconds(10));
 
-  /**
-   * Creates a policy under which groups may configure rollbacks.
-   */
+  /** Creates a policy under which groups may configure rollbacks. */
   public CheckPolicy(CheckRules rules, int groupRatePerSecond, int groupBurst, Duration ramp) {
     this(rules, groupRatePerSecond, groupBurst, ramp, false);
   }
@@ -35,9 +34,7 @@ public record CheckPolicy(
     }
   }
 
-  /**
-   * Returns a copy under which no rule rolls a transaction back.
-   */
+  /** Returns a copy under which no rule rolls a transaction back. */
   public CheckPolicy parkingOnly() {
     return new CheckPolicy(rules, groupRatePerSecond, groupBurst, ramp, true);
   }

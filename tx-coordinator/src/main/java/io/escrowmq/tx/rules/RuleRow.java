@@ -10,9 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Encodes the overrides of a group or topic as a row of the store.
- */
+/** Encodes the overrides of a group or topic as a row of the store. */
 public final class RuleRow {
 
   public static final Rules NONE =

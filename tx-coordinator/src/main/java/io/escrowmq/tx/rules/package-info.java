@@ -1,5 +1,6 @@
 /**
- * The schedule of check-backs for the cluster, a group, a topic or one message. Start at {@code CheckRules}.
+ * The schedule of check-backs for the cluster, a group, a topic or one message. Start at {@code
+ * CheckRules}.
  */
 @NullMarked
 package io.escrowmq.tx.rules;

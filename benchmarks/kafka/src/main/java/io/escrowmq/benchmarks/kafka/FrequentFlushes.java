@@ -5,7 +5,9 @@ import org.apache.kafka.streams.state.RocksDBConfigSetter;
 import org.rocksdb.Options;
 
 /**
- * Makes RocksDB flush often. A state store survives a kill only up to its last flush. With the default write buffer of 16 MiB a flush may never happen, and then even a transactional store is restored from the beginning.
+ * Makes RocksDB flush often. A state store survives a kill only up to its last flush. With the
+ * default write buffer of 16 MiB a flush may never happen, and then even a transactional store is
+ * restored from the beginning.
  */
 public final class FrequentFlushes implements RocksDBConfigSetter {
   private static final long WRITE_BUFFER_BYTES = 1 << 20;

@@ -20,14 +20,13 @@ import org.apache.kafka.streams.kstream.TimeWindows;
 import org.apache.kafka.streams.kstream.WindowedSerdes;
 
 /**
- * The three topologies on Kafka Streams. Counts and windows use the binary formats of Kafka Streams.
+ * The three topologies on Kafka Streams. Counts and windows use the binary formats of Kafka
+ * Streams.
  */
 public final class KafkaApplication {
   private KafkaApplication() {}
 
-  /**
-   * The arguments are settings that override those of {@link KafkaSettings}.
-   */
+  /** The arguments are settings that override those of {@link KafkaSettings}. */
   public static void main(String[] arguments) {
     Application.serve((job, parser) -> start(job, parser, List.of(arguments)));
   }

@@ -8,17 +8,13 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 
-/**
- * Formats a new directory and runs a broker on it until standard input ends.
- */
+/** Formats a new directory and runs a broker on it until standard input ends. */
 public final class KafkaBroker {
   static final String STARTED = "the broker has started";
 
   private KafkaBroker() {}
 
-  /**
-   * The only argument is the path of the settings file.
-   */
+  /** The only argument is the path of the settings file. */
   @SuppressWarnings("CatchAndPrintStackTrace") // Standard error is the log of this process.
   public static void main(String[] arguments) {
     try {

@@ -5,9 +5,7 @@ import io.escrowmq.benchmarks.streams.shared.Contender;
 import java.io.IOException;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
 
-/**
- * The service provider through which the benchmark finds this module.
- */
+/** The service provider through which the benchmark finds this module. */
 public final class KafkaProvider implements Contender.Provider {
   @Override
   public String name() {

@@ -6,12 +6,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * All settings that differ from Kafka's defaults, as {@code key=value}. The README gives the reasons.
+ * All settings that differ from Kafka's defaults, as {@code key=value}. The README gives the
+ * reasons.
  */
 final class KafkaSettings {
-  /**
-   * The settings that a single-node cluster requires.
-   */
+  /** The settings that a single-node cluster requires. */
   static final List<String> ALONE =
       List.of(
           "process.roles=broker,controller",
@@ -33,9 +32,7 @@ final class KafkaSettings {
           "group.initial.rebalance.delay.ms=300",
           "add.partitions.to.txn.retry.backoff.ms=1");
 
-  /**
-   * Syncs every message. This becomes the default for all topics, including the internal ones.
-   */
+  /** Syncs every message. This becomes the default for all topics, including the internal ones. */
   static final String SYNCED = "log.flush.interval.messages=1";
 
   static final List<String> APPLICATION =
@@ -65,7 +62,8 @@ final class KafkaSettings {
   private KafkaSettings() {}
 
   /**
-   * Returns the settings tuned for one measurement, because Kafka Streams trades throughput against latency.
+   * Returns the settings tuned for one measurement, because Kafka Streams trades throughput against
+   * latency.
    */
   static List<String> of(Job.Part part) {
     return switch (part) {
@@ -83,16 +81,15 @@ final class KafkaSettings {
     };
   }
 
-  /**
-   * Merges the lists into a map. If a key occurs twice, the later value wins.
-   */
+  /** Merges the lists into a map. If a key occurs twice, the later value wins. */
   static Map<String, Object> map(List<List<String>> lists) {
     Map<String, Object> all = new LinkedHashMap<>();
     for (List<String> settings : lists) {
       for (String setting : settings) {
         String[] halves = setting.split("=", 2);
         if (halves.length != 2) {
-          throw new IllegalArgumentException("a Kafka setting must have the form KEY=VALUE, but was " + setting);
+          throw new IllegalArgumentException(
+              "a Kafka setting must have the form KEY=VALUE, but was " + setting);
         }
         all.put(halves[0], halves[1]);
       }

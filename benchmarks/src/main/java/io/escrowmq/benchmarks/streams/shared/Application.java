@@ -8,29 +8,24 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
- * The main loop of an application process. One line on standard input starts a job, the next line stops it, and the end of the input ends the process.
+ * The main loop of an application process. One line on standard input starts a job, the next line
+ * stops it, and the end of the input ends the process.
  */
 public final class Application {
-  /**
-   * Printed when a job reads its first event.
-   */
+  /** Printed when a job reads its first event. */
   public static final String BEGUN = "job begun";
 
   public static final String STOPPED = "job stopped";
 
   private Application() {}
 
-  /**
-   * Starts a job, which must parse its events with the given function.
-   */
+  /** Starts a job, which must parse its events with the given function. */
   @FunctionalInterface
   public interface Starter {
     AutoCloseable start(Job job, Function<byte[], Payment> parser) throws Exception;
   }
 
-  /**
-   * Runs the main loop and then exits the process. Never returns.
-   */
+  /** Runs the main loop and then exits the process. Never returns. */
   @SuppressWarnings("CatchAndPrintStackTrace") // Standard error is the log of this process.
   public static void serve(Starter starter) {
     int status = 1;

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * The conditions that apply equally to both sides.
+ *
  * @param folder the directory for all files of one side
  * @param synced whether the server syncs before it acknowledges
  * @param queues the number of queues of every topic
@@ -22,9 +23,7 @@ import java.util.stream.Stream;
 public record Conditions(
     Path folder, boolean synced, int queues, List<String> flags, Map<String, String> options) {
 
-  /**
-   * Returns the space-separated values of an option.
-   */
+  /** Returns the space-separated values of an option. */
   public List<String> words(String option) {
     return Stream.of(options.getOrDefault(option, "").split(" "))
         .filter(word -> !word.isEmpty())
@@ -36,7 +35,9 @@ public record Conditions(
   }
 
   /**
-   * Returns a class path with the classes of a module and only the selected libraries, because each additional jar slows down startup.
+   * Returns a class path with the classes of a module and only the selected libraries, because each
+   * additional jar slows down startup.
+   *
    * @param member a class of the module
    * @param libraries a regular expression that matches the beginning of the jar names
    */

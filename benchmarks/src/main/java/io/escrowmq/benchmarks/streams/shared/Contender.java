@@ -4,49 +4,38 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * One side of the comparison: a running server, its clients and the command line of its application. Not thread-safe.
+ * One side of the comparison: a running server, its clients and the command line of its
+ * application. Not thread-safe.
  */
 public interface Contender extends AutoCloseable {
-  /**
-   * Starts a side. The Kafka provider is found by {@link java.util.ServiceLoader}.
-   */
+  /** Starts a side. The Kafka provider is found by {@link java.util.ServiceLoader}. */
   interface Provider {
     String name();
 
     Contender start(Conditions conditions) throws Exception;
   }
 
-  /**
-   * An input message. The key selects the queue.
-   */
+  /** An input message. The key selects the queue. */
   record Message(String key, Payment payment) {
     public byte[] body() {
       return payment.json();
     }
   }
 
-  /**
-   * Returns the relevant settings as lines to print with the results.
-   */
+  /** Returns the relevant settings as lines to print with the results. */
   List<String> settings();
 
   ProcessHandle server();
 
-  /**
-   * Returns the {@code java} arguments for a process that runs {@link Application#serve}.
-   */
+  /** Returns the {@code java} arguments for a process that runs {@link Application#serve}. */
   List<String> application();
 
   void createTopic(String topic) throws Exception;
 
-  /**
-   * Sends the messages and waits until all are stored.
-   */
+  /** Sends the messages and waits until all are stored. */
   void sendAll(String topic, List<Message> messages) throws Exception;
 
-  /**
-   * Sends a message immediately without waiting for the response.
-   */
+  /** Sends a message immediately without waiting for the response. */
   void send(String topic, Message message, Consumer<Throwable> failed);
 
   /**

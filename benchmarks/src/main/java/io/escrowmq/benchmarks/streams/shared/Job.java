@@ -4,6 +4,7 @@ import java.time.Duration;
 
 /**
  * A job for an application to run.
+ *
  * @param name the application name
  * @param input the input topic
  * @param rekey whether the input keys differ from the aggregation keys
@@ -11,18 +12,14 @@ import java.time.Duration;
 public record Job(String name, String input, Shape shape, Part part, boolean rekey) {
   public static final Duration WINDOW = Duration.ofSeconds(10);
 
-  /**
-   * The topology of the job.
-   */
+  /** The topology of the job. */
   public enum Shape {
     STATELESS,
     COUNT,
     WINDOWED
   }
 
-  /**
-   * The measurement that the job belongs to. A side may use different settings for each.
-   */
+  /** The measurement that the job belongs to. A side may use different settings for each. */
   public enum Part {
     BACKLOG,
     LATENCY,
@@ -34,15 +31,14 @@ public record Job(String name, String input, Shape shape, Part part, boolean rek
   }
 
   /**
-   * Returns the grace period of a window. It is long when re-keying, because after a repartition topic Kafka Streams treats the events of a slower partition as late.
+   * Returns the grace period of a window. It is long when re-keying, because after a repartition
+   * topic Kafka Streams treats the events of a slower partition as late.
    */
   public Duration grace() {
     return rekey ? Duration.ofHours(1) : WINDOW;
   }
 
-  /**
-   * Returns the line that passes this job to an application process.
-   */
+  /** Returns the line that passes this job to an application process. */
   public String line() {
     return String.join(" ", name, input, shape.name(), part.name(), Boolean.toString(rekey));
   }

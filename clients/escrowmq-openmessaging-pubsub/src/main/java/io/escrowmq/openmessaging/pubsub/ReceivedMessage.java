@@ -3,9 +3,7 @@ package io.escrowmq.openmessaging.pubsub;
 import io.openmessaging.api.GenericMessage;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A message with its deserialized value.
- */
+/** A message with its deserialized value. */
 final class ReceivedMessage<T> extends GenericMessage<T> {
 
   private static final long serialVersionUID = 1L;

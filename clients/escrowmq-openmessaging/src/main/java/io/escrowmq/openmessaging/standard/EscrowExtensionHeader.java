@@ -3,14 +3,10 @@ package io.escrowmq.openmessaging.standard;
 import io.openmessaging.extension.ExtensionHeader;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The optional headers of a message. Not thread-safe.
- */
+/** The optional headers of a message. Not thread-safe. */
 final class EscrowExtensionHeader implements ExtensionHeader {
 
-  /**
-   * The value of an unset partition or offset.
-   */
+  /** The value of an unset partition or offset. */
   static final int NONE = -1;
 
   private int partition = NONE;

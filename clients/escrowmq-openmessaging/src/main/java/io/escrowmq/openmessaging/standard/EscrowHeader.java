@@ -3,9 +3,7 @@ package io.escrowmq.openmessaging.standard;
 import io.openmessaging.message.Header;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The standard headers of a message. Not thread-safe.
- */
+/** The standard headers of a message. Not thread-safe. */
 final class EscrowHeader implements Header {
 
   static final short DEFAULT_PRIORITY = 5;
@@ -45,9 +43,7 @@ final class EscrowHeader implements Header {
     return this;
   }
 
-  /**
-   * Accepts 1 to 10. Other values are ignored, as the standard requires.
-   */
+  /** Accepts 1 to 10. Other values are ignored, as the standard requires. */
   @Override
   public EscrowHeader setPriority(short value) {
     if (value >= LOWEST_PRIORITY && value <= HIGHEST_PRIORITY) {

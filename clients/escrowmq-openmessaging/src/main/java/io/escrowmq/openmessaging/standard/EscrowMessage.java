@@ -8,9 +8,7 @@ import io.openmessaging.message.Message;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A message with its headers. Not thread-safe.
- */
+/** A message with its headers. Not thread-safe. */
 final class EscrowMessage implements Message {
 
   private final EscrowHeader header = new EscrowHeader();

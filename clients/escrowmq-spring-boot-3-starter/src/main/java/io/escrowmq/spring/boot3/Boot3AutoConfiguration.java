@@ -23,7 +23,8 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.messaging.converter.MappingJackson2MessageConverter;
 
 /**
- * Adds the beans that are specific to Spring Boot 3.5; {@link EscrowAutoConfiguration} provides all others.
+ * Adds the beans that are specific to Spring Boot 3.5; {@link EscrowAutoConfiguration} provides all
+ * others.
  */
 @AutoConfiguration(before = EscrowAutoConfiguration.class)
 public class Boot3AutoConfiguration {
@@ -36,9 +37,7 @@ public class Boot3AutoConfiguration {
     return new JsonPayloads(converter);
   }
 
-  /**
-   * The Jackson 2 configuration for sagas.
-   */
+  /** The Jackson 2 configuration for sagas. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(Saga.class)
   static class WithSagas {
@@ -62,9 +61,7 @@ public class Boot3AutoConfiguration {
     }
   }
 
-  /**
-   * For applications with health indicators.
-   */
+  /** For applications with health indicators. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
   static class WithHealth {

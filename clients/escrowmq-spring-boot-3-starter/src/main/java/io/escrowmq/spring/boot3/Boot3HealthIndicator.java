@@ -9,9 +9,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 
-/**
- * Reports whether a server is reachable and lets the listeners receive. Sends no message.
- */
+/** Reports whether a server is reachable and lets the listeners receive. Sends no message. */
 final class Boot3HealthIndicator implements HealthIndicator {
 
   private final ServerAddress address;

@@ -11,7 +11,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ClassUtils;
 
 /**
- * Redirects the official client's log, if that client is present, to the application's logging system. Runs before any bean, because a bean could load the client.
+ * Redirects the official client's log, if that client is present, to the application's logging
+ * system. Runs before any bean, because a bean could load the client.
  */
 final class ClientLogInitializer
     implements ApplicationContextInitializer<ConfigurableApplicationContext> {
@@ -19,9 +20,7 @@ final class ClientLogInitializer
   static final String CLIENT = "org.apache.rocketmq.client.ClientConfig";
   private static final String LOGGER = "org.apache.rocketmq";
 
-  /**
-   * The client's own property for its log level.
-   */
+  /** The client's own property for its log level. */
   private static final String LEVEL = "rocketmq.log.level";
 
   @Override
@@ -36,7 +35,8 @@ final class ClientLogInitializer
   }
 
   /**
-   * Defaults to ERROR, because the client warns about normal events, such as its own shutdown or a topic without messages.
+   * Defaults to ERROR, because the client warns about normal events, such as its own shutdown or a
+   * topic without messages.
    */
   private static LogLevel level(String name) {
     return Arrays.stream(LogLevel.values())

@@ -7,13 +7,16 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
  * The client settings of an application.
+ *
  * @param servers Comma-separated addresses of the name servers.
- * @param group Name that identifies this application to the server; all its instances, and no other application, use the same one. Default: spring.application.name.
+ * @param group Name that identifies this application to the server; all its instances, and no other
+ *     application, use the same one. Default: spring.application.name.
  * @param transactions How messages join a transaction.
  * @param user User name of this application, if the servers require authentication.
  * @param secret The user's secret.
  * @param ssl How connections are encrypted.
- * @param createTables When the tables escrow_tx and escrow_inbox are created in the application's database.
+ * @param createTables When the tables escrow_tx and escrow_inbox are created in the application's
+ *     database.
  */
 @ConfigurationProperties("escrowmq.client")
 public record EscrowClientProperties(
@@ -27,27 +30,26 @@ public record EscrowClientProperties(
 
   /**
    * The TLS settings.
-   * @param bundle Name of the SSL bundle whose truststore verifies the servers' certificates. Connections are encrypted if it is set.
+   *
+   * @param bundle Name of the SSL bundle whose truststore verifies the servers' certificates.
+   *     Connections are encrypted if it is set.
    */
   public record Ssl(@Nullable String bundle) {}
 
   /** When tables are created. */
   public enum TableCreation {
-    /**
-     * Only in an embedded database, such as H2 in development.
-     */
+    /** Only in an embedded database, such as H2 in development. */
     EMBEDDED,
     /** In every database. */
     ALWAYS,
     /**
-     * Never; {@code Journal.ddl()} and {@code Inbox.ddl(product)} return the scripts for creating the tables separately.
+     * Never; {@code Journal.ddl()} and {@code Inbox.ddl(product)} return the scripts for creating
+     * the tables separately.
      */
     NEVER
   }
 
-  /**
-   * Omits the secret.
-   */
+  /** Omits the secret. */
   @Override
   public String toString() {
     return "escrowmq.client of " + servers;

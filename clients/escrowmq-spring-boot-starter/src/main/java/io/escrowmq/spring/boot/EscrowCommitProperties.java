@@ -6,7 +6,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
  * The commit settings of an application.
- * @param patience How long a committing transaction waits, while holding its locks, for an unresponsive server before it rolls back.
+ *
+ * @param patience How long a committing transaction waits, while holding its locks, for an
+ *     unresponsive server before it rolls back.
  */
 @ConfigurationProperties("escrowmq.client.commit")
 public record EscrowCommitProperties(@DefaultValue("8s") Duration patience) {}

@@ -3,13 +3,12 @@ package io.escrowmq.spring.boot;
 import org.springframework.boot.autoconfigure.service.connection.ConnectionDetails;
 
 /**
- * The connection details of the servers. A bean of this type overrides the settings {@code escrowmq.client.*}.
+ * The connection details of the servers. A bean of this type overrides the settings {@code
+ * escrowmq.client.*}.
  */
 public interface EscrowConnectionDetails extends ConnectionDetails {
 
-  /**
-   * Returns the comma-separated addresses of the name servers.
-   */
+  /** Returns the comma-separated addresses of the name servers. */
   String servers();
 
   /**
@@ -19,9 +18,7 @@ public interface EscrowConnectionDetails extends ConnectionDetails {
     return "";
   }
 
-  /**
-   * Returns the user's secret, or an empty string.
-   */
+  /** Returns the user's secret, or an empty string. */
   default String secret() {
     return "";
   }

@@ -10,9 +10,12 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
  * The defaults for all listeners of an application; annotation attributes override them.
+ *
  * @param concurrency Number of concurrent calls per listener.
- * @param attempts Number of deliveries before a message becomes a dead letter. Does not apply to ordered listeners. Default: 16.
- * @param backOff Delays between deliveries; the last one applies to all later deliveries. Default: 10 s at first, then increasing.
+ * @param attempts Number of deliveries before a message becomes a dead letter. Does not apply to
+ *     ordered listeners. Default: 16.
+ * @param backOff Delays between deliveries; the last one applies to all later deliveries. Default:
+ *     10 s at first, then increasing.
  * @param notRetried Exception classes that make a message a dead letter immediately.
  * @param autoStartup Whether listeners start automatically.
  */

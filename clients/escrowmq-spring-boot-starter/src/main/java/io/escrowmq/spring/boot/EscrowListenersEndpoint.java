@@ -9,9 +9,7 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 
-/**
- * An actuator endpoint that lists the application's listeners and lets operators pause them.
- */
+/** An actuator endpoint that lists the application's listeners and lets operators pause them. */
 @Endpoint(id = "escrowlisteners")
 public final class EscrowListenersEndpoint {
 
@@ -21,17 +19,13 @@ public final class EscrowListenersEndpoint {
     this.listeners = listeners;
   }
 
-  /**
-   * Returns all listeners.
-   */
+  /** Returns all listeners. */
   @ReadOperation
   public List<ListenerState> listeners() {
     return listeners.states();
   }
 
-  /**
-   * Pauses or resumes a listener in this process.
-   */
+  /** Pauses or resumes a listener in this process. */
   @WriteOperation
   public List<ListenerState> change(@Selector String group, boolean paused) {
     try {

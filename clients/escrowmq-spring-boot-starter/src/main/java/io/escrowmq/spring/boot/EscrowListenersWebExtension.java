@@ -9,9 +9,7 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExtension;
 
-/**
- * Includes the reason for a rejected request in the HTTP response, which Boot would omit.
- */
+/** Includes the reason for a rejected request in the HTTP response, which Boot would omit. */
 @EndpointWebExtension(endpoint = EscrowListenersEndpoint.class)
 public final class EscrowListenersWebExtension {
 
@@ -21,9 +19,7 @@ public final class EscrowListenersWebExtension {
     this.endpoint = endpoint;
   }
 
-  /**
-   * Pauses or resumes a listener in this process.
-   */
+  /** Pauses or resumes a listener in this process. */
   @WriteOperation
   public WebEndpointResponse<Object> change(@Selector String group, boolean paused) {
     try {

@@ -12,11 +12,14 @@ import org.springframework.util.unit.DataSize;
 
 /**
  * The defaults for all topologies of an application; a {@code StreamsCustomizer} overrides them.
+ *
  * @param enabled Whether beans of type Topology run.
  * @param onPoison How to handle an event that has failed three times. Default: stop.
- * @param memory Heap memory for the state of each topology. Default: a quarter of the heap, and at most 256 MB.
+ * @param memory Heap memory for the state of each topology. Default: a quarter of the heap, and at
+ *     most 256 MB.
  * @param idleAfter How long a queue must be idle before windows stop waiting for it. Default: 30 s.
- * @param lease How long the other instances wait for an instance that hangs with its connection open: 1 s to 10 minutes. Default: 10 s.
+ * @param lease How long the other instances wait for an instance that hangs with its connection
+ *     open: 1 s to 10 minutes. Default: 10 s.
  */
 @ConfigurationProperties("escrowmq.streams")
 public record EscrowStreamsProperties(

@@ -5,7 +5,8 @@ import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
 /**
- * Reports which dependency to add if a bean uses classes of the official client and that client is missing.
+ * Reports which dependency to add if a bean uses classes of the official client and that client is
+ * missing.
  */
 final class MissingClientAnalyzer extends AbstractFailureAnalyzer<NoClassDefFoundError> {
 

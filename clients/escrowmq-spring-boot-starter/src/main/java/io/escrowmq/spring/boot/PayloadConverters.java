@@ -12,6 +12,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * The converters between payloads and bytes.
+ *
  * @param own the application's converters, which are consulted first
  * @param json the fallback for all other payloads
  */
@@ -21,7 +22,8 @@ record PayloadConverters(ObjectProvider<MessageConverter> own, ObjectProvider<Js
       "io.cloudevents.spring.messaging.CloudEventMessageConverter";
 
   /**
-   * Returns the combined converter: bytes and strings unchanged, CloudEvents if that library is present, and everything else as JSON.
+   * Returns the combined converter: bytes and strings unchanged, CloudEvents if that library is
+   * present, and everything else as JSON.
    */
   CompositeMessageConverter all() {
     List<MessageConverter> all = new ArrayList<>(own.orderedStream().toList());
@@ -34,9 +36,7 @@ record PayloadConverters(ObjectProvider<MessageConverter> own, ObjectProvider<Js
     return new CompositeMessageConverter(all);
   }
 
-  /**
-   * A separate class, because most applications do not have the library.
-   */
+  /** A separate class, because most applications do not have the library. */
   private static final class CloudEvents {
 
     private CloudEvents() {}

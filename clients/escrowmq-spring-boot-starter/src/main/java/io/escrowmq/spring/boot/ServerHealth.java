@@ -16,7 +16,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a server is reachable and lets the listeners receive. Used by the health indicators of all Spring Boot versions.
+ * Whether a server is reachable and lets the listeners receive. Used by the health indicators of
+ * all Spring Boot versions.
+ *
  * @param up whether the application is healthy
  * @param details the details for the health report
  */
@@ -26,23 +28,20 @@ public record ServerHealth(boolean up, Map<String, Object> details) {
 
   /**
    * Checks the health without sending a message.
+   *
    * @param listeners the application's listeners, if any
    */
   public static ServerHealth of(ServerAddress address, @Nullable EscrowListeners listeners) {
     return of(address, listeners, null);
   }
 
-  /**
-   * Checks the health, including the saga steps that the application serves.
-   */
+  /** Checks the health, including the saga steps that the application serves. */
   public static ServerHealth of(
       ServerAddress address, @Nullable EscrowListeners listeners, @Nullable SagaServices sagas) {
     return of(address, listeners, sagas, null);
   }
 
-  /**
-   * Checks the health, including the topologies that the application runs.
-   */
+  /** Checks the health, including the topologies that the application runs. */
   public static ServerHealth of(
       ServerAddress address,
       @Nullable EscrowListeners listeners,

@@ -2,6 +2,7 @@ package io.escrowmq.spring.boot;
 
 /**
  * The connection details from the application's settings.
+ *
  * @param properties the settings
  */
 record SettingsDetails(EscrowClientProperties properties) implements EscrowConnectionDetails {

@@ -4,9 +4,7 @@ import io.escrowmq.spring.SetupException;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/**
- * Reports the problem and its remedy instead of a stack trace.
- */
+/** Reports the problem and its remedy instead of a stack trace. */
 final class SetupFailureAnalyzer extends AbstractFailureAnalyzer<SetupException> {
 
   @Override

@@ -4,9 +4,7 @@ import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.boot.EscrowClientProperties.TableCreation;
 import java.sql.SQLException;
 
-/**
- * Creates the messaging tables in the application's database, if the settings ask for it.
- */
+/** Creates the messaging tables in the application's database, if the settings ask for it. */
 final class TableCreator {
 
   private TableCreator() {}

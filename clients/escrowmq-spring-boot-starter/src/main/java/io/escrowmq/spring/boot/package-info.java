@@ -1,6 +1,4 @@
-/**
- * The Spring Boot auto-configuration that the starter provides.
- */
+/** The Spring Boot auto-configuration that the starter provides. */
 @NullMarked
 package io.escrowmq.spring.boot;
 

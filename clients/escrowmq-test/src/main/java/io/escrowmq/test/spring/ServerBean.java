@@ -10,7 +10,10 @@ import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.MergedContextConfiguration;
 
 /**
- * Registers the server as a bean of the application, which is closed after all beans that use it. Test classes with the same settings share the application and the server, through Spring's context cache.
+ * Registers the server as a bean of the application, which is closed after all beans that use it.
+ * Test classes with the same settings share the application and the server, through Spring's
+ * context cache.
+ *
  * @param settings the server's settings
  */
 record ServerBean(List<String> settings) implements ContextCustomizer {

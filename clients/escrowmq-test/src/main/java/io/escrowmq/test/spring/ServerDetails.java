@@ -5,6 +5,7 @@ import io.escrowmq.test.EscrowServer;
 
 /**
  * Gives the application the address of its test server.
+ *
  * @param server the test server
  */
 record ServerDetails(EscrowServer server) implements EscrowConnectionDetails {

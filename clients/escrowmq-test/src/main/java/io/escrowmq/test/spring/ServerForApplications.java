@@ -11,9 +11,7 @@ import org.springframework.test.context.TestContextAnnotationUtils;
 /** Adds a server to the application of each test class with {@link EscrowTest}. */
 public final class ServerForApplications implements ContextCustomizerFactory {
 
-  /**
-   * Instantiated by Spring's test framework, from {@code META-INF/spring.factories}.
-   */
+  /** Instantiated by Spring's test framework, from {@code META-INF/spring.factories}. */
   public ServerForApplications() {}
 
   @Override

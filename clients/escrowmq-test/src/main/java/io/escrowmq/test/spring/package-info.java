@@ -1,6 +1,4 @@
-/**
- * Connects Spring Boot applications to their test server, through Spring's test framework.
- */
+/** Connects Spring Boot applications to their test server, through Spring's test framework. */
 @NullMarked
 package io.escrowmq.test.spring;
 

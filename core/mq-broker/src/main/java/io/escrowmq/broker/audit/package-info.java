@@ -1,5 +1,6 @@
 /**
- * The audit log of operators' changes. {@link io.escrowmq.broker.audit.StoredAuditLog} builds a row that is written in the same batch as the change, so that both are stored atomically.
+ * The audit log of operators' changes. {@link io.escrowmq.broker.audit.StoredAuditLog} builds a row
+ * that is written in the same batch as the change, so that both are stored atomically.
  */
 @NullMarked
 package io.escrowmq.broker.audit;

@@ -10,7 +10,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Tracks which client of a group holds the lock for ordered consumption of each queue. A lock is a lease kept in memory; after a restart, clients reacquire their locks within one renewal interval. Thread-safe.
+ * Tracks which client of a group holds the lock for ordered consumption of each queue. A lock is a
+ * lease kept in memory; after a restart, clients reacquire their locks within one renewal interval.
+ * Thread-safe.
  */
 final class QueueLocks {
 
@@ -64,7 +66,8 @@ final class QueueLocks {
   }
 
   /**
-   * Returns the number of leases, including those that expired since the last call of {@link #expire}.
+   * Returns the number of leases, including those that expired since the last call of {@link
+   * #expire}.
    */
   synchronized long count() {
     return groups.values().stream().mapToLong(Map::size).sum();

@@ -1,6 +1,4 @@
-/**
- * Moves the rows that applications insert into intake tables in their databases into queues.
- */
+/** Moves the rows that applications insert into intake tables in their databases into queues. */
 @NullMarked
 package io.escrowmq.broker.intake;
 

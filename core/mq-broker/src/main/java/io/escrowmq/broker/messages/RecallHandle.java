@@ -9,7 +9,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handle that a client passes to recall a delayed message (source: Apache RocketMQ 5.3+: URL-safe Base64 of {@code v1 topic broker time+1 uniqueKey}; proxies read the broker name from it).
+ * The handle that a client passes to recall a delayed message (source: Apache RocketMQ 5.3+:
+ * URL-safe Base64 of {@code v1 topic broker time+1 uniqueKey}; proxies read the broker name from
+ * it).
+ *
  * @param deliverAtMs the delivery time, in milliseconds since the epoch
  */
 public record RecallHandle(String topic, String broker, long deliverAtMs, String uniqueKey) {
@@ -19,7 +22,8 @@ public record RecallHandle(String topic, String broker, long deliverAtMs, String
   private static final int MAX_LENGTH = 2048;
 
   /**
-   * Returns the handle's text form, or empty if it is too long, which no client-generated key causes.
+   * Returns the handle's text form, or empty if it is too long, which no client-generated key
+   * causes.
    */
   public Optional<String> encode() {
     String text = String.join(" ", VERSION, topic, broker, "" + (deliverAtMs + 1), uniqueKey);

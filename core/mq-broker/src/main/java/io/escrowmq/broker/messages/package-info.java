@@ -1,6 +1,4 @@
-/**
- * Parses message properties, and encodes messages for storage.
- */
+/** Parses message properties, and encodes messages for storage. */
 @NullMarked
 package io.escrowmq.broker.messages;
 

@@ -1,6 +1,4 @@
-/**
- * Consumer offsets: the progress of each group in its queues.
- */
+/** Consumer offsets: the progress of each group in its queues. */
 @NullMarked
 package io.escrowmq.broker.offsets;
 

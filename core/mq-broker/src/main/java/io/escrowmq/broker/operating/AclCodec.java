@@ -16,7 +16,11 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Encodes access control lists as rows of the table {@code acls}. The key is the user name in UTF-8. The value is an int8 version followed by two lists (custom entries, then default entries), each an int32 count and that many entries. An entry is a pattern string, an int8 decision (1 means deny), an int32 count of action strings with the strings, and an int32 count of address range strings with the strings. All strings are in the form that operators write.
+ * Encodes access control lists as rows of the table {@code acls}. The key is the user name in
+ * UTF-8. The value is an int8 version followed by two lists (custom entries, then default entries),
+ * each an int32 count and that many entries. An entry is a pattern string, an int8 decision (1
+ * means deny), an int32 count of action strings with the strings, and an int32 count of address
+ * range strings with the strings. All strings are in the form that operators write.
  */
 final class AclCodec {
 

@@ -11,7 +11,10 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Encodes users as rows of the table {@code users}. The key is the name in UTF-8. The value is an int8 version, int8 flags (1 super user, 2 disabled), the secret as a string and, if the user has roles, an int8 bit set of them (1 LOOK, 2 OPERATE, 4 SETTLE, 8 ADMIN). Signatures are computed from the secret itself, so it cannot be stored as a hash.
+ * Encodes users as rows of the table {@code users}. The key is the name in UTF-8. The value is an
+ * int8 version, int8 flags (1 super user, 2 disabled), the secret as a string and, if the user has
+ * roles, an int8 bit set of them (1 LOOK, 2 OPERATE, 4 SETTLE, 8 ADMIN). Signatures are computed
+ * from the secret itself, so it cannot be stored as a hash.
  */
 final class UserCodec {
 

@@ -1,6 +1,4 @@
-/**
- * Administrative services for operators, including users and their permissions.
- */
+/** Administrative services for operators, including users and their permissions. */
 @NullMarked
 package io.escrowmq.broker.operating;
 

@@ -3,9 +3,7 @@ package io.escrowmq.broker.pop;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/**
- * The counters of POP consumption. Thread-safe.
- */
+/** The counters of POP consumption. Thread-safe. */
 final class PopCounters {
 
   final LongAdder popped = new LongAdder();

@@ -46,7 +46,8 @@ public enum SendOrigin {
               "a transaction cannot add to the retry or dead-letter topic " + topic,
               "Send to the original topic.");
       case CLIENT, DEVICE, INTAKE, STREAM, SAGA ->
-          illegal("the topic " + topic + " belongs to a consumer group", "Use an application topic.");
+          illegal(
+              "the topic " + topic + " belongs to a consumer group", "Use an application topic.");
     };
   }
 
@@ -72,8 +73,10 @@ public enum SendOrigin {
               "Add the message without that property.");
       case DEVICE ->
           illegal(
-              "a device's message cannot be transactional, and cannot be both retained and" + " delayed",
-              "Send the message without a transaction, and either without a delay or" + " without retaining it.");
+              "a device's message cannot be transactional, and cannot be both retained and"
+                  + " delayed",
+              "Send the message without a transaction, and either without a delay or"
+                  + " without retaining it.");
       case CLIENT, INTAKE, STREAM, SAGA ->
           illegal(
               "a message that was enqueued in a transaction cannot be a half message",
@@ -87,7 +90,9 @@ public enum SendOrigin {
 
   private static BrokerException unfit(String what) {
     return new BrokerException(
-        ErrorCode.INVALID_PARAMETER, what + " cannot have a key", "Send the message without a key.");
+        ErrorCode.INVALID_PARAMETER,
+        what + " cannot have a key",
+        "Send the message without a key.");
   }
 
   private static BrokerException illegal(String what, String remedy) {

@@ -6,8 +6,10 @@ import java.util.Optional;
 
 /**
  * The authentication and audit settings.
+ *
  * @param enforced whether clients must authenticate; if false, every client may do everything
- * @param administrator a super user that always exists and is not stored; required if security is enforced
+ * @param administrator a super user that always exists and is not stored; required if security is
+ *     enforced
  * @param secretsReadable whether super users may read users' secrets
  * @param auditRetention how long audit log entries are retained
  */
@@ -17,19 +19,13 @@ public record SecuritySettings(
     boolean secretsReadable,
     Duration auditRetention) {
 
-  /**
-   * More than a year, so that the log reaches back to the last annual review.
-   */
+  /** More than a year, so that the log reaches back to the last annual review. */
   public static final Duration AUDIT_RETENTION = Duration.ofDays(400);
 
-  /**
-   * No authentication.
-   */
+  /** No authentication. */
   public static final SecuritySettings OPEN = new SecuritySettings(false, Optional.empty(), false);
 
-  /**
-   * Creates settings with the default audit retention.
-   */
+  /** Creates settings with the default audit retention. */
   public SecuritySettings(boolean enforced, Optional<User> administrator, boolean secretsReadable) {
     this(enforced, administrator, secretsReadable, AUDIT_RETENTION);
   }

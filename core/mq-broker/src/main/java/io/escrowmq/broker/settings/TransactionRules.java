@@ -8,10 +8,13 @@ import java.util.function.Supplier;
 
 /**
  * The transaction settings.
+ *
  * @param checks when check-backs are sent for undecided transactions
- * @param questionsPerConnection the maximum number of check-backs per second to one client on one connection
+ * @param questionsPerConnection the maximum number of check-backs per second to one client on one
+ *     connection
  * @param fourEyes whether a manual decision requires two operators
- * @param external opens the checks of the producer groups that do not receive check-backs over their connections; each broker opens and closes its own
+ * @param external opens the checks of the producer groups that do not receive check-backs over
+ *     their connections; each broker opens and closes its own
  */
 public record TransactionRules(
     CheckPolicy checks,
@@ -23,7 +26,8 @@ public record TransactionRules(
       new TransactionRules(CheckPolicy.DEFAULT, 200, FourEyes.OFF, Map::of);
 
   /**
-   * Returns the effective check-back policy. If decisions require two operators, rules may only park transactions and never decide them.
+   * Returns the effective check-back policy. If decisions require two operators, rules may only
+   * park transactions and never decide them.
    */
   public CheckPolicy policy() {
     return fourEyes.required() ? checks.parkingOnly() : checks;

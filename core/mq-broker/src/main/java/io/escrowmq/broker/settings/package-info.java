@@ -1,6 +1,4 @@
-/**
- * The broker's settings with all their defaults, and the naming rules for topics and groups.
- */
+/** The broker's settings with all their defaults, and the naming rules for topics and groups. */
 @NullMarked
 package io.escrowmq.broker.settings;
 

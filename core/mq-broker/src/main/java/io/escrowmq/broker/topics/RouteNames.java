@@ -12,22 +12,21 @@ import java.util.function.Predicate;
 
 /**
  * Resolves the names that have a route although they were not created as topics.
- * @param knownGroup tests whether a consumer group exists, which implies that its retry topic exists
+ *
+ * @param knownGroup tests whether a consumer group exists, which implies that its retry topic
+ *     exists
  */
 record RouteNames(BrokerSettings settings, Predicate<String> knownGroup) {
 
-  /**
-   * The number of queues of system topics and group topics.
-   */
+  /** The number of queues of system topics and group topics. */
   static final int INTERNAL_QUEUES = 1;
 
-  /**
-   * The permissions of the auto-creation template.
-   */
+  /** The permissions of the auto-creation template. */
   static final int TEMPLATE_PERMISSION = TopicConfig.READ | TopicConfig.WRITE | TopicConfig.INHERIT;
 
   /**
-   * The route of the first topic lets a producer find every broker that may send it check-backs, without permission to list brokers.
+   * The route of the first topic lets a producer find every broker that may send it check-backs,
+   * without permission to list brokers.
    */
   private static final Set<String> ALWAYS_ROUTED =
       Set.of(JointServices.TOPIC, SagaDesk.TOPIC, TopicNames.TRACE, TopicNames.SELF_TEST);
@@ -51,7 +50,8 @@ record RouteNames(BrokerSettings settings, Predicate<String> knownGroup) {
   }
 
   /**
-   * Whether the name is that of the cluster, the broker or the cluster's reply topic. Tools find clusters and brokers by these names.
+   * Whether the name is that of the cluster, the broker or the cluster's reply topic. Tools find
+   * clusters and brokers by these names.
    */
   boolean isOwn(String topic) {
     return topic.equals(settings.cluster())

@@ -11,14 +11,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads the topics of a broker on another server from its rows in the shared store. Blocking, stateless.
+ * Reads the topics of a broker on another server from its rows in the shared store. Blocking,
+ * stateless.
+ *
  * @param settings that broker's settings
  * @param tables that broker's tables
  */
 public record StoredTopics(BrokerSettings settings, Tables tables) {
 
   /**
-   * Returns the result that the broker would give for {@link io.escrowmq.spi.protocol.TopicServices#route}.
+   * Returns the result that the broker would give for {@link
+   * io.escrowmq.spi.protocol.TopicServices#route}.
    */
   public Optional<TopicConfig> route(String topic) {
     Optional<TableRow> row = tables.get(TopicCodec.TABLE, TopicCodec.key(topic));
@@ -27,9 +30,7 @@ public record StoredTopics(BrokerSettings settings, Tables tables) {
         : new RouteNames(settings, this::knowsGroup).route(topic);
   }
 
-  /**
-   * Returns all configured topics in name order.
-   */
+  /** Returns all configured topics in name order. */
   public List<TopicConfig> list() {
     return TableScan.all(tables, TopicCodec.TABLE).stream().map(TopicCodec::decode).toList();
   }

@@ -7,7 +7,10 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.TableRow;
 
 /**
- * Encodes topics as rows of the table {@code topics}. The key is the name in UTF-8. The value is big-endian: int8 version (1), int32 read queues, int32 write queues, int32 permission, int32 system flag, int8 ordered, int32 number of attributes, then the name and value of each attribute (int16 length and UTF-8).
+ * Encodes topics as rows of the table {@code topics}. The key is the name in UTF-8. The value is
+ * big-endian: int8 version (1), int32 read queues, int32 write queues, int32 permission, int32
+ * system flag, int8 ordered, int32 number of attributes, then the name and value of each attribute
+ * (int16 length and UTF-8).
  */
 final class TopicCodec {
 

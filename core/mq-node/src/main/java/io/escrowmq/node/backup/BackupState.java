@@ -7,11 +7,13 @@ import java.util.Optional;
 
 /**
  * The state of a backup.
+ *
  * @param id the name of the backup's folder
  * @param done the progress of the step, in bytes or messages; see {@link BackupStep}
  * @param total the total of the step in the same unit; 0 if unknown
  * @param takenAt the backup contains every write acknowledged before this time; set when finished
- * @param bytes the total size of the files, some of which may be shared with the store; set when finished
+ * @param bytes the total size of the files, some of which may be shared with the store; set when
+ *     finished
  * @param shards the shards in the backup, if several servers share the store; set when finished
  */
 public record BackupState(
@@ -30,9 +32,7 @@ public record BackupState(
     shards = List.copyOf(shards);
   }
 
-  /**
-   * The phase of a backup. Only a finished backup is usable.
-   */
+  /** The phase of a backup. Only a finished backup is usable. */
   public enum Phase {
     RUNNING,
     FINISHED,

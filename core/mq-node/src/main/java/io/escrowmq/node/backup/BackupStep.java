@@ -1,23 +1,16 @@
 package io.escrowmq.node.backup;
 
-/**
- * The steps of a backup, in order.
- */
+/** The steps of a backup, in order. */
 public enum BackupStep {
-  /**
-   * The engine takes a snapshot.
-   */
+  /** The engine takes a snapshot. */
   SNAPSHOT,
-  /**
-   * Messages are read from a database. Progress is counted in messages.
-   */
+  /** Messages are read from a database. Progress is counted in messages. */
   MESSAGES,
-  /**
-   * Files are linked or copied. Progress is counted in bytes.
-   */
+  /** Files are linked or copied. Progress is counted in bytes. */
   FILES,
   /**
-   * A store is opened on the backup and verified. Progress is counted in bytes until the store is open.
+   * A store is opened on the backup and verified. Progress is counted in bytes until the store is
+   * open.
    */
   VERIFICATION
 }

@@ -80,9 +80,7 @@ final class SagaJson {
     };
   }
 
-  /**
-   * Parses one value of any kind, and returns it without surrounding whitespace.
-   */
+  /** Parses one value of any kind, and returns it without surrounding whitespace. */
   static String single(String what, String json) {
     char[] source = json.toCharArray();
     return read(what, source, parser -> raw(parser, source).strip());
@@ -112,9 +110,7 @@ final class SagaJson {
     return new String(source, from, to - from);
   }
 
-  /**
-   * Encodes a text as a JSON string.
-   */
+  /** Encodes a text as a JSON string. */
   static String quote(String text) {
     StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');
     JsonStringEncoder.getInstance().quoteAsString(text, quoted);

@@ -2,13 +2,16 @@ package io.escrowmq.saga.coordinator;
 
 /**
  * The definition of a step in a saga's start message.
+ *
  * @param stage the stage, from 0; steps of the same stage run in parallel
  * @param composed true if the step's command is built when the step begins
- * @param withinMs the time limit from the beginning of the step to its reply; ignored after the pivot
+ * @param withinMs the time limit from the beginning of the step to its reply; ignored after the
+ *     pivot
  */
 public record StepPlan(String name, int stage, Place place, boolean composed, long withinMs) {
   /**
-   * A step's position relative to the pivot. In a saga without a pivot, all steps are before it. The names are stored, and must not change.
+   * A step's position relative to the pivot. In a saga without a pivot, all steps are before it.
+   * The names are stored, and must not change.
    */
   public enum Place {
     BEFORE_PIVOT,

@@ -9,7 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses human-readable durations such as {@code 500ms}, {@code 10 s}, {@code 1h30m} and {@code 7d}.
+ * Parses human-readable durations such as {@code 500ms}, {@code 10 s}, {@code 1h30m} and {@code
+ * 7d}.
  */
 public final class DurationText {
 
@@ -17,9 +18,7 @@ public final class DurationText {
   private static final Pattern PART = Pattern.compile("(\\d+)\\s*(\\p{L}+)\\s*");
   private static final long MAX_DAYS = 1_000_000_000;
 
-  /**
-   * In the required order, largest unit first.
-   */
+  /** In the required order, largest unit first. */
   private static final List<Unit> UNITS =
       List.of(
           new Unit(ChronoUnit.DAYS, List.of("d", "day", "days")),
@@ -36,7 +35,9 @@ public final class DurationText {
 
   /**
    * Parses a duration, also in the form {@code PT1H30M}. Case and whitespace are ignored.
-   * @throws IllegalArgumentException if the text is not a duration, or a number other than 0 has no unit; the message lists the units
+   *
+   * @throws IllegalArgumentException if the text is not a duration, or a number other than 0 has no
+   *     unit; the message lists the units
    */
   public static Duration parse(String text) {
     String plain = PlainText.strip(text).toLowerCase(Locale.ROOT);
@@ -82,9 +83,7 @@ public final class DurationText {
     return sum;
   }
 
-  /**
-   * Returns the unit's index in the list, or -1 for an unknown name.
-   */
+  /** Returns the unit's index in the list, or -1 for an unknown name. */
   private static int unit(String name) {
     for (int i = 0; i < UNITS.size(); i++) {
       if (UNITS.get(i).names().contains(name)) {

@@ -12,7 +12,8 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * Decodes text files saved by any editor: UTF-8 or UTF-16, with or without a byte-order mark, and with any line endings.
+ * Decodes text files saved by any editor: UTF-8 or UTF-16, with or without a byte-order mark, and
+ * with any line endings.
  */
 public final class PlainText {
 
@@ -24,6 +25,7 @@ public final class PlainText {
 
   /**
    * Reads a file's text without the byte-order mark.
+   *
    * @throws IOException also if the file has another encoding; the message names the line
    */
   public static String read(Path file) throws IOException {
@@ -32,6 +34,7 @@ public final class PlainText {
 
   /**
    * Returns the first non-blank line without surrounding whitespace, or an empty string.
+   *
    * @throws IOException as for {@link #read}
    */
   public static String firstLine(Path file) throws IOException {
@@ -45,6 +48,7 @@ public final class PlainText {
 
   /**
    * Decodes a file's bytes, without the byte-order mark.
+   *
    * @throws IOException if the bytes have another encoding; the message names the line
    */
   public static String decode(byte[] bytes) throws IOException {
@@ -66,14 +70,16 @@ public final class PlainText {
   }
 
   /**
-   * Removes surrounding whitespace, including the invisible characters that copying from a web page can add.
+   * Removes surrounding whitespace, including the invisible characters that copying from a web page
+   * can add.
    */
   public static String strip(String text) {
     return OUTER_BLANKS.matcher(text).replaceAll("");
   }
 
   /**
-   * Detects UTF-16 by a byte-order mark or a zero byte, because text never contains the character 0.
+   * Detects UTF-16 by a byte-order mark or a zero byte, because text never contains the character
+   * 0.
    */
   private static Charset charset(byte[] bytes) {
     if (bytes.length < 2) {

@@ -5,7 +5,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses human-readable sizes such as {@code 64KB}, {@code 16 MB} and {@code 10GiB}. All units are powers of 1024.
+ * Parses human-readable sizes such as {@code 64KB}, {@code 16 MB} and {@code 10GiB}. All units are
+ * powers of 1024.
  */
 public final class SizeText {
 
@@ -16,7 +17,9 @@ public final class SizeText {
 
   /**
    * Parses a size into bytes. Case and whitespace are ignored.
-   * @throws IllegalArgumentException if the text is not a size, or a number other than 0 has no unit; the message lists the units
+   *
+   * @throws IllegalArgumentException if the text is not a size, or a number other than 0 has no
+   *     unit; the message lists the units
    */
   public static long parse(String text) {
     String plain = PlainText.strip(text).toLowerCase(Locale.ROOT);

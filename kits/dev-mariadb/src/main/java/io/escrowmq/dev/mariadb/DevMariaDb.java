@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * A MariaDB server on a free loopback port, with its own data directory. It syncs each commit, as in production. The administrator is {@code root}, without a password. The server stops at the latest when the JVM exits. Not thread-safe, except for {@link #url(String)}.
+ * A MariaDB server on a free loopback port, with its own data directory. It syncs each commit, as
+ * in production. The administrator is {@code root}, without a password. The server stops at the
+ * latest when the JVM exits. Not thread-safe, except for {@link #url(String)}.
  */
 public final class DevMariaDb implements AutoCloseable {
 
@@ -17,8 +19,10 @@ public final class DevMariaDb implements AutoCloseable {
 
   /**
    * Starts a server, which takes about two seconds.
+   *
    * @param options options for {@code mariadbd}
-   * @throws IllegalStateException if MariaDB is missing, with the package to install, or if the server does not start
+   * @throws IllegalStateException if MariaDB is missing, with the package to install, or if the
+   *     server does not start
    */
   public static DevMariaDb start(String... options) {
     DevMariaDb database = new DevMariaDb(List.of(options));
@@ -29,6 +33,7 @@ public final class DevMariaDb implements AutoCloseable {
 
   /**
    * Returns the JDBC URL of a database, which is created if it does not exist.
+   *
    * @param database lower-case letters, digits and underscores
    */
   public String url(String database) {
@@ -36,30 +41,22 @@ public final class DevMariaDb implements AutoCloseable {
     return server.url(database);
   }
 
-  /**
-   * Kills the server with SIGKILL and waits for the process to exit.
-   */
+  /** Kills the server with SIGKILL and waits for the process to exit. */
   public void kill() {
     server.kill();
   }
 
-  /**
-   * Stops the server with SIGTERM and waits for the process to exit.
-   */
+  /** Stops the server with SIGTERM and waits for the process to exit. */
   public void stop() {
     server.stop();
   }
 
-  /**
-   * Restarts the server with the same data and port, after {@link #kill()} or {@link #stop()}.
-   */
+  /** Restarts the server with the same data and port, after {@link #kill()} or {@link #stop()}. */
   public void restart() {
     server.start(options, "select 1");
   }
 
-  /**
-   * Stops the server and deletes its data.
-   */
+  /** Stops the server and deletes its data. */
   @Override
   public void close() {
     server.close();

@@ -19,7 +19,9 @@ import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * A PostgreSQL server on a free loopback port, with data in a temporary directory. It syncs as in production. It also works as root, because the embedding library then starts it in its own user namespace. Thread-safe.
+ * A PostgreSQL server on a free loopback port, with data in a temporary directory. It syncs as in
+ * production. It also works as root, because the embedding library then starts it in its own user
+ * namespace. Thread-safe.
  */
 public final class DevPostgres implements AutoCloseable {
 
@@ -33,9 +35,7 @@ public final class DevPostgres implements AutoCloseable {
     this.postmaster = postmaster(server.getPort());
   }
 
-  /**
-   * Starts a server, which takes a few seconds, and longer the first time.
-   */
+  /** Starts a server, which takes a few seconds, and longer the first time. */
   public static DevPostgres start() {
     try {
       return new DevPostgres(
@@ -52,6 +52,7 @@ public final class DevPostgres implements AutoCloseable {
 
   /**
    * Returns the JDBC URL of a schema, which is created if it does not exist.
+   *
    * @param schema lower-case letters, digits and underscores
    */
   public String url(String schema) {
@@ -71,7 +72,8 @@ public final class DevPostgres implements AutoCloseable {
   }
 
   /**
-   * Crashes the server by killing one of its processes. The server drops all connections and its memory, and recovers from its write-ahead log.
+   * Crashes the server by killing one of its processes. The server drops all connections and its
+   * memory, and recovers from its write-ahead log.
    */
   public void crash() {
     List<Long> writers =
@@ -90,9 +92,7 @@ public final class DevPostgres implements AutoCloseable {
     signal("STOP", processes());
   }
 
-  /**
-   * Resumes a paused server.
-   */
+  /** Resumes a paused server. */
   public void resume() {
     signal("CONT", processes());
   }
@@ -128,15 +128,14 @@ public final class DevPostgres implements AutoCloseable {
     }
   }
 
-  /**
-   * Reads the postmaster's process id from {@code postmaster.pid}.
-   */
+  /** Reads the postmaster's process id from {@code postmaster.pid}. */
   private static long postmaster(int port) {
     String directory = query(port, "show data_directory", row -> row.getString(1)).getFirst();
     try {
       return Long.parseLong(Files.readAllLines(Path.of(directory, "postmaster.pid")).getFirst());
     } catch (IOException e) {
-      throw new UncheckedIOException("the process id of the server in " + directory + " cannot be read", e);
+      throw new UncheckedIOException(
+          "the process id of the server in " + directory + " cannot be read", e);
     }
   }
 

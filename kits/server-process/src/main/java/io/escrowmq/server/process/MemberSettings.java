@@ -5,9 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/**
- * Creates the settings of three replicating servers on this machine.
- */
+/** Creates the settings of three replicating servers on this machine. */
 public final class MemberSettings {
 
   private static final int MEMBERS = 3;
@@ -15,8 +13,11 @@ public final class MemberSettings {
   private MemberSettings() {}
 
   /**
-   * Returns one list of settings for each server, named {@code server-0} and so on. Start the servers together, because they wait for each other.
-   * @param shards with 3, each server leads one shard; 2 makes the last server a witness; 1 sends all messages to the first server
+   * Returns one list of settings for each server, named {@code server-0} and so on. Start the
+   * servers together, because they wait for each other.
+   *
+   * @param shards with 3, each server leads one shard; 2 makes the last server a witness; 1 sends
+   *     all messages to the first server
    */
   public static List<List<String>> of(int shards) {
     Set<String> members = new LinkedHashSet<>();

@@ -8,15 +8,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Runs the command line tool in a server's jar, as {@code ./mq} does.
- */
+/** Runs the command line tool in a server's jar, as {@code ./mq} does. */
 public final class ServerCommand {
 
   private ServerCommand() {}
 
   /**
    * Runs a command to completion. Its standard error goes to that of this process.
+   *
    * @param words the arguments, such as {@code intake}, {@code ddl}, {@code --vendor=postgresql}
    * @return the standard output
    * @throws IllegalStateException if the command fails

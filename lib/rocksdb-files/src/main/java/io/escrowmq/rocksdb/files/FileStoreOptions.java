@@ -2,9 +2,7 @@ package io.escrowmq.rocksdb.files;
 
 import io.escrowmq.spi.storage.StorageOption;
 
-/**
- * The settings that all file-based engines share.
- */
+/** The settings that all file-based engines share. */
 public final class FileStoreOptions {
 
   public static final StorageOption RETENTION_INTERVAL =

@@ -13,7 +13,9 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Copies the flushed files of an open database, without the memtables. RocksDB's own {@code Checkpoint} flushes first, but a database without a write-ahead log must choose the moment of each flush itself.
+ * Copies the flushed files of an open database, without the memtables. RocksDB's own {@code
+ * Checkpoint} flushes first, but a database without a write-ahead log must choose the moment of
+ * each flush itself.
  */
 public final class FlushedFiles {
 
@@ -22,9 +24,7 @@ public final class FlushedFiles {
 
   private FlushedFiles() {}
 
-  /**
-   * Creates a database from the flushed files, with hard links to the immutable ones.
-   */
+  /** Creates a database from the flushed files, with hard links to the immutable ones. */
   public static void link(RocksDB database, Path copy) throws RocksDBException, IOException {
     Path directory = Path.of(database.getName());
     Files.createDirectories(copy);
@@ -46,7 +46,8 @@ public final class FlushedFiles {
   }
 
   /**
-   * Copies only a prefix of the manifest, because later entries refer to files that are not in the copy.
+   * Copies only a prefix of the manifest, because later entries refer to files that are not in the
+   * copy.
    */
   private static void copy(Path manifest, Path copy, long bytes) throws IOException {
     try (FileChannel from = FileChannel.open(manifest, StandardOpenOption.READ);

@@ -9,7 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Encodes the keys of holds and table rows so that unsigned byte order is the desired order. The keys are persisted and must never change. Stateless.
+ * Encodes the keys of holds and table rows so that unsigned byte order is the desired order. The
+ * keys are persisted and must never change. Stateless.
  */
 public final class RowKeys {
 
@@ -19,9 +20,7 @@ public final class RowKeys {
     return ByteBuffer.allocate(HoldId.BYTES).putLong(id.high()).putLong(id.low()).array();
   }
 
-  /**
-   * Returns the key that orders a hold by kind and id.
-   */
+  /** Returns the key that orders a hold by kind and id. */
   public static byte[] ofKind(HoldKind kind, HoldId id) {
     return ByteBuffer.allocate(1 + HoldId.BYTES)
         .put((byte) kind.code())
@@ -30,9 +29,7 @@ public final class RowKeys {
         .array();
   }
 
-  /**
-   * Returns the key that orders a hold by kind and wake-up time.
-   */
+  /** Returns the key that orders a hold by kind and wake-up time. */
   public static byte[] due(HoldKind kind, long wakeAtMs, HoldId id) {
     return ByteBuffer.allocate(1 + Long.BYTES + HoldId.BYTES)
         .put((byte) kind.code())
@@ -50,9 +47,7 @@ public final class RowKeys {
         .array();
   }
 
-  /**
-   * Returns the hold id at the end of a key.
-   */
+  /** Returns the hold id at the end of a key. */
   public static HoldId lastId(byte[] key) {
     ByteBuffer buffer = ByteBuffer.wrap(key);
     int at = key.length - HoldId.BYTES;
@@ -81,7 +76,8 @@ public final class RowKeys {
   }
 
   /**
-   * Returns a key that is greater than every row of the table and less than any row of the next table.
+   * Returns a key that is greater than every row of the table and less than any row of the next
+   * table.
    */
   static byte[] afterTable(String table) {
     byte[] name = table.getBytes(UTF_8);
@@ -95,9 +91,7 @@ public final class RowKeys {
         && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
   }
 
-  /**
-   * Returns the smallest key that is greater than the given one.
-   */
+  /** Returns the smallest key that is greater than the given one. */
   public static byte[] after(byte[] key) {
     return Arrays.copyOf(key, key.length + 1);
   }

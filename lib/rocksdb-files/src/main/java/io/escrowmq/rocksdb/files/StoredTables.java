@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Stores table rows in their own column family. The key is {@link RowKeys#row}; the value is an int64 version followed by the row's value. As thread-safe as the family.
+ * Stores table rows in their own column family. The key is {@link RowKeys#row}; the value is an
+ * int64 version followed by the row's value. As thread-safe as the family.
  */
 public record StoredTables<F extends Enum<F>>(OpenFamilies<F> database, F rows) implements Tables {
 

@@ -6,27 +6,23 @@ import java.util.List;
 
 /**
  * The results of one batch of some of a broker's tasks.
+ *
  * @param id the id of the {@link Layout}
  * @param outputs the messages, in the order in which they must be stored
  */
 public record Commit(
     String application, String id, List<Task> tasks, List<Output> outputs, List<Letter> letters) {
-  /**
-   * Each task's row takes one precondition and one write.
-   */
+  /** Each task's row takes one precondition and one write. */
   public static final int CHANGES_PER_TASK = 2;
 
-  /**
-   * The outcome of a commit.
-   */
+  /** The outcome of a commit. */
   public enum Verdict {
     APPLIED,
-    /**
-     * The commit had already been applied. Nothing changed.
-     */
+    /** The commit had already been applied. Nothing changed. */
     REPEATED,
     /**
-     * A task has a different owner, or a different commit number than this commit expects. Nothing changed.
+     * A task has a different owner, or a different commit number than this commit expects. Nothing
+     * changed.
      */
     FENCED;
 
@@ -41,6 +37,7 @@ public record Commit(
 
   /**
    * The changes of one task.
+   *
    * @param row the task's row after the commit, with the next commit number
    * @param changes the changes to the task's state, with each key at most once
    */
@@ -60,7 +57,9 @@ public record Commit(
 
   /**
    * A change of one state row.
-   * @param bytesBefore the length of the previous value, or {@link #ABSENT}, which lets the broker track the state size without reading every row that is written
+   *
+   * @param bytesBefore the length of the previous value, or {@link #ABSENT}, which lets the broker
+   *     track the state size without reading every row that is written
    */
   @SuppressWarnings("ArrayRecordComponent")
   public record Change(byte[] key, boolean deletes, byte[] value, int bytesBefore) {
@@ -78,6 +77,7 @@ public record Commit(
 
   /**
    * An output message.
+   *
    * @param name a topic, or a repartition step
    * @param queue the partition; for a topic any number, where equal numbers select the same queue
    * @param key the ordering key, or empty for none
@@ -98,9 +98,11 @@ public record Commit(
 
   /**
    * A dead letter: either a copy of a message on this broker, or a repartitioned event.
+   *
    * @param source the task that read the message that caused the failure
    * @param offset the offset of that message
-   * @param route empty for a copy; otherwise the route from which the event recovers its step and key
+   * @param route empty for a copy; otherwise the route from which the event recovers its step and
+   *     key
    * @param body the event's value; empty for a copy
    */
   @SuppressWarnings("ArrayRecordComponent")
@@ -139,9 +141,7 @@ public record Commit(
         in.list(Letter::read));
   }
 
-  /**
-   * Returns the number of changes, as counted for {@link StreamLimits#COMMIT_CHANGES}.
-   */
+  /** Returns the number of changes, as counted for {@link StreamLimits#COMMIT_CHANGES}. */
   public int changes() {
     return outputs.size()
         + letters.size()

@@ -6,16 +6,17 @@ import java.util.Optional;
 
 /**
  * Requests the layout of an application.
- * @param definition the definition to store unless a different layout is stored; empty for a read-only query
+ *
+ * @param definition the definition to store unless a different layout is stored; empty for a
+ *     read-only query
  */
 public record Open(String application, Optional<Definition> definition) {
-  /**
-   * The plan that an instance runs, and its layout.
-   */
+  /** The plan that an instance runs, and its layout. */
   public record Definition(Layout layout, Plan plan) {}
 
   /**
    * The broker's state after the request.
+   *
    * @param broker the broker's own name, regardless of the name by which it was addressed
    * @param mostBodyBytes the maximum size of a message body
    * @param mostChanges the maximum number of changes in a commit

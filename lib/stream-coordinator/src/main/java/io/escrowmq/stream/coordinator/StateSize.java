@@ -2,6 +2,7 @@ package io.escrowmq.stream.coordinator;
 
 /**
  * The size of state, or of a change in state.
+ *
  * @param bytes the size of the keys and values
  */
 public record StateSize(long rows, long bytes) {

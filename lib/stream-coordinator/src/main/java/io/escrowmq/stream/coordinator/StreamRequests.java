@@ -3,7 +3,8 @@ package io.escrowmq.stream.coordinator;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The requests that an instance sends to one broker. Each request carries the name of the application, which is also its consumer group, and is safe to retry. No method blocks.
+ * The requests that an instance sends to one broker. Each request carries the name of the
+ * application, which is also its consumer group, and is safe to retry. No method blocks.
  */
 public interface StreamRequests {
   int TAKE_TASKS = 30_005;
@@ -12,28 +13,18 @@ public interface StreamRequests {
   int READ_EVENTS = 30_008;
   int OPEN_STREAMS = 30_009;
 
-  /**
-   * Queries or registers an application.
-   */
+  /** Queries or registers an application. */
   CompletionStage<Open.Answer> open(Open request);
 
-  /**
-   * Joins, renews the lease or leaves, and returns the member's tasks.
-   */
+  /** Joins, renews the lease or leaves, and returns the member's tasks. */
   CompletionStage<Take.Answer> take(Take request);
 
-  /**
-   * Reads several queues, and waits while none of them has events.
-   */
+  /** Reads several queues, and waits while none of them has events. */
   CompletionStage<ReadEvents.Answer> events(ReadEvents request);
 
-  /**
-   * Reads committed state.
-   */
+  /** Reads committed state. */
   CompletionStage<ReadState.Answer> state(ReadState request);
 
-  /**
-   * Atomically writes the results, state and positions of several tasks.
-   */
+  /** Atomically writes the results, state and positions of several tasks. */
   CompletionStage<Commit.Verdict> commit(Commit request);
 }

@@ -6,8 +6,10 @@ import java.util.List;
 
 /**
  * A member's request concerning its tasks on one broker.
+ *
  * @param id the id of the {@link Layout}
- * @param version the version of the member's {@link Plan}; a member whose version differs from the broker's gets no tasks
+ * @param version the version of the member's {@link Plan}; a member whose version differs from the
+ *     broker's gets no tasks
  * @param leaseMs the time without a request after which the member is removed
  * @param held the tasks that the member has in memory, none of which has uncommitted changes
  */
@@ -19,25 +21,17 @@ public record Take(
     Wish wish,
     int leaseMs,
     List<Held> held) {
-  /**
-   * The requested operation.
-   */
+  /** The requested operation. */
   public enum Wish {
-    /**
-     * Releases the tasks beyond the member's share, and acquires free tasks up to that share.
-     */
+    /** Releases the tasks beyond the member's share, and acquires free tasks up to that share. */
     SHARE,
     /** Only renews the lease. */
     STAY,
-    /**
-     * Releases all tasks.
-     */
+    /** Releases all tasks. */
     LEAVE
   }
 
-  /**
-   * A task's epoch and commit number, as its owner knows them.
-   */
+  /** A task's epoch and commit number, as its owner knows them. */
   public record Held(TaskName name, long epoch, long commit) {
     public static Held of(TaskRow row) {
       return new Held(row.name(), row.epoch(), row.commit());
@@ -55,6 +49,7 @@ public record Take(
 
   /**
    * The member's tasks, which are empty unless the member requested its share.
+   *
    * @param revision while the broker reports this revision, repeating the request changes nothing
    * @param replaced whether an instance with a different topology has started since
    */

@@ -5,7 +5,9 @@ import io.escrowmq.codec.ByteWriter;
 import java.util.Comparator;
 
 /**
- * The name of a task. {@code payments@3} reads queue 3 of the topic on the task's broker, and {@code @3} owns partition 3 of the keys.
+ * The name of a task. {@code payments@3} reads queue 3 of the topic on the task's broker, and
+ * {@code @3} owns partition 3 of the keys.
+ *
  * @param topic the topic, or empty for a partition
  */
 public record TaskName(String topic, int number) implements Comparable<TaskName> {

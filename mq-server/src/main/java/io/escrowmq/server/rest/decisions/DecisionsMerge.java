@@ -12,7 +12,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets each broker decide its own transactions, and passes the unknown handles on to the next broker.
+ * Lets each broker decide its own transactions, and passes the unknown handles on to the next
+ * broker.
  */
 public final class DecisionsMerge implements MergeFunction {
 

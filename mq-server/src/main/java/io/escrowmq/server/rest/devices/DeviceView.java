@@ -9,13 +9,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The session of a device.
+ *
  * @param user absent if the server does not authenticate users
  * @param address the address from which the device last connected
  * @param since when the device connected or disconnected
  * @param expirySeconds how long the session outlives its connection
- * @param unacknowledged the number of messages that were sent to the device and are not acknowledged
- * @param behind the number of unread messages in the session's topics, which is an upper bound of its pending messages
- * @param missed the number of messages in the session's topics that were deleted unread during the last day
+ * @param unacknowledged the number of messages that were sent to the device and are not
+ *     acknowledged
+ * @param behind the number of unread messages in the session's topics, which is an upper bound of
+ *     its pending messages
+ * @param missed the number of messages in the session's topics that were deleted unread during the
+ *     last day
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record DeviceView(
@@ -32,6 +36,7 @@ record DeviceView(
 
   /**
    * A subscription.
+   *
    * @param qos the maximum QoS with which the device receives messages
    */
   record DeviceFilter(String filter, int qos) {}

@@ -8,7 +8,8 @@ import org.springframework.http.ResponseCookie;
 import org.springframework.web.util.WebUtils;
 
 /**
- * The cookie that identifies a browser's session. It is hidden from scripts and is not sent with cross-site requests.
+ * The cookie that identifies a browser's session. It is hidden from scripts and is not sent with
+ * cross-site requests.
  */
 final class SessionCookie {
 
@@ -16,23 +17,17 @@ final class SessionCookie {
 
   private SessionCookie() {}
 
-  /**
-   * Returns the session id of a request; empty if there is none.
-   */
+  /** Returns the session id of a request; empty if there is none. */
   static Optional<String> of(HttpServletRequest request) {
     return Optional.ofNullable(WebUtils.getCookie(request, NAME)).map(Cookie::getValue);
   }
 
-  /**
-   * Returns the Set-Cookie value for the response to a login.
-   */
+  /** Returns the Set-Cookie value for the response to a login. */
   static String set(HttpServletRequest request, String id) {
     return with(request, id).build().toString();
   }
 
-  /**
-   * Returns the Set-Cookie value for the response to a logout.
-   */
+  /** Returns the Set-Cookie value for the response to a logout. */
   static String removed(HttpServletRequest request) {
     return with(request, "").maxAge(Duration.ZERO).build().toString();
   }

@@ -1,5 +1,6 @@
 /**
- * The routes with which operators view and control sagas. Start with {@link io.escrowmq.server.rest.sagas.SagaController}.
+ * The routes with which operators view and control sagas. Start with {@link
+ * io.escrowmq.server.rest.sagas.SagaController}.
  */
 @NullMarked
 package io.escrowmq.server.rest.sagas;

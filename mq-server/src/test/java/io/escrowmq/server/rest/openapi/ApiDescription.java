@@ -101,7 +101,7 @@ final class ApiDescription {
             "v1",
             "description",
             "The REST API for operators and applications. Later versions may add members and routes;"
- + " ignore unknown members.",
+                + " ignore unknown members.",
             "license",
             ordered("name", "Apache-2.0", "identifier", "Apache-2.0")),
         "servers",
@@ -142,9 +142,9 @@ final class ApiDescription {
     return ordered(
         "description",
         "The request was rejected or failed: 400 if it is invalid, 401 without authentication, 403"
- + " without permission, 404 if the resource does not exist, 409 if it conflicts with the"
- + " current state, 429 if a limit is exceeded, 503 or 507 while the server or its store is"
- + " unavailable or full.",
+            + " without permission, 404 if the resource does not exist, 409 if it conflicts with the"
+            + " current state, 429 if a limit is exceeded, 503 or 507 while the server or its store is"
+            + " unavailable or full.",
         "content",
         ordered(
             "application/problem+json",

@@ -22,7 +22,9 @@ import tools.jackson.databind.JsonNode;
 /** JSON schemas of what requests and answers have, by name. */
 final class Schemas {
 
-  /** Generated clients name their classes after the schemas, so a released schema keeps its name. */
+  /**
+   * Generated clients name their classes after the schemas, so a released schema keeps its name.
+   */
   private static final Map<String, String> RELEASED_NAMES =
       Map.of(
           "AddMessageRequest", "TransactionWriteAddition",

@@ -15,6 +15,7 @@ public class HttpProblemException extends RuntimeException {
 
   /**
    * Creates the exception.
+   *
    * @param code a stable, machine-readable code
    * @param message the error and its cause
    * @param hint the remedy

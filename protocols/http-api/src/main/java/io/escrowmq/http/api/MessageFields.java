@@ -41,9 +41,7 @@ public final class MessageFields {
     }
   }
 
-  /**
-   * Returns the delivery time; 0 for immediate delivery.
-   */
+  /** Returns the delivery time; 0 for immediate delivery. */
   public static long deliverAtMs(Optional<String> at, long delayMs, long nowMs) {
     if (at.isEmpty()) {
       return delayMs == 0 ? 0 : nowMs + delayMs;

@@ -40,6 +40,7 @@ public record TransactionHandlers(
 
   /**
    * A request to open a transaction.
+   *
    * @param checkImmunitySeconds the time until the first check-back
    */
   public record OpenRequest(
@@ -58,6 +59,7 @@ public record TransactionHandlers(
 
   /**
    * A request to commit or roll back.
+   *
    * @param messages for a commit, the sequence numbers of the messages that become visible
    */
   public record EndRequest(@Nullable String group, @Nullable List<Integer> messages) {}
@@ -66,9 +68,7 @@ public record TransactionHandlers(
   public record EndResponse(
       String decision, boolean repeated, List<JointServices.Placed> messages) {}
 
-  /**
-   * The decision of a producer group: {@code commit} or {@code rollback}.
-   */
+  /** The decision of a producer group: {@code commit} or {@code rollback}. */
   public record CheckAnswer(@Nullable String decision) {}
 
   /** {@code POST transactions}. */

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a request about a transaction.
+ *
  * @param outcome "decided", "repeated", "proposed", "rearmed" or "withdrawn"
  */
 public record TransactionOutcome(

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction. Values that do not apply or are no longer retained are omitted.
+ *
  * @param keys in lists, the keys of an undecided transaction's first messages
  * @param queue the number of the queue in the topic
  * @param offset the offset of the visible message
@@ -31,9 +32,7 @@ public record TransactionView(
     @Nullable OpenView open,
     @Nullable DecidedView decided) {
 
-  /**
-   * The check-back state of an undecided transaction.
-   */
+  /** The check-back state of an undecided transaction. */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record OpenView(
       String sender,
@@ -42,9 +41,7 @@ public record TransactionView(
       @Nullable Instant lastAskedAt,
       @Nullable String parked) {}
 
-  /**
-   * The decision, with its author and its time.
-   */
+  /** The decision, with its author and its time. */
   public record DecidedView(
       TransactionEntry.Decision decision, String by, String identity, String reason, Instant at) {}
 
@@ -89,9 +86,7 @@ public record TransactionView(
     }
   }
 
-  /**
-   * A proposed decision that waits for a second operator.
-   */
+  /** A proposed decision that waits for a second operator. */
   public record ProposalView(
       String handle,
       TransactionEntry.Decision decision,
@@ -151,24 +146,18 @@ public record TransactionView(
             .orElse(null));
   }
 
-  /**
-   * Returns the instant, or null for 0 and -1, which mean that there is none.
-   */
+  /** Returns the instant, or null for 0 and -1, which mean that there is none. */
   public static @Nullable Instant instant(long ms) {
     return ms <= 0 ? null : Instant.ofEpochMilli(ms);
   }
 
-  /**
-   * Returns the topic of a queue name of the form {@code topic-number}.
-   */
+  /** Returns the topic of a queue name of the form {@code topic-number}. */
   public static String topicOf(String queue) {
     int end = queue.lastIndexOf('-');
     return end < 0 ? "" : queue.substring(0, end);
   }
 
-  /**
-   * Returns the number of a queue name of the form {@code topic-number}.
-   */
+  /** Returns the number of a queue name of the form {@code topic-number}. */
   public static @Nullable Integer numberOf(String queue) {
     int end = queue.lastIndexOf('-');
     return end < 0 ? null : Integer.valueOf(queue.substring(end + 1));

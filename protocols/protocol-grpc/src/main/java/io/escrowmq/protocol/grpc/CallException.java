@@ -2,9 +2,7 @@ package io.escrowmq.protocol.grpc;
 
 import io.escrowmq.protocol.grpc.v2.Code;
 
-/**
- * A call that the gRPC layer itself rejects, with the status code.
- */
+/** A call that the gRPC layer itself rejects, with the status code. */
 final class CallException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -10,6 +10,7 @@ import java.util.Optional;
 
 /**
  * The client that makes a call.
+ *
  * @param clientId the id that the client sent
  * @param address the client's address
  * @param description the client software, for operators
@@ -29,16 +30,12 @@ record GrpcCaller(
     Metadata headers,
     CallMemory memory) {
 
-  /**
-   * Returns the user name; empty if authentication is disabled.
-   */
+  /** Returns the user name; empty if authentication is disabled. */
   String userName() {
     return user.flatMap(Caller::user).map(Principal::name).orElse("");
   }
 
-  /**
-   * Returns the identity for audit records: the user, if authenticated, and the client id.
-   */
+  /** Returns the identity for audit records: the user, if authenticated, and the client id. */
   String decider() {
     String name = userName();
     return name.isEmpty() ? clientId : name + ", " + clientId;

@@ -4,9 +4,7 @@ import io.escrowmq.protocol.grpc.v2.MessageType;
 import io.escrowmq.spi.protocol.TopicConfig;
 import java.util.List;
 
-/**
- * Determines which message types a topic accepts, from its attribute {@code message.type}.
- */
+/** Determines which message types a topic accepts, from its attribute {@code message.type}. */
 final class MessageTypes {
 
   private static final String ATTRIBUTE = "message.type";
@@ -16,9 +14,7 @@ final class MessageTypes {
 
   private MessageTypes() {}
 
-  /**
-   * The broker accepts normal messages on every topic for ordered or delayed messages.
-   */
+  /** The broker accepts normal messages on every topic for ordered or delayed messages. */
   static List<MessageType> acceptedBy(TopicConfig topic) {
     return switch (topic.attributes().getOrDefault(ATTRIBUTE, "")) {
       case "NORMAL" -> List.of(MessageType.NORMAL);

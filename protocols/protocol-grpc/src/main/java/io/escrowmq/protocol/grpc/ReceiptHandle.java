@@ -5,7 +5,9 @@ import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.storage.QueueId;
 
 /**
- * An opaque token that identifies one delivery of a message. The format is {@code 1}, the queue, the offset, and the time and generation of the lease in hexadecimal, separated by dashes. The topic is in the request.
+ * An opaque token that identifies one delivery of a message. The format is {@code 1}, the queue,
+ * the offset, and the time and generation of the lease in hexadecimal, separated by dashes. The
+ * topic is in the request.
  */
 final class ReceiptHandle {
 
@@ -28,6 +30,7 @@ final class ReceiptHandle {
 
   /**
    * Parses a handle.
+   *
    * @throws CallException if this server cannot have issued the handle
    */
   static Delivery parse(String topic, String handle) {

@@ -4,7 +4,8 @@ import io.escrowmq.protocol.grpc.v2.Code;
 import io.escrowmq.spi.protocol.TransactionHandle;
 
 /**
- * Converts a transaction handle to and from the id that clients see: its two numbers in hexadecimal, separated by a dash.
+ * Converts a transaction handle to and from the id that clients see: its two numbers in
+ * hexadecimal, separated by a dash.
  */
 final class TransactionIds {
 
@@ -21,6 +22,7 @@ final class TransactionIds {
 
   /**
    * Parses a transaction id.
+   *
    * @throws CallException if this server cannot have issued the id
    */
   static TransactionHandle parse(String id) {
@@ -35,6 +37,7 @@ final class TransactionIds {
     }
     throw new CallException(
         Code.INVALID_TRANSACTION_ID,
-        "this is not a transaction id of this server; send the id exactly as it came in the" + " send response or the check-back");
+        "this is not a transaction id of this server; send the id exactly as it came in the"
+            + " send response or the check-back");
   }
 }

@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The client that makes a request and waits for the response.
+ *
  * @param remoteAddress the client's address
  * @param clientDescription the client software, for operators
  * @param caller the authenticated user; empty if authentication is disabled
@@ -30,9 +31,7 @@ record HttpCaller(
     return "http-" + remoteAddress.getAddress().getHostAddress() + ":" + remoteAddress.getPort();
   }
 
-  /**
-   * Returns the identity for audit records: the user, if authenticated, and the address.
-   */
+  /** Returns the identity for audit records: the user, if authenticated, and the address. */
   String identity() {
     String address = "http@" + remoteAddress.getAddress().getHostAddress();
     return caller
@@ -42,9 +41,7 @@ record HttpCaller(
         .orElse(address);
   }
 
-  /**
-   * Returns a copy that is open only while the given condition also holds.
-   */
+  /** Returns a copy that is open only while the given condition also holds. */
   HttpCaller whileOpen(BooleanSupplier further) {
     return new HttpCaller(
         remoteAddress,
@@ -59,9 +56,7 @@ record HttpCaller(
     return open.getAsBoolean();
   }
 
-  /**
-   * Pushes nothing, because HTTP producers poll for their undecided transactions.
-   */
+  /** Pushes nothing, because HTTP producers poll for their undecided transactions. */
   @Override
   public boolean push(ServerPush push) {
     return false;

@@ -9,9 +9,7 @@ public enum TlsMode {
   PERMISSIVE,
   ENFORCED;
 
-  /**
-   * Returns whether a protocol's options enforce TLS.
-   */
+  /** Returns whether a protocol's options enforce TLS. */
   public static boolean isEnforced(Map<String, String> options) {
     return "enforced".equals(options.get("tls"));
   }

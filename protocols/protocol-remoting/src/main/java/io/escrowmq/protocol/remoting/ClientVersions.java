@@ -3,7 +3,9 @@ package io.escrowmq.protocol.remoting;
 import io.escrowmq.spi.protocol.ClientSoftware;
 
 /**
- * Maps the version numbers that clients send to release names. From 4.0.0 on, each release has an odd number and its snapshot has the preceding even number (source: Apache RocketMQ 5.5.0, {@code MQVersion}).
+ * Maps the version numbers that clients send to release names. From 4.0.0 on, each release has an
+ * odd number and its snapshot has the preceding even number (source: Apache RocketMQ 5.5.0, {@code
+ * MQVersion}).
  */
 final class ClientVersions {
 
@@ -13,7 +15,8 @@ final class ClientVersions {
   private ClientVersions() {}
 
   /**
-   * Returns the release name, for example {@code 5.5.0} for 513. Returns {@code unknown} for 0, and the number itself for releases before 4.0.0.
+   * Returns the release name, for example {@code 5.5.0} for 513. Returns {@code unknown} for 0, and
+   * the number itself for releases before 4.0.0.
    */
   static String nameOf(int number) {
     if (number < FIRST) {

@@ -5,7 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
- * Builds the offset message id of the Apache RocketMQ remoting protocol: the advertised host and port and the store position, in upper-case hex. Clients parse the position back out of the id.
+ * Builds the offset message id of the Apache RocketMQ remoting protocol: the advertised host and
+ * port and the store position, in upper-case hex. Clients parse the position back out of the id.
  */
 final class OffsetId {
   private static final HexFormat HEX = HexFormat.of().withUpperCase();

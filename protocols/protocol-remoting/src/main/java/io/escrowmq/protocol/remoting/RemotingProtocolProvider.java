@@ -15,13 +15,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Serves RocketMQ 4.x and 5.x remoting clients, with the name server and broker roles in one process. All servers that one provider starts share the memory for partially received requests. Thread-safe.
+ * Serves RocketMQ 4.x and 5.x remoting clients, with the name server and broker roles in one
+ * process. All servers that one provider starts share the memory for partially received requests.
+ * Thread-safe.
  */
 public final class RemotingProtocolProvider implements ProtocolProvider {
 
-  /**
-   * The name of the protocol.
-   */
+  /** The name of the protocol. */
   static final String ID = RemotingOptions.ID;
 
   private final FrameMemory memory = new FrameMemory();

@@ -1,5 +1,15 @@
 /**
- * The RocketMQ remoting protocol for official 4.x and 5.x clients, implemented as an adapter over the protocol SPI. Name server and broker run in one process, and every listener serves every request. <p>Start with {@link io.escrowmq.protocol.remoting.RemotingProtocolProvider}. A request passes from {@link io.escrowmq.protocol.remoting.RemotingConnection} (one per connection: back pressure, responses) through {@link io.escrowmq.protocol.remoting.RequestDispatcher} to one of the {@code *Handler} classes, which calls the broker. Requests that only admin tools send go to the {@code *AdminHandler} classes. {@code RequestParser} parses sends and requests about a client's own state. Every other request is parsed by its handler, so adding such a request means adding a case there.
+ * The RocketMQ remoting protocol for official 4.x and 5.x clients, implemented as an adapter over
+ * the protocol SPI. Name server and broker run in one process, and every listener serves every
+ * request.
+ *
+ * <p>Start with {@link io.escrowmq.protocol.remoting.RemotingProtocolProvider}. A request passes
+ * from {@link io.escrowmq.protocol.remoting.RemotingConnection} (one per connection: back pressure,
+ * responses) through {@link io.escrowmq.protocol.remoting.RequestDispatcher} to one of the {@code
+ * *Handler} classes, which calls the broker. Requests that only admin tools send go to the {@code
+ * *AdminHandler} classes. {@code RequestParser} parses sends and requests about a client's own
+ * state. Every other request is parsed by its handler, so adding such a request means adding a case
+ * there.
  */
 @NullMarked
 package io.escrowmq.protocol.remoting;

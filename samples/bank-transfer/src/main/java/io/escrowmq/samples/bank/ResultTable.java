@@ -4,9 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/**
- * The final report: names on the left, values on the right.
- */
+/** The final report: names on the left, values on the right. */
 final class ResultTable {
   private final Map<String, String> rows = new LinkedHashMap<>();
 

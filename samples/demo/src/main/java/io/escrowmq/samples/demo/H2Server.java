@@ -7,7 +7,8 @@ import java.util.HexFormat;
 import org.h2.tools.Server;
 
 /**
- * An H2 server with file-based databases on the loopback address, so that several processes can share them, as in production.
+ * An H2 server with file-based databases on the loopback address, so that several processes can
+ * share them, as in production.
  */
 public final class H2Server implements AutoCloseable {
   private final Server server;
@@ -18,9 +19,7 @@ public final class H2Server implements AutoCloseable {
     this.password = password;
   }
 
-  /**
-   * Starts a server that keeps its files in the given directory.
-   */
+  /** Starts a server that keeps its files in the given directory. */
   public static H2Server start(Path folder) throws SQLException {
     byte[] secret = new byte[16];
     new SecureRandom().nextBytes(secret);
@@ -34,7 +33,8 @@ public final class H2Server implements AutoCloseable {
   }
 
   /**
-   * Returns the JDBC URL of a database, which is created on first use. The URL contains the password, so pass it to other processes in their environment, which other users cannot read.
+   * Returns the JDBC URL of a database, which is created on first use. The URL contains the
+   * password, so pass it to other processes in their environment, which other users cannot read.
    */
   public String url(String database) {
     return "jdbc:h2:tcp://127.0.0.1:%s/./%s;USER=bank;PASSWORD=%s"

@@ -15,7 +15,9 @@ import org.eclipse.paho.client.mqttv3.MqttException;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 
 /**
- * A meter reports its consumption, and the billing service shuts the meter's valve when the credit is used up. The meter is offline by then, and receives the command when it reconnects. Run it beside {@code ./mq server}: {@code java PrepaidMeter [127.0.0.1:9876 127.0.0.1:1883]}.
+ * A meter reports its consumption, and the billing service shuts the meter's valve when the credit
+ * is used up. The meter is offline by then, and receives the command when it reconnects. Run it
+ * beside {@code ./mq server}: {@code java PrepaidMeter [127.0.0.1:9876 127.0.0.1:1883]}.
  */
 public final class PrepaidMeter {
 
@@ -23,9 +25,7 @@ public final class PrepaidMeter {
 
   private PrepaidMeter() {}
 
-  /**
-   * Prints the command that the meter receives.
-   */
+  /** Prints the command that the meter receives. */
   public static void main(String[] arguments) throws MqttException, InterruptedException {
     String servers = arguments.length > 0 ? arguments[0] : "127.0.0.1:9876";
     String mqtt = arguments.length > 1 ? arguments[1] : "127.0.0.1:1883";
@@ -55,7 +55,8 @@ public final class PrepaidMeter {
   }
 
   /**
-   * The path {@code readings/7} maps to the topic {@code readings} with the tag {@code 7}, and vice versa.
+   * The path {@code readings/7} maps to the topic {@code readings} with the tag {@code 7}, and vice
+   * versa.
    */
   private static void bill(String servers) throws InterruptedException {
     CountDownLatch shut = new CountDownLatch(1);

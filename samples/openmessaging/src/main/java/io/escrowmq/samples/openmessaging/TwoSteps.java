@@ -11,18 +11,14 @@ import io.openmessaging.producer.TransactionalResult;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * Sends an order in a two-phase transaction, receives it, and prints it.
- */
+/** Sends an order in a two-phase transaction, receives it, and prints it. */
 public final class TwoSteps {
 
   private static final String QUEUE = "orders";
 
   private TwoSteps() {}
 
-  /**
-   * The optional argument is the access point's URL. The default is a server on this machine.
-   */
+  /** The optional argument is the access point's URL. The default is a server on this machine. */
   public static void main(String... arguments) {
     MessagingAccessPoint accessPoint =
         OMS.getMessagingAccessPoint(

@@ -11,9 +11,7 @@ public final class FirstMessage {
 
   private FirstMessage() {}
 
-  /**
-   * Sends a message, and prints it when it is received.
-   */
+  /** Sends a message, and prints it when it is received. */
   public static void main(String[] arguments) throws InterruptedException {
     String servers = arguments.length == 0 ? "127.0.0.1:9876" : arguments[0];
     System.out.println(sendAndReceive(servers));

@@ -25,7 +25,9 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.h2.jdbcx.JdbcDataSource;
 
 /**
- * Stores an order in a database, sends two messages in the same transaction, and receives them. The messages become visible if and only if the order is stored, and the effects of each message happen once.
+ * Stores an order in a database, sends two messages in the same transaction, and receives them. The
+ * messages become visible if and only if the order is stored, and the effects of each message
+ * happen once.
  */
 public final class PlainJava {
 
@@ -39,9 +41,7 @@ public final class PlainJava {
     this.database = database;
   }
 
-  /**
-   * The optional argument is the server's address. The default is that of {@code ./mq server}.
-   */
+  /** The optional argument is the server's address. The default is that of {@code ./mq server}. */
   public static void main(String[] arguments) throws Exception {
     String server = arguments.length == 0 ? "127.0.0.1:9876" : arguments[0];
     JdbcDataSource database = new JdbcDataSource();
@@ -60,9 +60,7 @@ public final class PlainJava {
     }
   }
 
-  /**
-   * Stores the order and sends its two messages atomically.
-   */
+  /** Stores the order and sends its two messages atomically. */
   void place(EscrowTransactions transactions, String order) throws SQLException, EscrowException {
     EscrowTransaction transaction = transactions.open(order);
     try (Connection connection = database.getConnection()) {
@@ -83,9 +81,7 @@ public final class PlainJava {
     transaction.commit();
   }
 
-  /**
-   * Answers a check-back: whether the order was placed. A commit or rollback answer is final.
-   */
+  /** Answers a check-back: whether the order was placed. A commit or rollback answer is final. */
   LocalOutcome outcome(String order) {
     try {
       return journal
@@ -97,9 +93,7 @@ public final class PlainJava {
     }
   }
 
-  /**
-   * Processes the given number of messages, then stops.
-   */
+  /** Processes the given number of messages, then stops. */
   void receive(String server, int messages) throws MQClientException, InterruptedException {
     CountDownLatch expected = new CountDownLatch(messages);
     DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(GROUP);
@@ -123,7 +117,8 @@ public final class PlainJava {
   }
 
   /**
-   * Writes the message's row once, however often the message is delivered. If this method throws, the message is redelivered.
+   * Writes the message's row once, however often the message is delivered. If this method throws,
+   * the message is redelivered.
    */
   private void workOn(MessageExt message) {
     String what = message.getTopic() + " " + new String(message.getBody(), UTF_8);

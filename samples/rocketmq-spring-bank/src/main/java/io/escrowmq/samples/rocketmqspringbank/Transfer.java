@@ -1,6 +1,4 @@
 package io.escrowmq.samples.rocketmqspringbank;
 
-/**
- * A transfer of money from a customer of one bank to a customer of the other.
- */
+/** A transfer of money from a customer of one bank to a customer of the other. */
 public record Transfer(String id, String from, String to, long cents) {}

@@ -10,7 +10,8 @@ import java.time.Instant;
 import java.time.ZoneId;
 
 /**
- * Sums each shop's revenue per day. Orders that arrive more than two hours after the end of their day go to a separate topic.
+ * Sums each shop's revenue per day. Orders that arrive more than two hours after the end of their
+ * day go to a separate topic.
  */
 final class DailyRevenue {
   private DailyRevenue() {}

@@ -10,7 +10,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Emits the orders that are not paid within ten minutes. Events are sent with the order as their ordering key, so a payment arrives after its order.
+ * Emits the orders that are not paid within ten minutes. Events are sent with the order as their
+ * ordering key, so a payment arrives after its order.
  */
 final class UnpaidOrders {
   private UnpaidOrders() {}

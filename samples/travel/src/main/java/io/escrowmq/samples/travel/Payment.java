@@ -1,6 +1,4 @@
 package io.escrowmq.samples.travel;
 
-/**
- * The command of the step take-payment.
- */
+/** The command of the step take-payment. */
 public record Payment(String card, long cents) {}

@@ -1,6 +1,4 @@
 package io.escrowmq.samples.travel;
 
-/**
- * The command of the step book-hotel.
- */
+/** The command of the step book-hotel. */
 public record RoomOrder(String city) {}

@@ -1,6 +1,4 @@
 package io.escrowmq.samples.travel;
 
-/**
- * The command of the step book-flight.
- */
+/** The command of the step book-flight. */
 public record SeatOrder(String flight) {}

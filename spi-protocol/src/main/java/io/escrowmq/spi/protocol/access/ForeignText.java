@@ -3,7 +3,8 @@ package io.escrowmq.spi.protocol.access;
 import java.util.regex.Pattern;
 
 /**
- * Sanitizes names and reasons from a peer before they are written to a log or an error message. Stateless.
+ * Sanitizes names and reasons from a peer before they are written to a log or an error message.
+ * Stateless.
  */
 public final class ForeignText {
 
@@ -11,9 +12,7 @@ public final class ForeignText {
 
   private ForeignText() {}
 
-  /**
-   * Replaces control characters, so that the text cannot forge log lines.
-   */
+  /** Replaces control characters, so that the text cannot forge log lines. */
   public static String inOneLine(String text) {
     return CONTROL.matcher(text).replaceAll("?");
   }

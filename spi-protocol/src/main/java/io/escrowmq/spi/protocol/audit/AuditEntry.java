@@ -2,6 +2,7 @@ package io.escrowmq.spi.protocol.audit;
 
 /**
  * A change that an operator made.
+ *
  * @param atMs the time, in milliseconds since the epoch
  * @param user the operator; empty if unauthenticated
  * @param action the action, for example {@code topic.delete}

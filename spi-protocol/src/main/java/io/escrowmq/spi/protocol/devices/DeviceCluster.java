@@ -3,26 +3,24 @@ package io.escrowmq.spi.protocol.devices;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/**
- * Cluster-wide information about the device broker. Thread-safe; may block.
- */
+/** Cluster-wide information about the device broker. Thread-safe; may block. */
 public interface DeviceCluster {
 
   /**
-   * Returns a protocol's current or last address on the device broker; empty if the protocol never listened there.
+   * Returns a protocol's current or last address on the device broker; empty if the protocol never
+   * listened there.
    */
   Optional<InetSocketAddress> address(String protocol);
 
   /**
-   * Returns a secret key shared only by the servers of this cluster; empty if no server has ever served the device broker.
+   * Returns a secret key shared only by the servers of this cluster; empty if no server has ever
+   * served the device broker.
    */
   Optional<byte[]> key(String purpose);
 
   /** Whether there are other brokers. */
   boolean hasOtherBrokers();
 
-  /**
-   * Whether another broker hosts the topic. Devices would miss the messages stored there.
-   */
+  /** Whether another broker hosts the topic. Devices would miss the messages stored there. */
   boolean isElsewhere(String topic);
 }

@@ -11,45 +11,37 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/**
- * Read access to the queues of application topics. System topics are excluded. Thread-safe.
- */
+/** Read access to the queues of application topics. System topics are excluded. Thread-safe. */
 public interface DeviceLog {
 
-  /**
-   * Returns the names of all topics. Served from memory.
-   */
+  /** Returns the names of all topics. Served from memory. */
   List<String> topics();
 
-  /**
-   * Returns a topic's number of queues, or 0 if the topic does not exist. Served from memory.
-   */
+  /** Returns a topic's number of queues, or 0 if the topic does not exist. Served from memory. */
   int queues(String topic);
 
-  /**
-   * Creates a missing topic if a send would create it. Blocks.
-   */
+  /** Creates a missing topic if a send would create it. Blocks. */
   void createIfAllowed(String topic);
 
-  /**
-   * Returns the first offset and the next offset of a queue. Blocks.
-   */
+  /** Returns the first offset and the next offset of a queue. Blocks. */
   QueueBounds bounds(QueueId queue);
 
   /**
-   * Reads consecutive messages as owned copies; returns none if there is no message at the offset. Blocks.
+   * Reads consecutive messages as owned copies; returns none if there is no message at the offset.
+   * Blocks.
+   *
    * @throws BrokerException if the topic is not readable
    */
   MessageBatch read(QueueId queue, long fromOffset, ReadLimits limits);
 
   /**
-   * Reports new messages until the registration is closed. Both callbacks run on store threads and must not block.
+   * Reports new messages until the registration is closed. Both callbacks run on store threads and
+   * must not block.
+   *
    * @param topics selects the topics that are currently of interest
    */
   Registration watch(Predicate<String> topics, Consumer<QueueId> arrivals);
 
-  /**
-   * Returns the maximum time for which the store keeps a message.
-   */
+  /** Returns the maximum time for which the store keeps a message. */
   Duration retention();
 }

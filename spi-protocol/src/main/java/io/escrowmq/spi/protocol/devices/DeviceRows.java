@@ -11,9 +11,7 @@ import java.util.concurrent.CompletionStage;
 /** Tables whose names begin with {@value #PREFIX}. Thread-safe. */
 public interface DeviceRows {
 
-  /**
-   * The prefix of these tables' names.
-   */
+  /** The prefix of these tables' names. */
   String PREFIX = "device-";
 
   /** The row with this key. Blocks. */
@@ -24,20 +22,24 @@ public interface DeviceRows {
 
   /**
    * Changes rows atomically, even while the broker shuts down. Never blocks.
+   *
    * @param changes puts, deletes and row preconditions
    * @return false if a precondition failed
    */
   CompletionStage<Boolean> write(List<Mutation> changes);
 
   /**
-   * Returns a timestamp, in milliseconds since the epoch, such that everything written before it has at least the given age, regardless of the wall clock; see {@code RetentionClock}. Returns 0 if unknown. Blocks.
+   * Returns a timestamp, in milliseconds since the epoch, such that everything written before it
+   * has at least the given age, regardless of the wall clock; see {@code RetentionClock}. Returns 0
+   * if unknown. Blocks.
    */
   default long writtenBefore(Duration age) {
     return 0;
   }
 
   /**
-   * Returns the minimum timestamp that a new row must carry for {@link #writtenBefore} to apply to it. Never blocks.
+   * Returns the minimum timestamp that a new row must carry for {@link #writtenBefore} to apply to
+   * it. Never blocks.
    */
   default long reachedMs() {
     return 0;

@@ -7,34 +7,29 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * A protocol's sessions, exposed to {@link DeviceDesk}. Thread-safe and blocking.
- */
+/** A protocol's sessions, exposed to {@link DeviceDesk}. Thread-safe and blocking. */
 public interface DeviceSessions {
 
-  /**
-   * See {@link DeviceDesk#list}.
-   */
+  /** See {@link DeviceDesk#list}. */
   DeviceDesk.Page list(DeviceDesk.Query query);
 
-  /**
-   * See {@link DeviceDesk#find}.
-   */
+  /** See {@link DeviceDesk#find}. */
   Optional<DeviceSession> find(String user, String clientId);
 
   /**
    * See {@link DeviceDesk#end}.
+   *
    * @param record the audit log record, written together with the end of the session
    */
   boolean end(String user, String clientId, Mutation.Put record);
 
-  /**
-   * See {@link DeviceDesk#troubles}.
-   */
+  /** See {@link DeviceDesk#troubles}. */
   List<DeviceTrouble> troubles();
 
   /**
-   * Returns, for each of these queues that sessions read, the lowest offset that a session still needs, or {@link Long#MAX_VALUE}. Messages from that offset on are not deleted because of a full disk.
+   * Returns, for each of these queues that sessions read, the lowest offset that a session still
+   * needs, or {@link Long#MAX_VALUE}. Messages from that offset on are not deleted because of a
+   * full disk.
    */
   default Map<QueueId, Long> readUntil(Set<QueueId> queues) {
     return Map.of();

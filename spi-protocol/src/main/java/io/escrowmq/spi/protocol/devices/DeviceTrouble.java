@@ -2,6 +2,7 @@ package io.escrowmq.spi.protocol.devices;
 
 /**
  * A device problem that an operator should know about.
+ *
  * @param user the session's user; empty if authentication is disabled or the subject is a topic
  * @param subject a client id or a topic
  * @param count the number of occurrences or of affected messages
@@ -9,21 +10,13 @@ package io.escrowmq.spi.protocol.devices;
  */
 public record DeviceTrouble(Kind kind, String user, String subject, long count, long atMs) {
 
-  /**
-   * The kind of problem.
-   */
+  /** The kind of problem. */
   public enum Kind {
-    /**
-     * Connections with the same client id keep taking over each other's session.
-     */
+    /** Connections with the same client id keep taking over each other's session. */
     CLIENT_ID_SHARED,
-    /**
-     * Messages of a session's topics were deleted before the session read them.
-     */
+    /** Messages of a session's topics were deleted before the session read them. */
     MESSAGES_MISSED,
-    /**
-     * Another broker hosts part of a topic, and devices do not receive that part.
-     */
+    /** Another broker hosts part of a topic, and devices do not receive that part. */
     TOPIC_ELSEWHERE
   }
 }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP Basic credentials of a request.
+ *
  * @param name empty if the request has no credentials
  * @param secret empty if the credentials cannot be parsed as a name and a secret
  */
@@ -19,6 +20,7 @@ public record BasicLogin(String name, Optional<String> secret) {
 
   /**
    * Parses credentials.
+   *
    * @param header the {@code Authorization} header, or null if absent
    */
   public static BasicLogin of(@Nullable String header) {
@@ -30,7 +32,8 @@ public record BasicLogin(String name, Optional<String> secret) {
       byte[] decoded = Base64.getDecoder().decode(header.substring(BASIC.length()).strip());
       pair = new String(decoded, StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      return new BasicLogin("?", Optional.empty()); // invalid Base64 counts as an attempt by an unknown user
+      return new BasicLogin(
+          "?", Optional.empty()); // invalid Base64 counts as an attempt by an unknown user
     }
     int colon = pair.indexOf(':');
     return colon < 0
@@ -38,24 +41,18 @@ public record BasicLogin(String name, Optional<String> secret) {
         : new BasicLogin(pair.substring(0, colon), Optional.of(pair.substring(colon + 1)));
   }
 
-  /**
-   * Builds the {@code Authorization} header for a user.
-   */
+  /** Builds the {@code Authorization} header for a user. */
   public static String header(String name, Secret secret) {
     byte[] pair = (name + ":" + secret.reveal()).getBytes(StandardCharsets.UTF_8);
     return BASIC + Base64.getEncoder().encodeToString(pair);
   }
 
-  /**
-   * Returns the named user if the secret is correct.
-   */
+  /** Returns the named user if the secret is correct. */
   public Optional<Principal> user(Authority authority) {
     return secret.flatMap(given -> authority.principal(name).filter(known -> known.knows(given)));
   }
 
-  /**
-   * Omits the secret.
-   */
+  /** Omits the secret. */
   @Override
   public String toString() {
     return "BasicLogin[" + name + "]";

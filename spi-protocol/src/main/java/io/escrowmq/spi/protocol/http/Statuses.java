@@ -2,16 +2,12 @@ package io.escrowmq.spi.protocol.http;
 
 import io.escrowmq.spi.protocol.ErrorCode;
 
-/**
- * Maps the broker's error codes to HTTP status codes. Stateless.
- */
+/** Maps the broker's error codes to HTTP status codes. Stateless. */
 public final class Statuses {
 
   private Statuses() {}
 
-  /**
-   * Returns the status for clients that understand only HTTP. The error code is more specific.
-   */
+  /** Returns the status for clients that understand only HTTP. The error code is more specific. */
   public static int of(ErrorCode code) {
     return switch (code) {
       case TOPIC_NOT_FOUND,

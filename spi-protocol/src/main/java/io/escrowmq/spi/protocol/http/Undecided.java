@@ -3,15 +3,14 @@ package io.escrowmq.spi.protocol.http;
 import io.escrowmq.spi.protocol.JointServices.Ended;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Verdict;
 
-/**
- * The reason why a client's decision did not change a transaction. The HTTP status is 409.
- */
+/** The reason why a client's decision did not change a transaction. The HTTP status is 409. */
 public record Undecided(String code, String detail, String hint) {
 
   private static final String CONFLICT = "TRANSACTION_CONFLICT";
 
   /**
    * Returns the reason for a multi-message transaction.
+   *
    * @param ended any result except a successful decision
    */
   public static Undecided of(String id, Ended ended) {
@@ -40,9 +39,7 @@ public record Undecided(String code, String detail, String hint) {
     };
   }
 
-  /**
-   * Returns the reason for a producer that polls for its open transactions.
-   */
+  /** Returns the reason for a producer that polls for its open transactions. */
   public static Undecided of(String handle, Verdict.Conflict conflict) {
     return new Undecided(
         "TRANSACTION_DECIDED",

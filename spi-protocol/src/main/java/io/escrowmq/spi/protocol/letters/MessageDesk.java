@@ -6,65 +6,48 @@ import io.escrowmq.spi.storage.Message;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Message tracing for operators. Blocking and thread-safe.
- */
+/** Message tracing for operators. Blocking and thread-safe. */
 public interface MessageDesk {
 
   /**
    * Returns the history of a visible message in each consumer group of its topic, in name order.
+   *
    * @param message the message as read from the store, including its position
    */
   List<Course> courses(Message message);
 
   /**
    * Lists the messages that are held until their delivery time, earliest first.
+   *
    * @param topic if absent, all topics except retry topics, whose messages are waiting for a retry
    * @param cursor the cursor of the previous page
    * @param limit the maximum number of messages, at least 1
-   * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} for a cursor that this method did not return
+   * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} for a cursor that this method
+   *     did not return
    */
   DelayedPage delayed(Optional<String> topic, Optional<String> cursor, int limit);
 
-  /**
-   * Dead letter administration.
-   */
+  /** Dead letter administration. */
   DeadLetterDesk deadLetters();
 
-  /**
-   * The state of a message in a group.
-   */
+  /** The state of a message in a group. */
   enum State {
-    /**
-     * The group has finished with the message.
-     */
+    /** The group has finished with the message. */
     CONSUMED,
-    /**
-     * The group has not reached the message yet.
-     */
+    /** The group has not reached the message yet. */
     WAITING,
-    /**
-     * The message failed, and is being retried or is waiting for a retry.
-     */
+    /** The message failed, and is being retried or is waiting for a retry. */
     RETRYING,
-    /**
-     * The message is a dead letter of the group.
-     */
+    /** The message is a dead letter of the group. */
     DEAD,
-    /**
-     * The subscriptions of the online members do not match the message.
-     */
+    /** The subscriptions of the online members do not match the message. */
     NOT_SUBSCRIBED
   }
 
-  /**
-   * An event in the history of a message in a group.
-   */
+  /** An event in the history of a message in a group. */
   enum Event {
     GIVEN_BACK,
-    /**
-     * The next attempt became due, or will become due.
-     */
+    /** The next attempt became due, or will become due. */
     DUE,
     DEAD,
     RESENT
@@ -72,6 +55,7 @@ public interface MessageDesk {
 
   /**
    * A past or scheduled event.
+   *
    * @param atMs milliseconds since the epoch
    * @param attempt the number of failed attempts up to that time
    * @param detail a human-readable detail; may be empty
@@ -80,6 +64,7 @@ public interface MessageDesk {
 
   /**
    * The history of a message in a group.
+   *
    * @param attempts the number of failed attempts since the message was last resent
    * @param steps the known events, oldest first
    */
@@ -92,7 +77,9 @@ public interface MessageDesk {
 
   /**
    * A message that is waiting for its delivery time.
-   * @param origins the topics of the message before it failed, as returned by {@link io.escrowmq.spi.protocol.messages.MessageOrigin#all}
+   *
+   * @param origins the topics of the message before it failed, as returned by {@link
+   *     io.escrowmq.spi.protocol.messages.MessageOrigin#all}
    * @param uniqueKey empty if the message has none
    * @param heldAtMs when the message arrived, in milliseconds since the epoch
    * @param dueAtMs when the message becomes visible, in milliseconds since the epoch
@@ -110,9 +97,7 @@ public interface MessageDesk {
       keys = List.copyOf(keys);
     }
 
-    /**
-     * Creates a delayed message that is not a retry.
-     */
+    /** Creates a delayed message that is not a retry. */
     public DelayedMessage(
         String topic, String uniqueKey, List<String> keys, long heldAtMs, long dueAtMs) {
       this(topic, List.of(), uniqueKey, keys, heldAtMs, dueAtMs);
@@ -121,6 +106,7 @@ public interface MessageDesk {
 
   /**
    * A page of delayed messages.
+   *
    * @param total the total number of delayed messages
    * @param scanned the number of messages scanned for this page
    * @param cursor the cursor for the next page; absent at the end

@@ -10,14 +10,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Handles an idempotency key in the property {@link PropertyNames#IDEMPOTENCY_KEY}, for clients whose requests have no field for the key. Stateless.
+ * Handles an idempotency key in the property {@link PropertyNames#IDEMPOTENCY_KEY}, for clients
+ * whose requests have no field for the key. Stateless.
  */
 public final class IdempotencyKey {
 
   private IdempotencyKey() {}
 
   /**
-   * Stores the message once per key if it has the property. The property is removed before storing, so that a consumer that forwards the message does not reuse the key.
+   * Stores the message once per key if it has the property. The property is removed before storing,
+   * so that a consumer that forwards the message does not reuse the key.
+   *
    * @return empty if the message has no such property; nothing was stored then
    */
   public static Optional<CompletionStage<SendReceipt>> sendOnce(

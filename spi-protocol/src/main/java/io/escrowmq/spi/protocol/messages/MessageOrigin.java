@@ -7,12 +7,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Determines the origin topics of failed messages. Retry and dead-letter topics contain messages of other topics, and each message names its origin. In any other topic, the origin properties are ignored. Stateless.
+ * Determines the origin topics of failed messages. Retry and dead-letter topics contain messages of
+ * other topics, and each message names its origin. In any other topic, the origin properties are
+ * ignored. Stateless.
  */
 public final class MessageOrigin {
 
   /**
-   * The property that lists, separated by spaces, all input topics from which a stream may have derived a message.
+   * The property that lists, separated by spaces, all input topics from which a stream may have
+   * derived a message.
    */
   public static final String MADE_OF = "EMQ_STREAM_INPUTS";
 
@@ -21,46 +24,34 @@ public final class MessageOrigin {
 
   private MessageOrigin() {}
 
-  /**
-   * Whether the topic is a retry topic.
-   */
+  /** Whether the topic is a retry topic. */
   public static boolean isRetry(String topic) {
     return topic.startsWith(RETRY);
   }
 
-  /**
-   * Whether the topic is a retry or dead-letter topic.
-   */
+  /** Whether the topic is a retry or dead-letter topic. */
   public static boolean holdsFailed(String topic) {
     return isRetry(topic) || topic.startsWith(DEAD_LETTERS);
   }
 
-  /**
-   * Returns the name of a group's retry topic.
-   */
+  /** Returns the name of a group's retry topic. */
   public static String retriesOf(String consumerGroup) {
     return RETRY + consumerGroup;
   }
 
-  /**
-   * Returns the name of a group's dead-letter topic.
-   */
+  /** Returns the name of a group's dead-letter topic. */
   public static String deadLettersOf(String consumerGroup) {
     return DEAD_LETTERS + consumerGroup;
   }
 
-  /**
-   * Returns the group of a dead-letter topic, or empty for any other topic.
-   */
+  /** Returns the group of a dead-letter topic, or empty for any other topic. */
   public static Optional<String> groupOfLetters(String topic) {
     return topic.startsWith(DEAD_LETTERS)
         ? Optional.of(topic.substring(DEAD_LETTERS.length()))
         : Optional.empty();
   }
 
-  /**
-   * Returns the topic to which a failed message was first sent, if the message names one.
-   */
+  /** Returns the topic to which a failed message was first sent, if the message names one. */
   public static Optional<String> of(Message message) {
     List<String> all = all(message);
     return all.stream()
@@ -69,15 +60,16 @@ public final class MessageOrigin {
         .or(() -> all.stream().findFirst());
   }
 
-  /**
-   * Returns all origin topics of a message; see {@link #all(String, String)}.
-   */
+  /** Returns all origin topics of a message; see {@link #all(String, String)}. */
   public static List<String> all(Message message) {
     return all(message.topic(), message.propertiesText());
   }
 
   /**
-   * Returns all origin topics that a message names, starting with the topic from which its group read it. There are more if that topic held another group's dead letters, or if a stream produced the message.
+   * Returns all origin topics that a message names, starting with the topic from which its group
+   * read it. There are more if that topic held another group's dead letters, or if a stream
+   * produced the message.
+   *
    * @param topic the topic that contains the message
    */
   public static List<String> all(String topic, String propertiesText) {

@@ -13,12 +13,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A protocol-independent message. Consumers of every protocol receive such a message as if it had been sent through their own protocol. Immutable, provided that the body is not modified.
+ * A protocol-independent message. Consumers of every protocol receive such a message as if it had
+ * been sent through their own protocol. Immutable, provided that the body is not modified.
+ *
  * @param body the remaining bytes are the body
  * @param tag the tag for filters; empty for none
  * @param keys the keys by which operators look up the message
  * @param orderingKey messages with the same key are delivered in order; empty for no ordering
- * @param deliverAtMs the earliest delivery time, in milliseconds since the epoch; 0 for immediate delivery
+ * @param deliverAtMs the earliest delivery time, in milliseconds since the epoch; 0 for immediate
+ *     delivery
  * @param properties the user properties
  */
 public record PlainMessage(
@@ -32,6 +35,7 @@ public record PlainMessage(
 
   /**
    * Validates the property names.
+   *
    * @throws BrokerException if a property has a reserved name
    */
   public PlainMessage {
@@ -48,16 +52,12 @@ public record PlainMessage(
         });
   }
 
-  /**
-   * Creates a message with only a topic and a body.
-   */
+  /** Creates a message with only a topic and a body. */
   public static PlainMessage of(String topic, byte[] body) {
     return new PlainMessage(topic, ByteBuffer.wrap(body), "", List.of(), "", 0, Map.of());
   }
 
-  /**
-   * Converts a stored message, copying the body.
-   */
+  /** Converts a stored message, copying the body. */
   public static PlainMessage of(Message stored) {
     Map<String, String> own = new LinkedHashMap<>(MessageProperties.parse(stored.propertiesText()));
     own.keySet().removeIf(PropertyNames::isReserved);
@@ -81,16 +81,12 @@ public record PlainMessage(
     return new PlainMessage(topic, body, tag, changed, orderingKey, deliverAtMs, properties);
   }
 
-  /**
-   * Returns a copy with this ordering key.
-   */
+  /** Returns a copy with this ordering key. */
   public PlainMessage withOrderingKey(String changed) {
     return new PlainMessage(topic, body, tag, keys, changed, deliverAtMs, properties);
   }
 
-  /**
-   * Returns a copy with this delivery time.
-   */
+  /** Returns a copy with this delivery time. */
   public PlainMessage withDeliverAtMs(long changed) {
     return new PlainMessage(topic, body, tag, keys, orderingKey, changed, properties);
   }
@@ -101,6 +97,7 @@ public record PlainMessage(
 
   /**
    * Builds the request that stores this message.
+   *
    * @throws BrokerException if anything except the body contains control characters
    * @param producerGroup the sender's producer group
    * @param clientId the sender's client id, or empty
@@ -112,7 +109,9 @@ public record PlainMessage(
   }
 
   /**
-   * Builds the request that holds this message as a half message until the producer group decides with {@link io.escrowmq.spi.protocol.TransactionServices#end}. The parameters are those of {@link #request}.
+   * Builds the request that holds this message as a half message until the producer group decides
+   * with {@link io.escrowmq.spi.protocol.TransactionServices#end}. The parameters are those of
+   * {@link #request}.
    */
   public SendRequest halfRequest(
       String producerGroup, String clientId, InetSocketAddress from, long nowMs) {

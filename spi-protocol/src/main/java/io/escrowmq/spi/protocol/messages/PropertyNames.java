@@ -5,23 +5,21 @@ import io.escrowmq.spi.protocol.letters.DeathReason;
 import java.util.Set;
 
 /**
- * The reserved names of message properties (source: Apache RocketMQ 5.x, {@code MessageConst}; names that begin with EMQ are specific to this server). Stateless.
+ * The reserved names of message properties (source: Apache RocketMQ 5.x, {@code MessageConst};
+ * names that begin with EMQ are specific to this server). Stateless.
  */
 public final class PropertyNames {
 
-  /**
-   * Messages with the same value are delivered in order.
-   */
+  /** Messages with the same value are delivered in order. */
   public static final String ORDERING_KEY = "__SHARDINGKEY";
 
   /**
-   * Messages with the same value are stored only once; see {@link IdempotencyKey}. The property itself is not stored.
+   * Messages with the same value are stored only once; see {@link IdempotencyKey}. The property
+   * itself is not stored.
    */
   public static final String IDEMPOTENCY_KEY = "EMQ_IDEMPOTENCY_KEY";
 
-  /**
-   * Metadata of a device message for which other protocols have no field.
-   */
+  /** Metadata of a device message for which other protocols have no field. */
   public static final String DEVICE = "EMQ_DEVICE";
 
   private static final Set<String> RESERVED =
@@ -43,9 +41,7 @@ public final class PropertyNames {
 
   private PropertyNames() {}
 
-  /**
-   * Whether the server or official clients reserve the name.
-   */
+  /** Whether the server or official clients reserve the name. */
   public static boolean isReserved(String name) {
     return RESERVED.contains(name)
         || name.equals(IDEMPOTENCY_KEY)

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A message that is leased to a consumer. An unsettled message is redelivered when the lease expires. A late call about an older delivery has no effect, and the outcome reports that. Calls may block for I/O before returning a stage, so make them on virtual threads.
+ * A message that is leased to a consumer. An unsettled message is redelivered when the lease
+ * expires. A late call about an older delivery has no effect, and the outcome reports that. Calls
+ * may block for I/O before returning a stage, so make them on virtual threads.
+ *
  * @param attempt the number of deliveries to the group, including this one
  * @param delivery identifies this delivery, for protocols whose clients refer to it later
  */
@@ -23,9 +26,11 @@ public record PushedMessage(
 
   /**
    * The metadata of a message.
+   *
    * @param uniqueId the id assigned by the producer; empty if there is none
    * @param bornAtMs the send time, in milliseconds since the epoch
-   * @param compressed whether the body is still compressed by the producer, with zlib, LZ4 or Zstandard
+   * @param compressed whether the body is still compressed by the producer, with zlib, LZ4 or
+   *     Zstandard
    */
   public record Details(String uniqueId, long bornAtMs, boolean compressed) {
 
@@ -37,15 +42,14 @@ public record PushedMessage(
     }
   }
 
-  /**
-   * Acknowledges the message.
-   */
+  /** Acknowledges the message. */
   public CompletionStage<Delivery.Outcome> ack() {
     return popping.ack(consumerGroup, List.of(delivery)).thenApply(List::getFirst);
   }
 
   /**
-   * Returns the message for a retry after the given delay. With a zero delay, the group's retry policy applies.
+   * Returns the message for a retry after the given delay. With a zero delay, the group's retry
+   * policy applies.
    */
   public CompletionStage<Delivery.Outcome> retry(Duration after) {
     return popping
@@ -54,7 +58,8 @@ public record PushedMessage(
   }
 
   /**
-   * Extends the lease to the given time, counted from this call, for all messages of the same pop response.
+   * Extends the lease to the given time, counted from this call, for all messages of the same pop
+   * response.
    */
   public CompletionStage<Delivery.Outcome> extend(Duration time) {
     return popping
@@ -63,9 +68,7 @@ public record PushedMessage(
         .thenApply(List::getFirst);
   }
 
-  /**
-   * Moves the message to the group's dead letters.
-   */
+  /** Moves the message to the group's dead letters. */
   public CompletionStage<Delivery.Outcome> dead() {
     return popping.leases().giveUp(consumerGroup, delivery);
   }

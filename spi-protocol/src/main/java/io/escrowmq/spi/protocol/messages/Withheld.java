@@ -10,14 +10,17 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * A placeholder for a message that the caller may not see. The placeholder keeps only the message's position and time, plus the reason, so that a caller browsing a queue can move past the message. Stateless.
+ * A placeholder for a message that the caller may not see. The placeholder keeps only the message's
+ * position and time, plus the reason, so that a caller browsing a queue can move past the message.
+ * Stateless.
  */
 public final class Withheld {
 
   private static final String REASON = "EMQ_WITHHELD";
 
   /**
-   * Marks placeholders. No real message has this born host, and clients cannot choose the born host.
+   * Marks placeholders. No real message has this born host, and clients cannot choose the born
+   * host.
    */
   private static final InetSocketAddress NOWHERE =
       new InetSocketAddress(InetAddress.ofLiteral("0.0.0.0"), 0);
@@ -26,6 +29,7 @@ public final class Withheld {
 
   /**
    * Returns the placeholder for a message.
+   *
    * @param reason a one-line explanation for the caller
    */
   public static Message of(Message message, String reason) {
@@ -40,15 +44,14 @@ public final class Withheld {
         .stamped(message.queueOffset(), message.position(), message.storeTimeMs());
   }
 
-  /**
-   * Whether the message is a real message and not a placeholder.
-   */
+  /** Whether the message is a real message and not a placeholder. */
   public static boolean isShown(Message message) {
     return reason(message).isEmpty();
   }
 
   /**
    * Rejects a placeholder, for requests for a single message.
+   *
    * @throws BrokerException with {@link ErrorCode#NO_PERMISSION} for a placeholder
    */
   public static void requireShown(Message message) {
@@ -58,9 +61,7 @@ public final class Withheld {
     }
   }
 
-  /**
-   * Returns the reason why the message is withheld, or empty if it is not.
-   */
+  /** Returns the reason why the message is withheld, or empty if it is not. */
   public static Optional<String> reason(Message message) {
     return message.bornHost().equals(NOWHERE) ? message.property(REASON) : Optional.empty();
   }

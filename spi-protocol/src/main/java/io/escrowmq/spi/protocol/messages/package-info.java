@@ -1,5 +1,7 @@
 /**
- * Messages and subscriptions for protocols other than RocketMQ's, so that adapters need not encode properties or manage leases themselves. Start at {@code PlainMessage} and {@code PushSubscription}.
+ * Messages and subscriptions for protocols other than RocketMQ's, so that adapters need not encode
+ * properties or manage leases themselves. Start at {@code PlainMessage} and {@code
+ * PushSubscription}.
  */
 @NullMarked
 package io.escrowmq.spi.protocol.messages;

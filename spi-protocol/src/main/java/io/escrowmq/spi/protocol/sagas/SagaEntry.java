@@ -4,6 +4,7 @@ import java.util.List;
 
 /**
  * The summary of a saga. Times are in milliseconds since the epoch.
+ *
  * @param id 32 hexadecimal digits derived from the store, the name and the key
  * @param endedAtMs 0 while the saga is open
  * @param cause the reason why the saga began to undo its steps; empty if it did not
@@ -19,6 +20,7 @@ public record SagaEntry(
     List<Step> steps) {
   /**
    * One step of the saga.
+   *
    * @param name the step name, which is also its topic
    * @param stage starts at 0; steps of the same stage run in parallel
    * @param failures the number of failures of the step's current request

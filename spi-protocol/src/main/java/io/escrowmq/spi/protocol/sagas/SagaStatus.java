@@ -1,33 +1,21 @@
 package io.escrowmq.spi.protocol.sagas;
 
-/**
- * The status of a saga. Statuses that need an operator come first. The names are stored.
- */
+/** The status of a saga. Statuses that need an operator come first. The names are stored. */
 public enum SagaStatus {
-  /**
-   * A step that cannot be undone got no successful reply for 72 hours, and is no longer sent.
-   */
+  /** A step that cannot be undone got no successful reply for 72 hours, and is no longer sent. */
   PARKED,
-  /**
-   * A step has failed ten times or more, and is still being retried.
-   */
+  /** A step has failed ten times or more, and is still being retried. */
   FAILING,
-  /**
-   * The steps are being undone.
-   */
+  /** The steps are being undone. */
   TURNING_BACK,
-  /**
-   * The steps are being executed or confirmed.
-   */
+  /** The steps are being executed or confirmed. */
   RUNNING,
   /** All steps are done. */
   COMPLETE,
   /** No step has left an effect. */
   UNDONE;
 
-  /**
-   * Whether the saga has not ended yet.
-   */
+  /** Whether the saga has not ended yet. */
   public boolean isOpen() {
     return this != COMPLETE && this != UNDONE;
   }

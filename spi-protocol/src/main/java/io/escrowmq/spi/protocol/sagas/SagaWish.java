@@ -2,61 +2,40 @@ package io.escrowmq.spi.protocol.sagas;
 
 /**
  * An operator's action on a saga.
+ *
  * @param step the step that is answered manually; empty for other actions
  * @param answer the JSON reply for {@link Kind#DONE}; otherwise empty
  */
 public record SagaWish(Kind kind, String step, String answer) {
-  /**
-   * The kind of action. The names are stored.
-   */
+  /** The kind of action. The names are stored. */
   public enum Kind {
-    /**
-     * Immediately resends the requests that are waiting for a reply.
-     */
+    /** Immediately resends the requests that are waiting for a reply. */
     RETRY,
-    /**
-     * Withdraws a proposal.
-     */
+    /** Withdraws a proposal. */
     WITHDRAW,
-    /**
-     * Acts as if the saga's time limit had expired.
-     */
+    /** Acts as if the saga's time limit had expired. */
     TURN_BACK,
-    /**
-     * Replies on behalf of a step that is being executed or settled.
-     */
+    /** Replies on behalf of a step that is being executed or settled. */
     DONE,
-    /**
-     * Replies on behalf of a pivot that is being settled.
-     */
+    /** Replies on behalf of a pivot that is being settled. */
     REFUSED,
-    /**
-     * Replies on behalf of a step that is being undone.
-     */
+    /** Replies on behalf of a step that is being undone. */
     UNDONE,
-    /**
-     * Replies on behalf of a step that is being confirmed.
-     */
+    /** Replies on behalf of a step that is being confirmed. */
     CONFIRMED;
 
-    /**
-     * Whether the four-eyes rule applies to this action.
-     */
+    /** Whether the four-eyes rule applies to this action. */
     public boolean decides() {
       return this != RETRY && this != WITHDRAW;
     }
 
-    /**
-     * Whether this action names a step.
-     */
+    /** Whether this action names a step. */
     public boolean answers() {
       return decides() && this != TURN_BACK;
     }
   }
 
-  /**
-   * Creates an action on the whole saga.
-   */
+  /** Creates an action on the whole saga. */
   public static SagaWish of(Kind kind) {
     return new SagaWish(kind, "", "");
   }

@@ -1,51 +1,29 @@
 package io.escrowmq.spi.protocol.sagas;
 
-/**
- * The state of a saga step. The names are stored.
- */
+/** The state of a saga step. The names are stored. */
 public enum StepState {
-  /**
-   * The step has not been reached.
-   */
+  /** The step has not been reached. */
   WAITING,
-  /**
-   * The step has no command and is skipped.
-   */
+  /** The step has no command and is skipped. */
   LEFT_OUT,
-  /**
-   * The step's command has been requested from the application that defines the saga.
-   */
+  /** The step's command has been requested from the application that defines the saga. */
   COMPOSING,
-  /**
-   * The step's command was sent.
-   */
+  /** The step's command was sent. */
   DOING,
   /**
    * The pivot did not reply in time, and has been asked to report "done" or to close permanently.
    */
   SETTLING,
-  /**
-   * The step has taken effect.
-   */
+  /** The step has taken effect. */
   DONE,
-  /**
-   * The step has no effect and never will.
-   */
+  /** The step has no effect and never will. */
   REFUSED,
-  /**
-   * All steps are done, and this step has been asked to finalize its reservation.
-   */
+  /** All steps are done, and this step has been asked to finalize its reservation. */
   CONFIRMING,
-  /**
-   * The step's reservation is final.
-   */
+  /** The step's reservation is final. */
   CONFIRMED,
-  /**
-   * The step has been asked to undo its effect, if any.
-   */
+  /** The step has been asked to undo its effect, if any. */
   UNDOING,
-  /**
-   * The step no longer has an effect.
-   */
+  /** The step no longer has an effect. */
   UNDONE
 }

@@ -1,5 +1,6 @@
 /**
- * Saga administration: queries and operator actions. Start at {@link io.escrowmq.spi.protocol.sagas.SagaDesk}.
+ * Saga administration: queries and operator actions. Start at {@link
+ * io.escrowmq.spi.protocol.sagas.SagaDesk}.
  */
 @NullMarked
 package io.escrowmq.spi.protocol.sagas;

@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A user's access control list. The entries of {@code defaults} apply only if no entry of {@code custom} matches.
+ * A user's access control list. The entries of {@code defaults} apply only if no entry of {@code
+ * custom} matches.
+ *
  * @param user the user name
  */
 public record Acl(String user, List<PolicyEntry> custom, List<PolicyEntry> defaults) {
 
-  /**
-   * Selects one of the two entry lists.
-   */
+  /** Selects one of the two entry lists. */
   public enum Policy {
     CUSTOM,
     DEFAULT
@@ -30,15 +30,14 @@ public record Acl(String user, List<PolicyEntry> custom, List<PolicyEntry> defau
     };
   }
 
-  /**
-   * Whether there are no entries.
-   */
+  /** Whether there are no entries. */
   public boolean isEmpty() {
     return custom.isEmpty() && defaults.isEmpty();
   }
 
   /**
-   * Returns a copy with these entries added. An entry replaces an existing entry for the same resources.
+   * Returns a copy with these entries added. An entry replaces an existing entry for the same
+   * resources.
    */
   public Acl with(Policy policy, List<PolicyEntry> added) {
     List<PolicyEntry> merged = new ArrayList<>(entries(policy));
@@ -49,9 +48,7 @@ public record Acl(String user, List<PolicyEntry> custom, List<PolicyEntry> defau
     return replaced(policy, merged);
   }
 
-  /**
-   * Returns a copy without the entry for exactly these resources.
-   */
+  /** Returns a copy without the entry for exactly these resources. */
   public Acl without(Policy policy, ResourcePattern resources) {
     return replaced(
         policy,

@@ -3,9 +3,7 @@ package io.escrowmq.spi.protocol.security;
 import java.util.Arrays;
 import java.util.Optional;
 
-/**
- * An action on a resource.
- */
+/** An action on a resource. */
 public enum Action {
   PUB("Pub"),
   SUB("Sub"),
@@ -14,9 +12,7 @@ public enum Action {
   DELETE("Delete"),
   GET("Get"),
   LIST("List"),
-  /**
-   * In an entry, stands for all other actions.
-   */
+  /** In an entry, stands for all other actions. */
   ALL("All");
 
   private final String label;
@@ -25,16 +21,12 @@ public enum Action {
     this.label = label;
   }
 
-  /**
-   * Returns the name that operators use.
-   */
+  /** Returns the name that operators use. */
   public String label() {
     return label;
   }
 
-  /**
-   * Returns the action with this label, ignoring case.
-   */
+  /** Returns the action with this label, ignoring case. */
   public static Optional<Action> of(String label) {
     return Arrays.stream(values()).filter(it -> it.label.equalsIgnoreCase(label)).findFirst();
   }

@@ -6,21 +6,18 @@ import java.util.regex.Pattern;
 
 /**
  * A CIDR range such as {@code 10.1.0.0/16} or {@code fd00::/8}, or a single address.
+ *
  * @param base any address in the range
  * @param bits the prefix length
  * @param text the range as the operator wrote it
  */
 public record AddressRange(InetAddress base, int bits, String text) {
 
-  /**
-   * Accepts only IP literals, because a host name would cause a DNS lookup.
-   */
+  /** Accepts only IP literals, because a host name would cause a DNS lookup. */
   private static final Pattern NUMERIC =
       Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
 
-  /**
-   * Parses a range. Returns empty if the text is invalid.
-   */
+  /** Parses a range. Returns empty if the text is invalid. */
   public static Optional<AddressRange> parse(String text) {
     int slash = text.indexOf('/');
     String address = slash < 0 ? text : text.substring(0, slash);
@@ -39,9 +36,7 @@ public record AddressRange(InetAddress base, int bits, String text) {
     }
   }
 
-  /**
-   * Whether the range contains the address.
-   */
+  /** Whether the range contains the address. */
   public boolean contains(InetAddress address) {
     byte[] ours = base.getAddress();
     byte[] theirs = address.getAddress();

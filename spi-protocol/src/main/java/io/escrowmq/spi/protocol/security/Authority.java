@@ -2,28 +2,32 @@ package io.escrowmq.spi.protocol.security;
 
 import java.util.Optional;
 
-/**
- * Provides the users and their permissions. Thread-safe.
- */
+/** Provides the users and their permissions. Thread-safe. */
 public interface Authority {
 
   /**
-   * Whether authentication is enabled. If not, every operation is allowed. Does not change while the server runs.
+   * Whether authentication is enabled. If not, every operation is allowed. Does not change while
+   * the server runs.
    */
   boolean enforced();
 
   /**
-   * Whether a manual decision about a transaction requires two operators, in which case such operators may not act as producers of transactions. Does not change while the server runs.
+   * Whether a manual decision about a transaction requires two operators, in which case such
+   * operators may not act as producers of transactions. Does not change while the server runs.
    */
   boolean fourEyes();
 
   /**
-   * Returns the named user if that user may currently log in. Served from memory and safe on an event loop.
+   * Returns the named user if that user may currently log in. Served from memory and safe on an
+   * event loop.
    */
   Optional<Principal> principal(String name);
 
   /**
-   * Throws if the caller lacks any of these permissions. For operations that a protocol performs itself, such as sending a request to a client. See {@link io.escrowmq.spi.protocol.BrokerServices#as}; without a caller, or if authentication is disabled, everything is allowed.
+   * Throws if the caller lacks any of these permissions. For operations that a protocol performs
+   * itself, such as sending a request to a client. See {@link
+   * io.escrowmq.spi.protocol.BrokerServices#as}; without a caller, or if authentication is
+   * disabled, everything is allowed.
    */
   default void require(Need... needs) {}
 
@@ -35,18 +39,12 @@ public interface Authority {
   @Deprecated
   default void requireSuperUser() {}
 
-  /**
-   * Like {@link #require}, but checks a role.
-   */
+  /** Like {@link #require}, but checks a role. */
   default void requireRole(Role role) {}
 
-  /**
-   * User administration.
-   */
+  /** User administration. */
   Users users();
 
-  /**
-   * Access control list administration.
-   */
+  /** Access control list administration. */
   Acls acls();
 }

@@ -4,6 +4,7 @@ import java.util.Set;
 
 /**
  * The permission that a request requires: any one of these actions on a resource.
+ *
  * @param anyOf never {@link Action#ALL}
  */
 public record Need(Resource resource, Set<Action> anyOf) {

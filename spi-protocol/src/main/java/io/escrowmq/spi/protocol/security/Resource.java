@@ -1,8 +1,6 @@
 package io.escrowmq.spi.protocol.security;
 
-/**
- * A protected resource.
- */
+/** A protected resource. */
 public record Resource(ResourceType type, String name) {
 
   private static final String RETRY = "%RETRY%";
@@ -18,7 +16,8 @@ public record Resource(ResourceType type, String name) {
   }
 
   /**
-   * Returns the resource for a topic. A retry topic ({@code %RETRY%group}, or {@code %RETRY%group+topic} for a single topic) maps to its group.
+   * Returns the resource for a topic. A retry topic ({@code %RETRY%group}, or {@code
+   * %RETRY%group+topic} for a single topic) maps to its group.
    */
   public static Resource topic(String name) {
     if (!name.startsWith(RETRY)) {
@@ -28,9 +27,7 @@ public record Resource(ResourceType type, String name) {
     return group(plus < 0 ? name.substring(RETRY.length()) : name.substring(RETRY.length(), plus));
   }
 
-  /**
-   * Returns the form that operators write, for example {@code Topic:orders}.
-   */
+  /** Returns the form that operators write, for example {@code Topic:orders}. */
   public String text() {
     return type.label() + ":" + name;
   }

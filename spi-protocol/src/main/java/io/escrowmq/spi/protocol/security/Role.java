@@ -4,29 +4,21 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * An operator role, which applies to resources of any name. A role has the lowest precedence: a matching entry in the user's access control list overrides the role. No role allows a user to produce transactions or to consume.
+ * An operator role, which applies to resources of any name. A role has the lowest precedence: a
+ * matching entry in the user's access control list overrides the role. No role allows a user to
+ * produce transactions or to consume.
  */
 public enum Role {
-  /**
-   * Views everything, including messages. Implied by every other role.
-   */
+  /** Views everything, including messages. Implied by every other role. */
   LOOK,
-  /**
-   * Changes topics, groups, offsets and dead letters, and sends messages manually.
-   */
+  /** Changes topics, groups, offsets and dead letters, and sends messages manually. */
   OPERATE,
-  /**
-   * Decides transactions and changes check-back rules.
-   */
+  /** Decides transactions and changes check-back rules. */
   SETTLE,
-  /**
-   * Manages users and permissions. Implies all other roles.
-   */
+  /** Manages users and permissions. Implies all other roles. */
   ADMIN;
 
-  /**
-   * Whether the role allows the action on every topic, group and cluster.
-   */
+  /** Whether the role allows the action on every topic, group and cluster. */
   boolean allows(Action action) {
     return switch (action) {
       case GET, LIST -> true;
@@ -35,9 +27,7 @@ public enum Role {
     };
   }
 
-  /**
-   * Returns these roles plus the roles that they imply.
-   */
+  /** Returns these roles plus the roles that they imply. */
   public static Set<Role> withParts(Set<Role> roles) {
     if (roles.contains(ADMIN)) {
       return EnumSet.allOf(Role.class);

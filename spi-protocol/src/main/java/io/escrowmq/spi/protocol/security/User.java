@@ -6,6 +6,7 @@ import java.util.Set;
 
 /**
  * A user account.
+ *
  * @param name the access key of RocketMQ clients
  * @param secret the key for signatures
  * @param roles the user's operator roles; a super user needs none
@@ -16,24 +17,16 @@ public record User(String name, Secret secret, Type type, Status status, Set<Rol
     roles = roles.isEmpty() ? Set.of() : Collections.unmodifiableSet(EnumSet.copyOf(roles));
   }
 
-  /**
-   * Creates a user without roles.
-   */
+  /** Creates a user without roles. */
   public User(String name, Secret secret, Type type, Status status) {
     this(name, secret, type, status, Set.of());
   }
 
-  /**
-   * The permissions that a user has without an access control list.
-   */
+  /** The permissions that a user has without an access control list. */
   public enum Type {
-    /**
-     * All permissions.
-     */
+    /** All permissions. */
     SUPER("Super"),
-    /**
-     * No permissions.
-     */
+    /** No permissions. */
     NORMAL("Normal");
 
     private final String label;
@@ -42,17 +35,13 @@ public record User(String name, Secret secret, Type type, Status status, Set<Rol
       this.label = label;
     }
 
-    /**
-     * Returns the name that operators use.
-     */
+    /** Returns the name that operators use. */
     public String label() {
       return label;
     }
   }
 
-  /**
-   * Whether a user may log in.
-   */
+  /** Whether a user may log in. */
   public enum Status {
     ENABLED("enable"),
     DISABLED("disable");
@@ -63,9 +52,7 @@ public record User(String name, Secret secret, Type type, Status status, Set<Rol
       this.label = label;
     }
 
-    /**
-     * Returns the name that operators use.
-     */
+    /** Returns the name that operators use. */
     public String label() {
       return label;
     }

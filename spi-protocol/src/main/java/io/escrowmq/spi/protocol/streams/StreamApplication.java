@@ -10,11 +10,14 @@ import java.util.Map;
 
 /**
  * One broker's view of a stream application.
+ *
  * @param row the application's name, layout and plan
  * @param instances the connected instances, sorted
  * @param tasks the tasks hosted on this broker, sorted
- * @param backlogs the backlog on this broker for each task that has one; a partition's task may be hosted on another broker
- * @param refusal the reason and remedy if a commit was rejected in the last few seconds; otherwise empty
+ * @param backlogs the backlog on this broker for each task that has one; a partition's task may be
+ *     hosted on another broker
+ * @param refusal the reason and remedy if a commit was rejected in the last few seconds; otherwise
+ *     empty
  */
 public record StreamApplication(
     ApplicationRow row,
@@ -26,26 +29,24 @@ public record StreamApplication(
 
   /**
    * A task.
+   *
    * @param owner the instance that owns the task; empty if unassigned
    */
   public record Task(TaskRow row, String owner) {}
 
   /**
    * The events that a task has not committed.
+   *
    * @param oldestMs when the oldest event was stored, in milliseconds since the epoch
    */
   public record Backlog(long events, long oldestMs) {}
 
-  /**
-   * Returns the application's name, which is also the name of its consumer group.
-   */
+  /** Returns the application's name, which is also the name of its consumer group. */
   public String name() {
     return row.name();
   }
 
-  /**
-   * Returns the total state size of the tasks on this broker.
-   */
+  /** Returns the total state size of the tasks on this broker. */
   public StateSize size() {
     return tasks.stream().map(it -> it.row().size()).reduce(StateSize.NONE, StateSize::plus);
   }

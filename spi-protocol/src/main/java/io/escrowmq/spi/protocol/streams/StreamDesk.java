@@ -5,22 +5,17 @@ import io.escrowmq.stream.coordinator.TaskName;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Administration of one broker's stream applications. Thread-safe and blocking.
- */
+/** Administration of one broker's stream applications. Thread-safe and blocking. */
 public interface StreamDesk {
-  /**
-   * Lists the applications in name order.
-   */
+  /** Lists the applications in name order. */
   List<StreamApplication> list();
 
-  /**
-   * Returns an application, or empty if this broker does not know the application.
-   */
+  /** Returns an application, or empty if this broker does not know the application. */
   Optional<StreamApplication> find(String application);
 
   /**
    * Resumes parked tasks, with an audit record.
+   *
    * @param task a task in the string form of {@link TaskName}; empty for all parked tasks
    * @param skip true to skip the failed event or the missing messages; false to retry
    * @return the tasks that were parked; empty if this broker has no such task
@@ -28,7 +23,10 @@ public interface StreamDesk {
   List<TaskName> resume(String application, String task, boolean skip);
 
   /**
-   * Deletes an application's state and positions together, with an audit record; the output is kept. Rejected with {@link ErrorCode#ILLEGAL_OPERATION} while an instance is running. No instance starts until the reset has been done on every broker. May be repeated.
+   * Deletes an application's state and positions together, with an audit record; the output is
+   * kept. Rejected with {@link ErrorCode#ILLEGAL_OPERATION} while an instance is running. No
+   * instance starts until the reset has been done on every broker. May be repeated.
+   *
    * @return false if this broker does not know the application
    */
   boolean reset(String application);

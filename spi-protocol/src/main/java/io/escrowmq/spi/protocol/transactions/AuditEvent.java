@@ -5,6 +5,7 @@ import java.util.Optional;
 
 /**
  * A record of the audit trail.
+ *
  * @param auditOffset the record's offset in the audit topic
  * @param event the event type, for example {@code DECIDED}
  * @param atMs the server time, in milliseconds since the epoch
@@ -14,7 +15,8 @@ import java.util.Optional;
  * @param by the source of the event
  * @param identity the client id, user or rule
  * @param decision the decision of a {@code DECIDED} record
- * @param queueOffset the offset of the message that this decision made visible; -1 if there is none, none yet, or the offset is no longer known
+ * @param queueOffset the offset of the message that this decision made visible; -1 if there is
+ *     none, none yet, or the offset is no longer known
  * @param more all fields of the record
  */
 public record AuditEvent(

@@ -5,42 +5,36 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Administration of the rules for when and how often undecided transactions are checked back. For each field, a topic's rule overrides the producer group's rule, which overrides the cluster's. Blocking and thread-safe. A value out of range causes a {@link io.escrowmq.spi.protocol.BrokerException} with {@code INVALID_PARAMETER}.
+ * Administration of the rules for when and how often undecided transactions are checked back. For
+ * each field, a topic's rule overrides the producer group's rule, which overrides the cluster's.
+ * Blocking and thread-safe. A value out of range causes a {@link
+ * io.escrowmq.spi.protocol.BrokerException} with {@code INVALID_PARAMETER}.
  */
 public interface CheckRulesDesk {
 
-  /**
-   * Returns the overrides of all groups and topics.
-   */
+  /** Returns the overrides of all groups and topics. */
   List<Entry> all();
 
-  /**
-   * Returns the effective rules for a group's message on a topic. Every field is present.
-   */
+  /** Returns the effective rules for a group's message on a topic. Every field is present. */
   Rules of(String producerGroup, String topic);
 
-  /**
-   * Sets the overrides of a group or topic, replacing any previous overrides.
-   */
+  /** Sets the overrides of a group or topic, replacing any previous overrides. */
   void put(Scope scope, String name, Rules wanted, String operator);
 
   /**
    * Removes the overrides of a group or topic.
+   *
    * @return false if there were none
    */
   boolean remove(Scope scope, String name, String operator);
 
-  /**
-   * The kind of resource to which rules apply.
-   */
+  /** The kind of resource to which rules apply. */
   enum Scope {
     GROUP,
     TOPIC
   }
 
-  /**
-   * The action for a transaction that is still undecided when check-backs end.
-   */
+  /** The action for a transaction that is still undecided when check-backs end. */
   enum OnGiveUp {
     PARK,
     /** Unsafe, and for groups only. */
@@ -52,12 +46,14 @@ public interface CheckRulesDesk {
 
   /**
    * Check-back rules. An empty field inherits the value of the wider scope.
+   *
    * @param first the time from the half message to the first check-back
    * @param interval the time from the first check-back to the second
    * @param backoffPercent each further interval as a percentage of the previous one, 100 to 1000
    * @param maxInterval the maximum interval
    * @param jitterPercent the maximum random deviation of each interval, 0 to 50
-   * @param limit the number of check-backs that must reach a producer before the server gives up; 0 for no limit
+   * @param limit the number of check-backs that must reach a producer before the server gives up; 0
+   *     for no limit
    * @param maxAge the age at which the server gives up
    */
   record Rules(

@@ -6,12 +6,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Shows the messages of undecided transactions to the operators that decide them. Blocking and thread-safe.
+ * Shows the messages of undecided transactions to the operators that decide them. Blocking and
+ * thread-safe.
  */
 public interface TransactionContents {
 
   /**
-   * Returns the messages of an undecided transaction in sequence order, or none if no undecided transaction has the handle. The first messages include their contents as owned copies, up to 1 MiB but at least one message; request the others by their sequence number.
+   * Returns the messages of an undecided transaction in sequence order, or none if no undecided
+   * transaction has the handle. The first messages include their contents as owned copies, up to 1
+   * MiB but at least one message; request the others by their sequence number.
+   *
    * @param from the first sequence number; 0 for a single-message transaction
    * @param contents the maximum number of messages that include their contents
    */
@@ -19,9 +23,11 @@ public interface TransactionContents {
 
   /**
    * A message that the commit makes visible.
+   *
    * @param sequence the producer's sequence number
    * @param queue the destination queue
-   * @param deliverAtMs the earliest delivery time, in milliseconds since the epoch; 0 for immediate delivery
+   * @param deliverAtMs the earliest delivery time, in milliseconds since the epoch; 0 for immediate
+   *     delivery
    * @param message empty if the message is hidden or did not fit
    * @param hidden true if the caller may not read the message's topic
    */

@@ -5,68 +5,64 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Transaction queries and manual decisions for operators. Handles are 32 hexadecimal digits. Blocking and thread-safe. Invalid input causes a {@link io.escrowmq.spi.protocol.BrokerException} with {@code INVALID_PARAMETER}.
+ * Transaction queries and manual decisions for operators. Handles are 32 hexadecimal digits.
+ * Blocking and thread-safe. Invalid input causes a {@link io.escrowmq.spi.protocol.BrokerException}
+ * with {@code INVALID_PARAMETER}.
  */
 public interface TransactionDesk {
 
   /**
-   * Lists transactions: parked, then held, then decided, newest first. Each page scans a bounded number of transactions, so a short or empty page is not necessarily the last.
+   * Lists transactions: parked, then held, then decided, newest first. Each page scans a bounded
+   * number of transactions, so a short or empty page is not necessarily the last.
    */
   Page list(Query query);
 
-  /**
-   * Returns a transaction with its history, or empty if the transaction is unknown.
-   */
+  /** Returns a transaction with its history, or empty if the transaction is unknown. */
   Optional<Details> find(String handle);
 
-  /**
-   * Returns records of the audit trail.
-   */
+  /** Returns records of the audit trail. */
   Trail trail(TrailQuery query);
 
   /**
-   * Decides a transaction manually. Under the four-eyes rule, proposes or confirms the decision instead.
+   * Decides a transaction manually. Under the four-eyes rule, proposes or confirms the decision
+   * instead.
    */
   Verdict decide(String handle, TransactionEntry.Decision decision, String operator, String reason);
 
   /**
    * Resumes the check-backs of a parked transaction.
+   *
    * @return false if the transaction is not parked
    */
   boolean rearm(String handle, String operator, String reason);
 
   /**
    * Withdraws the proposed decision about a transaction.
+   *
    * @return false if there is no proposal
    */
   boolean withdraw(String handle, String operator, String reason);
 
-  /**
-   * The messages of undecided transactions.
-   */
+  /** The messages of undecided transactions. */
   default TransactionContents contents() {
     throw new UnsupportedOperationException("this server does not show undecided messages");
   }
 
-  /**
-   * The services for producer groups that poll for their undecided transactions.
-   */
+  /** The services for producer groups that poll for their undecided transactions. */
   PullChecks pullChecks();
 
-  /**
-   * The check-back rules.
-   */
+  /** The check-back rules. */
   CheckRulesDesk rules();
 
-  /**
-   * Returns up to 1000 proposals that are waiting for a second operator.
-   */
+  /** Returns up to 1000 proposals that are waiting for a second operator. */
   List<Proposal> proposals();
 
   /**
    * A query for transactions; all conditions must hold.
+   *
    * @param states if empty, the undecided states, or all states when a key is given
-   * @param key a message's unique key, the key of a multi-message transaction or, for undecided transactions, one of their messages' keys
+   * @param key a message's unique key, the key of a multi-message transaction or, for undecided
+   *     transactions, one of their messages' keys
    * @param minAgeMs the minimum time since the half message arrived, in milliseconds
    * @param limit the maximum number of entries, 1 to 1000
    * @param cursor the cursor of the previous page; empty for the first page
@@ -86,12 +82,14 @@ public interface TransactionDesk {
 
   /**
    * A page of transactions.
+   *
    * @param cursor the cursor for the next page; empty at the end
    */
   record Page(List<TransactionEntry> entries, Optional<String> cursor) {}
 
   /**
    * A transaction and its history.
+   *
    * @param events newest first
    * @param complete false if the history is truncated to the newest events plus the decision
    * @param proposal the decision that is waiting for a second operator
@@ -104,6 +102,7 @@ public interface TransactionDesk {
 
   /**
    * A query for records of the audit trail.
+   *
    * @param events the event types, such as {@code DECIDED} and {@code CONFLICT}; empty for all
    * @param fromMs the first store time, inclusive, in milliseconds since the epoch
    * @param toMs the last store time, exclusive, in milliseconds since the epoch
@@ -124,6 +123,7 @@ public interface TransactionDesk {
 
   /**
    * A page of audit records.
+   *
    * @param complete false if the trail no longer reaches back to the start of the requested period
    * @param cursor the cursor for the next page; empty at the end
    */
@@ -131,6 +131,7 @@ public interface TransactionDesk {
 
   /**
    * A decision that is waiting for a second operator.
+   *
    * @param atMs when the decision was proposed, in milliseconds since the epoch
    * @param untilMs when the proposal expires, in milliseconds since the epoch
    */
@@ -142,29 +143,19 @@ public interface TransactionDesk {
       long atMs,
       long untilMs) {}
 
-  /**
-   * The result of a manual decision.
-   */
+  /** The result of a manual decision. */
   sealed interface Verdict {
 
-    /**
-     * The transaction has this decision, from this call or an earlier one.
-     */
+    /** The transaction has this decision, from this call or an earlier one. */
     record Decided(TransactionEntry.Decision decision, boolean repeated) implements Verdict {}
 
-    /**
-     * The transaction already has the opposite decision; nothing changed.
-     */
+    /** The transaction already has the opposite decision; nothing changed. */
     record Conflict(TransactionEntry.Decision recorded) implements Verdict {}
 
-    /**
-     * The transaction does not exist, or was decided longer ago than the decision retention.
-     */
+    /** The transaction does not exist, or was decided longer ago than the decision retention. */
     record NotFound() implements Verdict {}
 
-    /**
-     * The proposal was recorded. A second operator must request the same decision.
-     */
+    /** The proposal was recorded. A second operator must request the same decision. */
     record Proposed(Proposal proposal) implements Verdict {}
 
     /**
@@ -172,9 +163,7 @@ public interface TransactionDesk {
      */
     record SecondOperatorNeeded(Proposal proposal) implements Verdict {}
 
-    /**
-     * The opposite decision is proposed and must be withdrawn first.
-     */
+    /** The opposite decision is proposed and must be withdrawn first. */
     record OtherProposed(Proposal proposal) implements Verdict {}
   }
 }

@@ -4,12 +4,14 @@ import java.util.Optional;
 
 /**
  * The summary of a transaction. Values that the store no longer has are empty or -1.
+ *
  * @param handle 32 hexadecimal digits
  * @param key the message's unique key
  * @param queue the message's destination queue, as {@code topic-number}
  * @param heldAtMs when the half message arrived, in milliseconds since the epoch
  * @param attempts the number of check-backs that reached a producer
- * @param deliverAtMs the earliest delivery time after a commit, in milliseconds since the epoch; 0 for immediate delivery
+ * @param deliverAtMs the earliest delivery time after a commit, in milliseconds since the epoch; 0
+ *     for immediate delivery
  * @param open present while undecided
  * @param decided present once decided
  */
@@ -33,9 +35,7 @@ public record TransactionEntry(
     return end < 0 ? "" : queue.substring(0, end);
   }
 
-  /**
-   * The state of a transaction.
-   */
+  /** The state of a transaction. */
   public enum State {
     HELD,
     PARKED,
@@ -51,6 +51,7 @@ public record TransactionEntry(
 
   /**
    * The check-back state of an undecided transaction.
+   *
    * @param sender the client id of the instance that sent the half message
    * @param nextCheckAtMs when the next check-back is due; -1 if none is scheduled
    * @param lastAsked the client id of the instance that received the last check-back; empty if none
@@ -62,9 +63,11 @@ public record TransactionEntry(
 
   /**
    * The details of a decision.
+   *
    * @param by the source of the decision, for example {@code PRODUCER} or {@code OPERATOR}
    * @param identity the client id, user or rule
-   * @param queueOffset the offset of the visible message; -1 if there is none or the offset is no longer known
+   * @param queueOffset the offset of the visible message; -1 if there is none or the offset is no
+   *     longer known
    */
   public record Decided(
       Decision decision, String by, String identity, String reason, long atMs, long queueOffset) {}

@@ -2,9 +2,7 @@ package io.escrowmq.spi.storage.copy;
 
 import io.escrowmq.spi.storage.OwnCommand;
 
-/**
- * Thrown when a copy fails or differs from its source. The target is then unusable.
- */
+/** Thrown when a copy fails or differs from its source. The target is then unusable. */
 public final class CopyFailure extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -16,9 +14,7 @@ public final class CopyFailure extends RuntimeException {
     this.remedy = OwnCommand.in(remedy);
   }
 
-  /**
-   * Returns the action to take, in one sentence.
-   */
+  /** Returns the action to take, in one sentence. */
   public String remedy() {
     return remedy;
   }

@@ -2,6 +2,7 @@ package io.escrowmq.spi.storage.copy;
 
 /**
  * The amount of data copied or compared.
+ *
  * @param queues the queues whose next offset is not 0
  * @param messages the visible messages
  * @param messageBytes the total size of the visible messages
@@ -14,6 +15,7 @@ public record CopyFigures(
 
   /**
    * Whether the store holds nothing.
+   *
    * @deprecated Use {@link StoreCopy#isEmpty}, which inspects the store itself.
    */
   @Deprecated

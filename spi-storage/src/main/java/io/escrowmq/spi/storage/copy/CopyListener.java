@@ -1,7 +1,8 @@
 package io.escrowmq.spi.storage.copy;
 
 /**
- * Receives the progress of a copy. Called frequently on the copying thread, so implementations should be cheap.
+ * Receives the progress of a copy. Called frequently on the copying thread, so implementations
+ * should be cheap.
  */
 @FunctionalInterface
 public interface CopyListener {
@@ -9,14 +10,14 @@ public interface CopyListener {
   /** Total of a step whose size is known only at its end. */
   long UNKNOWN = -1;
 
-  /**
-   * A listener that ignores all progress.
-   */
+  /** A listener that ignores all progress. */
   CopyListener NONE = (step, done, total) -> {};
 
   /**
    * Reports the progress of a step.
-   * @param done the number of messages, holds, decisions or rows processed; in the comparison, messages and holds together
+   *
+   * @param done the number of messages, holds, decisions or rows processed; in the comparison,
+   *     messages and holds together
    * @param total the expected number, or {@link #UNKNOWN}
    */
   void progress(CopyStep step, long done, long total);

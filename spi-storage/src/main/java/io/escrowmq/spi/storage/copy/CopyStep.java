@@ -1,8 +1,6 @@
 package io.escrowmq.spi.storage.copy;
 
-/**
- * The steps of a copy, in order.
- */
+/** The steps of a copy, in order. */
 public enum CopyStep {
   MESSAGES,
   HOLDS,

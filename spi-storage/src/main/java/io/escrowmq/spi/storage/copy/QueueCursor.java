@@ -10,13 +10,12 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Queue;
 
-/**
- * Iterates over the messages of a queue, reading one page at a time. Not thread-safe.
- */
+/** Iterates over the messages of a queue, reading one page at a time. Not thread-safe. */
 final class QueueCursor {
 
   /**
-   * Orders by the store time of the next message, and then by queue so that the order is deterministic.
+   * Orders by the store time of the next message, and then by queue so that the order is
+   * deterministic.
    */
   static final Comparator<QueueCursor> BY_TIME =
       Comparator.<QueueCursor>comparingLong(cursor -> cursor.headTimeMs)
@@ -42,9 +41,7 @@ final class QueueCursor {
     return queue;
   }
 
-  /**
-   * Whether there is a next message. Loads the next page if necessary.
-   */
+  /** Whether there is a next message. Loads the next page if necessary. */
   boolean hasNext() {
     if (loaded.isEmpty() && next < end) {
       load();

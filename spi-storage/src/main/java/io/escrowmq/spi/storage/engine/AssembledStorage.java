@@ -17,16 +17,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A base class that assembles a store from an engine's components. The engine implements writing and closing. Thread-safe if the components are.
+ * A base class that assembles a store from an engine's components. The engine implements writing
+ * and closing. Thread-safe if the components are.
  */
 public abstract class AssembledStorage implements Storage {
 
   private final Parts parts;
   private final TimeSource time;
 
-  /**
-   * The components for reading, maintaining and backing up a store.
-   */
+  /** The components for reading, maintaining and backing up a store. */
   public record Parts(
       MessageLog log,
       Escrow escrow,
@@ -42,6 +41,7 @@ public abstract class AssembledStorage implements Storage {
 
   /**
    * Rejects a durability that an engine without replicas cannot provide.
+   *
    * @throws IllegalArgumentException if the durability requires replication
    */
   public static void requireLocal(String engine, Durability durability) {
@@ -56,9 +56,7 @@ public abstract class AssembledStorage implements Storage {
     return Set.of(Capability.PUSH_NOTIFICATIONS);
   }
 
-  /**
-   * Returns the failures that local files survive.
-   */
+  /** Returns the failures that local files survive. */
   @Override
   public Set<Mishap> survives(Durability durability) {
     return switch (durability) {

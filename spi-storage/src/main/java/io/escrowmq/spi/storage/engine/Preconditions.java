@@ -13,31 +13,28 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Evaluates the preconditions of a batch against the state of the store before the batch. Stateless.
+ * Evaluates the preconditions of a batch against the state of the store before the batch.
+ * Stateless.
  */
 public final class Preconditions {
 
   private Preconditions() {}
 
-  /**
-   * The store state that preconditions read.
-   */
+  /** The store state that preconditions read. */
   public interface Known {
 
-    /**
-     * Returns the row, if it exists. The value is needed only for the lease table.
-     */
+    /** Returns the row, if it exists. The value is needed only for the lease table. */
     Optional<TableRow> row(String table, Bytes key);
 
-    /**
-     * Returns the status of a hold id. A decision beyond the decision retention is unknown.
-     */
+    /** Returns the status of a hold id. A decision beyond the decision retention is unknown. */
     HoldStatus status(HoldId id);
   }
 
   /**
    * Evaluates a batch's preconditions.
-   * @return empty if all preconditions hold; otherwise the outcomes of the rejected batch, one per mutation
+   *
+   * @return empty if all preconditions hold; otherwise the outcomes of the rejected batch, one per
+   *     mutation
    * @throws StorageException.Fenced if a lease was lost
    */
   public static Optional<List<Outcome>> judge(List<Mutation> mutations, Known store) {

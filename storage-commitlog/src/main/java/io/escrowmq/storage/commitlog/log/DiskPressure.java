@@ -7,32 +7,23 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/**
- * Tracks how full the file system is, and which writes that level forbids. Thread-safe.
- */
+/** Tracks how full the file system is, and which writes that level forbids. Thread-safe. */
 public final class DiskPressure {
 
-  /**
-   * The thresholds, as percentages of the file system in use.
-   */
+  /** The thresholds, as percentages of the file system in use. */
   public record Limits(int expirePercent, int refuseSegmentPercent, int readOnlyPercent) {}
 
-  /**
-   * The level of disk use.
-   */
+  /** The level of disk use. */
   public enum Level {
     NORMAL,
-    /**
-     * Retention deletes segments early.
-     */
+    /** Retention deletes segments early. */
     HIGH,
     /**
-     * Messages are rejected; new segments may still be created for decisions and other small writes.
+     * Messages are rejected; new segments may still be created for decisions and other small
+     * writes.
      */
     NO_MESSAGES,
-    /**
-     * No new segments are created either.
-     */
+    /** No new segments are created either. */
     NO_SEGMENTS
   }
 
@@ -56,9 +47,7 @@ public final class DiskPressure {
     return use;
   }
 
-  /**
-   * Returns the level of the last sample.
-   */
+  /** Returns the level of the last sample. */
   public Level level() {
     int used = use.percent();
     if (used >= limits.readOnlyPercent()) {
@@ -70,9 +59,7 @@ public final class DiskPressure {
     return used >= limits.expirePercent() ? Level.HIGH : Level.NORMAL;
   }
 
-  /**
-   * Returns the reason why messages are currently rejected, if they are.
-   */
+  /** Returns the reason why messages are currently rejected, if they are. */
   public Optional<StorageException> refusal() {
     return switch (level()) {
       case NORMAL, HIGH -> Optional.empty();
@@ -81,9 +68,7 @@ public final class DiskPressure {
     };
   }
 
-  /**
-   * Returns the error for messages that are rejected while a checkpoint waits for space.
-   */
+  /** Returns the error for messages that are rejected while a checkpoint waits for space. */
   public StorageException noCheckpoint() {
     DiskUse last = use;
     return last.full("has no room for a checkpoint, " + last.usableBytes() + " bytes");

@@ -44,14 +44,10 @@ public final class FrameLayout {
   /** A frame of records. */
   static final int TYPE_BATCH = 1;
 
-  /**
-   * A padding frame, which extends to the end of the segment.
-   */
+  /** A padding frame, which extends to the end of the segment. */
   static final int TYPE_PAD = 2;
 
-  /**
-   * The maximum size of a frame for a batch within the SPI's limits.
-   */
+  /** The maximum size of a frame for a batch within the SPI's limits. */
   public static final int MAX_FRAME_BYTES = 24 * 1024 * 1024;
 
   private static final int OFFSET_BITS = 56;

@@ -9,7 +9,8 @@ import io.escrowmq.spi.storage.WriteBatch;
 import java.util.List;
 
 /**
- * The layout of a batch's records in its frame. It is computed before space is claimed, so that encoding cannot fail afterwards. Checks the limits of the SPI. Immutable.
+ * The layout of a batch's records in its frame. It is computed before space is claimed, so that
+ * encoding cannot fail afterwards. Checks the limits of the SPI. Immutable.
  */
 public final class FramePlan {
 
@@ -23,6 +24,7 @@ public final class FramePlan {
 
   /**
    * Plans a batch.
+   *
    * @throws StorageException.TooLarge if a size exceeds its limit
    * @throws IllegalArgumentException if a mutation is inconsistent or names an invalid table
    */
@@ -54,16 +56,12 @@ public final class FramePlan {
     return mutations;
   }
 
-  /**
-   * Returns the size of the frame, a multiple of the alignment.
-   */
+  /** Returns the size of the frame, a multiple of the alignment. */
   public int frameBytes() {
     return FrameLayout.aligned(usedBytes);
   }
 
-  /**
-   * Returns the number of records, that is, of mutations that are not preconditions.
-   */
+  /** Returns the number of records, that is, of mutations that are not preconditions. */
   public int records() {
     return records;
   }
@@ -80,9 +78,7 @@ public final class FramePlan {
     return lengths[mutation];
   }
 
-  /**
-   * Returns whether the mutation is a precondition, which has no record.
-   */
+  /** Returns whether the mutation is a precondition, which has no record. */
   public static boolean isPrecondition(Mutation mutation) {
     return mutation instanceof Mutation.Require
         || mutation instanceof Mutation.RequireHeld

@@ -1,16 +1,10 @@
 package io.escrowmq.storage.commitlog.log;
 
-/**
- * Whether a log belongs to a single node or is replicated.
- */
+/** Whether a log belongs to a single node or is replicated. */
 public enum LogKind {
-  /**
-   * The log of a single node.
-   */
+  /** The log of a single node. */
   SINGLE(1),
-  /**
-   * The log of a member of a replicated store.
-   */
+  /** The log of a member of a replicated store. */
   REPLICATED(2);
 
   private final int version;
@@ -20,14 +14,16 @@ public enum LogKind {
   }
 
   /**
-   * Returns the format version in the segment headers, so that a server that knows only the other kind rejects the segments.
+   * Returns the format version in the segment headers, so that a server that knows only the other
+   * kind rejects the segments.
    */
   int version() {
     return version;
   }
 
   /**
-   * Returns whether a log of this kind may contain segments of the given kind. A replicated log may begin with the segments of a single node.
+   * Returns whether a log of this kind may contain segments of the given kind. A replicated log may
+   * begin with the segments of a single node.
    */
   boolean opens(LogKind segment) {
     return this == REPLICATED || segment == SINGLE;

@@ -1,8 +1,6 @@
 package io.escrowmq.storage.commitlog.log;
 
-/**
- * The type of a record in a frame. The codes are persisted and must never be changed or reused.
- */
+/** The type of a record in a frame. The codes are persisted and must never be changed or reused. */
 enum RecordType {
   APPEND(1, 0),
   HOLD(2, 24),
@@ -40,16 +38,12 @@ enum RecordType {
     return code;
   }
 
-  /**
-   * Returns the size of the fixed part of the record.
-   */
+  /** Returns the size of the fixed part of the record. */
   int fixedBytes() {
     return FrameLayout.RECORD_FIELDS + fieldBytes;
   }
 
-  /**
-   * Returns whether a queue offset and a position are stamped into the record's message.
-   */
+  /** Returns whether a queue offset and a position are stamped into the record's message. */
   boolean isAppend() {
     return this == APPEND || this == RESTORED;
   }

@@ -1,7 +1,9 @@
 package io.escrowmq.storage.commitlog.replica;
 
 /**
- * A durable state of a member, which a snapshot of the consensus log refers to instead of containing data.
+ * A durable state of a member, which a snapshot of the consensus log refers to instead of
+ * containing data.
+ *
  * @param storeId the random id of the store; 0 if the store has no frames
  * @param entry the last entry in the checkpoint
  * @param end the log position after that entry

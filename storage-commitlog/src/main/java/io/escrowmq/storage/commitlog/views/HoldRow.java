@@ -11,7 +11,8 @@ import io.escrowmq.storage.commitlog.log.IndexKeys;
 import java.nio.ByteBuffer;
 
 /**
- * A live hold as stored in the views. Its message is in the log, and is indexed under the keys once it is released.
+ * A live hold as stored in the views. Its message is in the log, and is indexed under the keys once
+ * it is released.
  */
 public record HoldRow(HoldEntry entry, BodyRef body, IndexKeys keys) {
 

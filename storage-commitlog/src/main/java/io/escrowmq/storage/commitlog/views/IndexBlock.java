@@ -4,17 +4,15 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Consecutive index entries of a queue. One thread appends entries. Published entries never
- * change; moving a body replaces the whole block.
+ * Consecutive index entries of a queue. One thread appends entries. Published entries never change;
+ * moving a body replaces the whole block.
  *
  * <pre>per entry: 0 body record position  8 message position  16 store time ms
  *            24 size (int32)  28 offset of the message in its record (int32)</pre>
  */
 final class IndexBlock {
 
-  /**
-   * The number of entries in a full block; blocks start at multiples of this number.
-   */
+  /** The number of entries in a full block; blocks start at multiples of this number. */
   static final int ENTRIES = 128;
 
   private static final int LONGS = 4;
@@ -28,9 +26,7 @@ final class IndexBlock {
     this.words = words;
   }
 
-  /**
-   * Returns an empty block that starts at the block boundary at or before the offset.
-   */
+  /** Returns an empty block that starts at the block boundary at or before the offset. */
   static IndexBlock empty(long offset) {
     return new IndexBlock(startOf(offset), new long[FIRST_ENTRIES * LONGS]);
   }
@@ -59,9 +55,7 @@ final class IndexBlock {
     return (long) words.length * Long.BYTES;
   }
 
-  /**
-   * Returns this block, or a larger copy if the entry does not fit.
-   */
+  /** Returns this block, or a larger copy if the entry does not fit. */
   IndexBlock roomFor(long offset) {
     int needed = (int) (offset - start + 1) * LONGS;
     if (needed <= words.length) {
@@ -90,9 +84,7 @@ final class IndexBlock {
     return words[(int) (offset - start) * LONGS + 2];
   }
 
-  /**
-   * Returns a copy in which one entry has a new body location.
-   */
+  /** Returns a copy in which one entry has a new body location. */
   IndexBlock moved(long offset, BodyRef body) {
     IndexBlock copy = new IndexBlock(start, words.clone());
     IndexEntry entry = get(offset);

@@ -2,9 +2,7 @@ package io.escrowmq.storage.commitlog.views;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/**
- * The column families. The names are persisted and must never change.
- */
+/** The column families. The names are persisted and must never change. */
 enum ViewFamily {
   /** Checkpoint position and other single values. */
   META("default", false),
@@ -40,15 +38,15 @@ enum ViewFamily {
   }
 
   /**
-   * Returns whether rows are inserted at random keys and never updated. Such a family uses universal compaction, which merges files of similar size instead of repeatedly rewriting all data.
+   * Returns whether rows are inserted at random keys and never updated. Such a family uses
+   * universal compaction, which merges files of similar size instead of repeatedly rewriting all
+   * data.
    */
   boolean scattered() {
     return this == KEYS || this == DECIDED;
   }
 
-  /**
-   * Returns whether the family serves point lookups, for which Bloom filters are worthwhile.
-   */
+  /** Returns whether the family serves point lookups, for which Bloom filters are worthwhile. */
   boolean pointReads() {
     return pointReads;
   }

@@ -1,5 +1,6 @@
 /**
- * The partitions in which messages are stored on PostgreSQL. On other databases, all messages are in one table.
+ * The partitions in which messages are stored on PostgreSQL. On other databases, all messages are
+ * in one table.
  */
 @NullMarked
 package io.escrowmq.storage.jdbc.buckets;

@@ -2,24 +2,21 @@ package io.escrowmq.storage.jdbc.database;
 
 import java.util.regex.Pattern;
 
-/**
- * Builds and quotes schema names for statements.
- */
+/** Builds and quotes schema names for statements. */
 public final class SchemaNames {
 
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z_][A-Za-z0-9_$-]{0,50}");
 
   private SchemaNames() {}
 
-  /**
-   * Returns the schema of a shard, which is a sibling of the schema that all servers share.
-   */
+  /** Returns the schema of a shard, which is a sibling of the schema that all servers share. */
   public static String ofShard(String cluster, int shard) {
     return cluster + "_" + shard;
   }
 
   /**
-   * Returns the name in double quotes. Rejects a name that is longer than 51 characters or has unusual characters.
+   * Returns the name in double quotes. Rejects a name that is longer than 51 characters or has
+   * unusual characters.
    */
   public static String quoted(String name) {
     if (!PLAIN.matcher(name).matches()) {

@@ -3,7 +3,8 @@ package io.escrowmq.storage.jdbc.database;
 import java.sql.SQLException;
 
 /**
- * Signals that the database is not in the state in which its owner left it, because another server now owns the store.
+ * Signals that the database is not in the state in which its owner left it, because another server
+ * now owns the store.
  */
 public final class StoreTakenOver extends SQLException {
 

@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The hash by which a message is indexed: the first 8 bytes of SHA-256 over topic, field and value, separated by zero bytes. A collision costs one extra message read, and never causes a wrong result.
+ * The hash by which a message is indexed: the first 8 bytes of SHA-256 over topic, field and value,
+ * separated by zero bytes. A collision costs one extra message read, and never causes a wrong
+ * result.
  */
 public final class IndexHash {
 
@@ -22,9 +24,7 @@ public final class IndexHash {
     return ByteBuffer.wrap(sha256().digest(text.getBytes(StandardCharsets.UTF_8))).getLong();
   }
 
-  /**
-   * Returns the hashes of all keys and the unique id of a message with these properties.
-   */
+  /** Returns the hashes of all keys and the unique id of a message with these properties. */
   public static Set<Long> all(String topic, Map<String, String> properties) {
     Set<Long> hashes = new LinkedHashSet<>();
     for (String key : properties.getOrDefault(MessageProperties.KEYS, "").split(" ", -1)) {

@@ -13,7 +13,8 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonReadFeature;
 
 /**
- * Parses message properties from JSON as applications and databases write it: one flat object whose values are strings, numbers or booleans. Null values are omitted.
+ * Parses message properties from JSON as applications and databases write it: one flat object whose
+ * values are strings, numbers or booleans. Null values are omitted.
  */
 public final class JsonProperties {
 
@@ -35,7 +36,8 @@ public final class JsonProperties {
   private JsonProperties() {}
 
   /**
-   * Returns the properties in their original order. Throws {@link IllegalArgumentException} if they are invalid.
+   * Returns the properties in their original order. Throws {@link IllegalArgumentException} if they
+   * are invalid.
    */
   public static Map<String, String> read(String json) {
     Map<String, String> properties = new LinkedHashMap<>();

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A batch that is within all limits, with its messages copied into columns.
+ *
  * @param mutations the original mutations, whose messages must no longer be accessed
  * @param rows the message of each append and hold; null for other mutations
  * @param durable whether the commit must reach the disk
@@ -27,6 +28,7 @@ public record PreparedBatch(
 
   /**
    * Validates and copies a batch.
+   *
    * @throws StorageException.TooLarge if a size is over its limit
    * @throws IllegalArgumentException if a mutation is inconsistent or names an invalid table
    */
@@ -46,9 +48,7 @@ public record PreparedBatch(
         Optional.empty());
   }
 
-  /**
-   * Rejects a durability that this engine does not support.
-   */
+  /** Rejects a durability that this engine does not support. */
   public static void requireKnown(Durability durability) {
     if (durability == Durability.REPLICATED) {
       throw new IllegalArgumentException(
@@ -57,16 +57,12 @@ public record PreparedBatch(
     }
   }
 
-  /**
-   * Returns a copy that also deletes the given intake rows.
-   */
+  /** Returns a copy that also deletes the given intake rows. */
   public PreparedBatch taking(TakenRows rowsOfIntake) {
     return new PreparedBatch(mutations, rows, durable, bytes, Optional.of(rowsOfIntake));
   }
 
-  /**
-   * Returns the message of the mutation at the index, which must be an append or a hold.
-   */
+  /** Returns the message of the mutation at the index, which must be an append or a hold. */
   public MessageRow row(int index) {
     MessageRow row = rows.get(index);
     if (row == null) {

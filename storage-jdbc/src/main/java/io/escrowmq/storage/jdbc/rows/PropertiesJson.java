@@ -6,7 +6,8 @@ import java.util.Map;
 import tools.jackson.core.JsonToken;
 
 /**
- * Encodes message properties as one JSON object with string values, in the message's order. Control characters are escaped, so that every database accepts the text.
+ * Encodes message properties as one JSON object with string values, in the message's order. Control
+ * characters are escaped, so that every database accepts the text.
  */
 public final class PropertiesJson {
 
@@ -26,16 +27,12 @@ public final class PropertiesJson {
     return json.append('}').toString();
   }
 
-  /**
-   * Parses text in the form that {@link #write} produces, and rejects any other.
-   */
+  /** Parses text in the form that {@link #write} produces, and rejects any other. */
   public static Map<String, String> read(String json) {
     return MessageProperties.parse(toText(json));
   }
 
-  /**
-   * Converts the JSON to the text form of message properties, without an intermediate map.
-   */
+  /** Converts the JSON to the text form of message properties, without an intermediate map. */
   static String toText(String json) {
     StringBuilder text = new StringBuilder(json.length());
     try {

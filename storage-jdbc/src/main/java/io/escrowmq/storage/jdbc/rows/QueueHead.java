@@ -2,6 +2,7 @@ package io.escrowmq.storage.jdbc.rows;
 
 /**
  * The committed state of a queue.
+ *
  * @param id the queue's id in the rows of its messages
  * @param min the first readable offset
  * @param next the offset of the next message

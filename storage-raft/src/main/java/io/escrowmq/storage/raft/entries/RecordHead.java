@@ -20,9 +20,7 @@ record RecordHead(int length, long index, long synced, int opening, boolean mark
   static final int BYTES = 40;
   private static final int ALIGNMENT = 8;
 
-  /**
-   * Returns the size of the whole record in bytes.
-   */
+  /** Returns the size of the whole record in bytes. */
   long recordBytes() {
     return recordBytes(length);
   }
@@ -31,9 +29,7 @@ record RecordHead(int length, long index, long synced, int opening, boolean mark
     return (BYTES + (long) length + ALIGNMENT - 1) & -ALIGNMENT;
   }
 
-  /**
-   * Appends the header to the buffer.
-   */
+  /** Appends the header to the buffer. */
   void encode(long file, ByteBuffer target) {
     int at = target.position();
     target.putInt(0).putInt(length).putLong(index).putLong(synced);
@@ -41,9 +37,7 @@ record RecordHead(int length, long index, long synced, int opening, boolean mark
     target.putInt(at, crc(file, target, at));
   }
 
-  /**
-   * Decodes a header, or returns null if there is no valid header of this file at the position.
-   */
+  /** Decodes a header, or returns null if there is no valid header of this file at the position. */
   static @Nullable RecordHead decode(long file, ByteBuffer source, int at) {
     int length = source.getInt(at + 4);
     if (length < 0 || source.getInt(at) != crc(file, source, at)) {
@@ -58,9 +52,7 @@ record RecordHead(int length, long index, long synced, int opening, boolean mark
         source.getInt(at + 32));
   }
 
-  /**
-   * Returns the index field of a possible header at the position, as a quick pre-check.
-   */
+  /** Returns the index field of a possible header at the position, as a quick pre-check. */
   static long index(ByteBuffer source, int at) {
     return source.getLong(at + 8);
   }

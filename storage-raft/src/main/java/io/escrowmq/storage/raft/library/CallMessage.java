@@ -7,15 +7,11 @@ import com.alipay.remoting.rpc.ResponseCommand;
 import com.alipay.remoting.rpc.protocol.RpcRequestCommand;
 import com.alipay.remoting.rpc.protocol.RpcResponseCommand;
 
-/**
- * A request between members, or its response, as bytes on JRaft's transport.
- */
+/** A request between members, or its response, as bytes on JRaft's transport. */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record CallMessage(byte[] bytes) {
 
-  /**
-   * Passes the bytes through unchanged.
-   */
+  /** Passes the bytes through unchanged. */
   public static final class Serializer implements CustomSerializer {
 
     @Override

@@ -13,16 +13,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Recursive operations on folders.
- */
+/** Recursive operations on folders. */
 public final class FolderTree {
 
   private FolderTree() {}
 
-  /**
-   * Deletes the folder and its contents. Does nothing if the folder does not exist.
-   */
+  /** Deletes the folder and its contents. Does nothing if the folder does not exist. */
   public static void delete(Path folder) throws IOException {
     if (Files.exists(folder)) {
       visit(folder, Files::delete, Files::delete);
@@ -30,7 +26,8 @@ public final class FolderTree {
   }
 
   /**
-   * Makes the folder's files and directory entries durable, but not the folder's own entry in its parent.
+   * Makes the folder's files and directory entries durable, but not the folder's own entry in its
+   * parent.
    */
   public static void sync(Path folder) throws IOException {
     visit(folder, FolderTree::syncFile, Disk.real()::forceDirectory);
@@ -47,9 +44,7 @@ public final class FolderTree {
     void on(Path path) throws IOException;
   }
 
-  /**
-   * Visits each folder after its contents.
-   */
+  /** Visits each folder after its contents. */
   private static void visit(Path folder, Action onFile, Action onFolder) throws IOException {
     Files.walkFileTree(
         folder,
@@ -73,9 +68,7 @@ public final class FolderTree {
         });
   }
 
-  /**
-   * Returns the sizes of the folder's files in bytes, by relative path with forward slashes.
-   */
+  /** Returns the sizes of the folder's files in bytes, by relative path with forward slashes. */
   public static Map<String, Long> sizes(Path folder) throws IOException {
     Map<String, Long> sizes = new TreeMap<>();
     Files.walkFileTree(

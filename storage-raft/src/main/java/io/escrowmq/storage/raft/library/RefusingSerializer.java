@@ -4,15 +4,14 @@ import com.alipay.remoting.exception.DeserializationException;
 import com.alipay.remoting.serialization.Serializer;
 
 /**
- * Replaces the serializer of JRaft's transport, which would instantiate any class that a peer names. Members never need that serializer, because their messages have their own codecs.
+ * Replaces the serializer of JRaft's transport, which would instantiate any class that a peer
+ * names. Members never need that serializer, because their messages have their own codecs.
  */
 final class RefusingSerializer implements Serializer {
 
   private static final byte[] NOTHING = {};
 
-  /**
-   * Only responses that report an exception get here. The peer still receives their status.
-   */
+  /** Only responses that report an exception get here. The peer still receives their status. */
   @Override
   public byte[] serialize(Object object) {
     return NOTHING;

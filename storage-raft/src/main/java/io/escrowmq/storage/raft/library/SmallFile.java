@@ -15,9 +15,7 @@ public final class SmallFile {
 
   private SmallFile() {}
 
-  /**
-   * Replaces the file's content, creating the folder if necessary.
-   */
+  /** Replaces the file's content, creating the folder if necessary. */
   public static void write(Path file, String text) throws IOException {
     write(file, text.getBytes(StandardCharsets.UTF_8));
   }

@@ -126,7 +126,8 @@ final class MqAdminAccessIT {
 
   @Test
   void whoGuessesIsRefusedEverywhere() {
-    assertThat(stranger.run("clusterList")).contains("CODE: 16", "Check the client's access key and secret key");
+    assertThat(stranger.run("clusterList"))
+        .contains("CODE: 16", "Check the client's access key and secret key");
     assertThat(stranger.run("listUser", "-b", broker)).contains("CODE: 16");
     assertThat(stranger.run("createUser", "-b", broker, "-u", "eve", "-p", "p", "-t", "Super"))
         .contains("CODE: 16");

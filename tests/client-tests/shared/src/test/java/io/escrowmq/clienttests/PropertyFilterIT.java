@@ -116,7 +116,8 @@ final class PropertyFilterIT {
         .isEqualTo(
             "the SQL92 filter of topic "
                 + topic
-                + " is invalid at column 22, near \"AND region != 'eu'\": the character ! is" + " not allowed here. Write <> for 'not equal'.");
+                + " is invalid at column 22, near \"AND region != 'eu'\": the character ! is"
+                + " not allowed here. Write <> for 'not equal'.");
     // The original stops reading after the first condition and says nothing.
     assertThat(startWith(topic, "name LIKE 'x%'").getErrorMessage())
         .contains("column 6")

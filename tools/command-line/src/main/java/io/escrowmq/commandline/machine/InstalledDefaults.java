@@ -9,13 +9,12 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Makes {@code --data} default to the data directory of the locally installed server.
+ *
  * @param config the server's settings file; null in a source tree
  */
 public record InstalledDefaults(@Nullable Path config) implements IDefaultValueProvider {
 
-  /**
-   * Returns the settings file that an installation's launcher names, or null.
-   */
+  /** Returns the settings file that an installation's launcher names, or null. */
   public static @Nullable Path settings() {
     String file = System.getenv("MQ_CONFIG");
     return file == null || file.isBlank() ? null : Path.of(file);

@@ -9,7 +9,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Finds the process that listens on a local port, from {@code /proc} on Linux (proc_pid_net(5)). Finds nothing on other systems.
+ * Finds the process that listens on a local port, from {@code /proc} on Linux (proc_pid_net(5)).
+ * Finds nothing on other systems.
  */
 public final class PortOwner {
 
@@ -18,9 +19,7 @@ public final class PortOwner {
 
   private PortOwner() {}
 
-  /**
-   * Describes the process, or at least its account. Empty if neither is known.
-   */
+  /** Describes the process, or at least its account. Empty if neither is known. */
   public static Optional<String> of(int port) {
     String wanted = String.format(Locale.ROOT, ":%04X", port);
     for (String table : List.of("tcp", "tcp6")) {
@@ -68,9 +67,7 @@ public final class PortOwner {
     return false;
   }
 
-  /**
-   * Describes a process without its arguments, which may contain secrets.
-   */
+  /** Describes a process without its arguments, which may contain secrets. */
   private static String describe(long pid) {
     String program =
         ProcessHandle.of(pid)

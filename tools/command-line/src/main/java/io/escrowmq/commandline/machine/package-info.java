@@ -1,5 +1,6 @@
 /**
- * Inspection of this machine and a local server without contacting the server: disk, ports, certificates, and the files left by an installation or a running server.
+ * Inspection of this machine and a local server without contacting the server: disk, ports,
+ * certificates, and the files left by an installation or a running server.
  */
 @NullMarked
 package io.escrowmq.commandline.machine;

@@ -2,9 +2,7 @@ package io.escrowmq.storage.check;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * The reason why a check cannot start or continue, with a remedy.
- */
+/** The reason why a check cannot start or continue, with a remedy. */
 final class CheckFailure extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

@@ -10,9 +10,7 @@ import org.junit.jupiter.api.extension.support.TypeBasedParameterResolver;
 import org.junit.platform.engine.support.store.Namespace;
 import org.junit.platform.launcher.LauncherSession;
 
-/**
- * All suites of the kit, run against the engine in the launcher's session.
- */
+/** All suites of the kit, run against the engine in the launcher's session. */
 @ExtendWith(CheckedContract.FromSession.class)
 final class CheckedContract extends WholeContract {
 
@@ -22,9 +20,7 @@ final class CheckedContract extends WholeContract {
     this.engine = engine;
   }
 
-  /**
-   * Sets the engine for the tests that the session runs from now on.
-   */
+  /** Sets the engine for the tests that the session runs from now on. */
   static void use(LauncherSession session, CheckedEngine engine) {
     session.getStore().put(Namespace.GLOBAL, CheckedEngine.class, engine);
   }

@@ -26,7 +26,8 @@ public final class StorageCheck {
   }
 
   /**
-   * Masks passwords, because an error about an argument echoes it. The end of a password is unknown, so the rest of the line is masked.
+   * Masks passwords, because an error about an argument echoes it. The end of a password is
+   * unknown, so the rest of the line is masked.
    */
   private static PrintWriter withoutPasswords(PrintWriter err) {
     return new PrintWriter(err, true) {

@@ -30,7 +30,9 @@ import javax.sql.DataSource;
 import org.springframework.context.support.GenericApplicationContext;
 
 /**
- * Runs three-step sagas with Seata's state machine. The arguments are the JDBC URL and the number of accounts. For each input line {@code THREADS MILLISECONDS}, it prints {@code result SAGAS MEDIAN_NANOS}.
+ * Runs three-step sagas with Seata's state machine. The arguments are the JDBC URL and the number
+ * of accounts. For each input line {@code THREADS MILLISECONDS}, it prints {@code result SAGAS
+ * MEDIAN_NANOS}.
  */
 public final class SeataLoad {
   private static final int CONNECTIONS = 48;
@@ -39,7 +41,8 @@ public final class SeataLoad {
   private final int accounts;
 
   /**
-   * The saga steps, which Seata calls in this process. They have no protection against duplicate execution.
+   * The saga steps, which Seata calls in this process. They have no protection against duplicate
+   * execution.
    */
   public static final class Accounts {
     private final DataSource database;
@@ -48,9 +51,7 @@ public final class SeataLoad {
       this.database = database;
     }
 
-    /**
-     * Updates the account in one local transaction.
-     */
+    /** Updates the account in one local transaction. */
     public boolean book(int account) throws SQLException {
       try (Connection connection = database.getConnection();
           PreparedStatement update =
@@ -82,7 +83,8 @@ public final class SeataLoad {
     engine.setStateMachineConfig(config);
   }
 
-  @SuppressWarnings("CatchAndPrintStackTrace") // The benchmark redirects standard error to a log file.
+  @SuppressWarnings(
+      "CatchAndPrintStackTrace") // The benchmark redirects standard error to a log file.
   public static void main(String[] arguments) throws Exception {
     int status = 1;
     try (HikariDataSource database = new HikariDataSource()) {
@@ -103,9 +105,7 @@ public final class SeataLoad {
     }
   }
 
-  /**
-   * Runs sagas and returns their durations in nanoseconds, sorted.
-   */
+  /** Runs sagas and returns their durations in nanoseconds, sorted. */
   private List<Long> run(int threads, long lengthMs) throws Exception {
     long endNanos = System.nanoTime() + lengthMs * 1_000_000;
     Callable<List<Long>> customer =

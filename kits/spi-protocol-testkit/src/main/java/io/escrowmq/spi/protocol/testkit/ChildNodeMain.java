@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * The main class of a {@link ChildNode}. The arguments are a directory, followed by the protocol id, name and value of each protocol option.
+ * The main class of a {@link ChildNode}. The arguments are a directory, followed by the protocol
+ * id, name and value of each protocol option.
  */
 final class ChildNodeMain {
 
@@ -37,9 +38,7 @@ final class ChildNodeMain {
     new CountDownLatch(1).await();
   }
 
-  /**
-   * Returns the file to which a node writes its endpoints once it is listening.
-   */
+  /** Returns the file to which a node writes its endpoints once it is listening. */
   static Path endpoints(Path directory) {
     return directory.resolve("endpoints.txt");
   }

@@ -17,7 +17,9 @@ import java.util.ServiceLoader;
 import java.util.stream.Stream;
 
 /**
- * Starts nodes that run only the protocols under test, whose providers are found by {@link ServiceLoader} on the test class path. The shared node runs in the test's own JVM, so that it can be debugged. A node that is to be killed runs in a separate JVM. Stateless.
+ * Starts nodes that run only the protocols under test, whose providers are found by {@link
+ * ServiceLoader} on the test class path. The shared node runs in the test's own JVM, so that it can
+ * be debugged. A node that is to be killed runs in a separate JVM. Stateless.
  */
 public final class KitNodes implements ServerUnderTest.Source {
 
@@ -60,9 +62,7 @@ public final class KitNodes implements ServerUnderTest.Source {
     return settings;
   }
 
-  /**
-   * Returns the settings of a node that requires authentication and has all protocols disabled.
-   */
+  /** Returns the settings of a node that requires authentication and has all protocols disabled. */
   static NodeSettings settings(Path directory) {
     User administrator = user(ADMINISTRATOR, User.Type.SUPER);
     NodeSettings settings = NodeSettings.defaults(directory);

@@ -1,6 +1,4 @@
 package io.escrowmq.spi.protocol.testkit;
 
-/**
- * A user name and the secret with which the user logs in.
- */
+/** A user name and the secret with which the user logs in. */
 public record Login(String user, String secret) {}

@@ -1,33 +1,19 @@
 package io.escrowmq.spi.protocol.testkit;
 
-/**
- * The kinds of message that the kit sends between all protocols.
- */
+/** The kinds of message that the kit sends between all protocols. */
 public enum MessageKind {
-  /**
-   * A message with a topic and a short body of arbitrary bytes.
-   */
+  /** A message with a topic and a short body of arbitrary bytes. */
   PLAIN,
-  /**
-   * A message whose body is large enough for some clients to compress it.
-   */
+  /** A message whose body is large enough for some clients to compress it. */
   LONG,
-  /**
-   * A message with a tag, keys and properties in several scripts.
-   */
+  /** A message with a tag, keys and properties in several scripts. */
   DESCRIBED,
-  /**
-   * A message with an ordering key.
-   */
+  /** A message with an ordering key. */
   ORDERED,
-  /**
-   * A message with a delivery time.
-   */
+  /** A message with a delivery time. */
   DELAYED,
   /** Several messages in one request. */
   BATCHED,
-  /**
-   * A message with a tag, keys and properties that is held until its transaction commits.
-   */
+  /** A message with a tag, keys and properties that is held until its transaction commits. */
   TRANSACTIONAL
 }

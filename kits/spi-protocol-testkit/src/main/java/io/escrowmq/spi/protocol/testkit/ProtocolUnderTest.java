@@ -7,12 +7,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Describes a protocol to the kit from the perspective of its clients. The kit tests every feature unless the protocol declares it as unsupported and gives a reason. Implementations must be thread-safe; a record is sufficient.
+ * Describes a protocol to the kit from the perspective of its clients. The kit tests every feature
+ * unless the protocol declares it as unsupported and gives a reason. Implementations must be
+ * thread-safe; a record is sufficient.
  */
 public interface ProtocolUnderTest {
 
   /**
-   * Returns the name of the protocol in reports. On the kit's own nodes, this is also the id of its provider.
+   * Returns the name of the protocol in reports. On the kit's own nodes, this is also the id of its
+   * provider.
    */
   String id();
 
@@ -23,56 +26,54 @@ public interface ProtocolUnderTest {
     return id();
   }
 
-  /**
-   * Returns the provider's options on the kit's own nodes. Any free port can be used.
-   */
+  /** Returns the provider's options on the kit's own nodes. Any free port can be used. */
   default Map<String, String> options() {
     return Map.of("port", "0");
   }
 
   /**
-   * Returns the kinds of message that clients cannot send, each with the reason. An attempt to send one must be rejected.
+   * Returns the kinds of message that clients cannot send, each with the reason. An attempt to send
+   * one must be rejected.
    */
   default Map<MessageKind, String> cannotSend() {
     return Map.of();
   }
 
   /**
-   * Returns the maximum size of a message body in bytes: the server's default, unless the protocol has a lower limit.
+   * Returns the maximum size of a message body in bytes: the server's default, unless the protocol
+   * has a lower limit.
    */
   default int mostBodyBytes() {
     return 4 * 1024 * 1024;
   }
 
-  /**
-   * Returns the maximum size of a property in bytes, including its name.
-   */
+  /** Returns the maximum size of a property in bytes, including its name. */
   default int mostPropertyBytes() {
     return MessageFormat.MAX_PROPERTIES_BYTES;
   }
 
-  /**
-   * Whether the listener accepts datagrams instead of connections.
-   */
+  /** Whether the listener accepts datagrams instead of connections. */
   default boolean overDatagrams() {
     return false;
   }
 
-  /**
-   * Returns the reason why clients cannot receive, or empty if they can.
-   */
+  /** Returns the reason why clients cannot receive, or empty if they can. */
   default Optional<String> cannotReceive() {
     return Optional.empty();
   }
 
   /**
    * Creates a sending client with its own connection.
-   * @throws Exception if the server already rejects the client at this point; the messages of the exception and its causes contain the server's reason
+   *
+   * @throws Exception if the server already rejects the client at this point; the messages of the
+   *     exception and its causes contain the server's reason
    */
   Sender sender(ServerUnderTest server, Login login) throws Exception;
 
   /**
-   * Creates a receiving client that starts at the oldest message and acknowledges each message after the callback has returned.
+   * Creates a receiving client that starts at the oldest message and acknowledges each message
+   * after the callback has returned.
+   *
    * @param inbox the callback for messages, which may be called by several threads concurrently
    * @return a handle that closes the client
    * @throws Exception in the same cases as {@link #sender}
@@ -83,7 +84,9 @@ public interface ProtocolUnderTest {
 
   /**
    * The subscription of a receiver.
-   * @param inOrder whether messages with the same ordering key are delivered one at a time, in the order in which they were sent
+   *
+   * @param inOrder whether messages with the same ordering key are delivered one at a time, in the
+   *     order in which they were sent
    */
   record Wish(String topic, String consumerGroup, boolean inOrder) {}
 }

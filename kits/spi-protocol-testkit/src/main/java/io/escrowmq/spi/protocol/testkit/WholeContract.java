@@ -4,18 +4,18 @@ import java.util.List;
 import org.junit.jupiter.api.Nested;
 
 /**
- * Runs every suite of the kit. Extend this class and specify the protocols. A suite that is added here immediately applies to all protocols.
+ * Runs every suite of the kit. Extend this class and specify the protocols. A suite that is added
+ * here immediately applies to all protocols.
  */
 public abstract class WholeContract {
 
   /**
-   * Returns the protocols that must pass, individually and in combination. Must return equal protocols on every call.
+   * Returns the protocols that must pass, individually and in combination. Must return equal
+   * protocols on every call.
    */
   protected abstract List<ProtocolUnderTest> protocols();
 
-  /**
-   * Returns the source of the servers.
-   */
+  /** Returns the source of the servers. */
   protected ServerUnderTest.Source servers() {
     return new KitNodes();
   }

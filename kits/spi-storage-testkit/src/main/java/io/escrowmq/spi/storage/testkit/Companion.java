@@ -5,13 +5,12 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * An external process that an engine needs on the same disk, typically the database that the engine writes to. A simulated power loss of the disk also stops this process.
+ * An external process that an engine needs on the same disk, typically the database that the engine
+ * writes to. A simulated power loss of the disk also stops this process.
  */
 public interface Companion {
 
-  /**
-   * For engines that need no external process.
-   */
+  /** For engines that need no external process. */
   Companion NONE =
       new Companion() {
         @Override
@@ -27,14 +26,13 @@ public interface Companion {
 
   /**
    * Starts the process on the data in the given directory. Creates the directory if it is missing.
+   *
    * @param environment environment variables for its processes, for example {@code LD_PRELOAD}
    * @return the engine options that connect the engine to the process
    * @throws IOException if the process does not start, for example because its data is corrupt
    */
   Map<String, String> start(Path directory, Map<String, String> environment) throws IOException;
 
-  /**
-   * Kills all processes and waits until they have exited. Does nothing if none is running.
-   */
+  /** Kills all processes and waits until they have exited. Does nothing if none is running. */
   void kill();
 }

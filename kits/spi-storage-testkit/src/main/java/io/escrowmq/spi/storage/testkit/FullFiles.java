@@ -11,7 +11,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Makes the next files of a RocksDB directory run out of space, without special privileges. Their names are symbolic links to {@code /dev/full} (Linux only) until the library has tried to write them.
+ * Makes the next files of a RocksDB directory run out of space, without special privileges. Their
+ * names are symbolic links to {@code /dev/full} (Linux only) until the library has tried to write
+ * them.
  */
 public record FullFiles(Path database) {
 
@@ -19,7 +21,8 @@ public record FullFiles(Path database) {
   private static final Pattern NUMBER = Pattern.compile("(?:MANIFEST-|OPTIONS-)?(\\d+)(?:\\..*)?");
 
   /**
-   * Makes writes to the given number of upcoming data files fail for lack of space. Later files are not affected.
+   * Makes writes to the given number of upcoming data files fail for lack of space. Later files are
+   * not affected.
    */
   public void fill(int files) throws IOException {
     long next = lastNumber() + 1;
@@ -34,9 +37,7 @@ public record FullFiles(Path database) {
     }
   }
 
-  /**
-   * Removes the links, so that writes succeed again.
-   */
+  /** Removes the links, so that writes succeed again. */
   public void free() throws IOException {
     for (Path file : files()) {
       if (Files.isSymbolicLink(file)) {

@@ -6,7 +6,8 @@ import io.escrowmq.spi.storage.StorageProvider;
 import io.escrowmq.spi.storage.StorageSettings;
 
 /**
- * Provides the reference engine under the id {@code memory}. For tests only: no data survives the process.
+ * Provides the reference engine under the id {@code memory}. For tests only: no data survives the
+ * process.
  */
 public final class InMemoryStorageProvider implements StorageProvider {
 

@@ -4,14 +4,10 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * A clock that the test advances manually. Thread-safe.
- */
+/** A clock that the test advances manually. Thread-safe. */
 public final class ManualTimeSource implements TimeSource {
 
-  /**
-   * The start time of every manual clock: 2023-11-14T22:13:20Z, a round number of milliseconds.
-   */
+  /** The start time of every manual clock: 2023-11-14T22:13:20Z, a round number of milliseconds. */
   public static final long START_MS = 1_700_000_000_000L;
 
   private final AtomicLong wallMs = new AtomicLong(START_MS);
@@ -27,24 +23,18 @@ public final class ManualTimeSource implements TimeSource {
     return monotonicNanos.get();
   }
 
-  /**
-   * Advances the wall clock and the monotonic clock.
-   */
+  /** Advances the wall clock and the monotonic clock. */
   public void advance(Duration duration) {
     monotonicNanos.addAndGet(duration.toNanos());
     wallMs.addAndGet(duration.toMillis());
   }
 
-  /**
-   * Advances both clocks by the given number of milliseconds.
-   */
+  /** Advances both clocks by the given number of milliseconds. */
   public void advanceMs(long ms) {
     advance(Duration.ofMillis(ms));
   }
 
-  /**
-   * Sets the wall clock, which may move backwards. The monotonic clock is not affected.
-   */
+  /** Sets the wall clock, which may move backwards. The monotonic clock is not affected. */
   public void stepWallTo(long nowMs) {
     wallMs.set(nowMs);
   }

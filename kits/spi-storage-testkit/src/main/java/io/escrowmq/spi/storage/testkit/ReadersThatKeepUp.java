@@ -13,9 +13,7 @@ import java.util.stream.Collectors;
  */
 public final class ReadersThatKeepUp implements QueueReaders {
 
-  /**
-   * Creates readers that have consumed every queue to its end.
-   */
+  /** Creates readers that have consumed every queue to its end. */
   public ReadersThatKeepUp() {}
 
   @Override

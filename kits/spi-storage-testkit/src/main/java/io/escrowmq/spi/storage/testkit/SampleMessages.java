@@ -21,16 +21,12 @@ public final class SampleMessages {
 
   private SampleMessages() {}
 
-  /**
-   * Returns a message with the given text as its body.
-   */
+  /** Returns a message with the given text as its body. */
   public static Message message(QueueId queue, String text) {
     return builder(queue, text).build();
   }
 
-  /**
-   * Returns a message with keys and a unique id. An empty string omits the respective property.
-   */
+  /** Returns a message with keys and a unique id. An empty string omits the respective property. */
   public static Message indexed(QueueId queue, String text, String keys, String uniqueId) {
     Map<String, String> properties = new LinkedHashMap<>();
     if (!keys.isEmpty()) {
@@ -42,9 +38,7 @@ public final class SampleMessages {
     return builder(queue, text).propertiesText(MessageProperties.format(properties)).build();
   }
 
-  /**
-   * Returns a message with a body of the given size. The content depends only on the size.
-   */
+  /** Returns a message with a body of the given size. The content depends only on the size. */
   public static Message sized(QueueId queue, int bodyBytes) {
     byte[] body = new byte[bodyBytes];
     for (int i = 0; i < bodyBytes; i++) {
@@ -53,9 +47,7 @@ public final class SampleMessages {
     return builder(queue, "").body(body).build();
   }
 
-  /**
-   * Returns a builder in which all fields except the properties are set.
-   */
+  /** Returns a builder in which all fields except the properties are set. */
   public static MessageBuilder builder(QueueId queue, String text) {
     return new MessageBuilder()
         .queue(queue)
@@ -71,7 +63,8 @@ public final class SampleMessages {
   }
 
   /**
-   * Returns the message without the fields that engines assign, so that a sent message can be compared with a read one.
+   * Returns the message without the fields that engines assign, so that a sent message can be
+   * compared with a read one.
    */
   public static Message unstamped(Message message) {
     return message.stamped(0, 0, 0);

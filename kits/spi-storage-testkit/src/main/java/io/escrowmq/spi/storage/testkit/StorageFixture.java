@@ -20,9 +20,7 @@ public final class StorageFixture implements AutoCloseable {
   private UnaryOperator<StorageSettings> overrides = UnaryOperator.identity();
   private @Nullable Storage storage;
 
-  /**
-   * Creates a fixture whose store is not open yet.
-   */
+  /** Creates a fixture whose store is not open yet. */
   public StorageFixture(EngineUnderTest engine, Path directory) {
     this.engine = engine;
     this.directory = directory;
@@ -63,9 +61,7 @@ public final class StorageFixture implements AutoCloseable {
     return open();
   }
 
-  /**
-   * Reopens the store if the engine is persistent. Otherwise does nothing.
-   */
+  /** Reopens the store if the engine is persistent. Otherwise does nothing. */
   public void restart() {
     if (engine.persistent()) {
       reopen();

@@ -2,19 +2,13 @@ package io.escrowmq.device.topics.rows;
 
 import io.escrowmq.spi.protocol.devices.DeviceRows;
 
-/**
- * The tables that store session state.
- */
+/** The tables that store session state. */
 public enum DeviceTable {
   /** A {@link SessionRow} for each session that outlives its connection. */
   SESSIONS("sessions"),
-  /**
-   * A row for each QoS 2 message that is stored but not yet released by its sender.
-   */
+  /** A row for each QoS 2 message that is stored but not yet released by its sender. */
   RECEIVED("received"),
-  /**
-   * A {@link WillRow} for each will that has been neither published nor cancelled.
-   */
+  /** A {@link WillRow} for each will that has been neither published nor cancelled. */
   WILLS("wills"),
   /** A {@link ReaderRow} for each queue that connected sessions read. */
   READERS("readers");
@@ -25,16 +19,12 @@ public enum DeviceTable {
     this.table = DeviceRows.PREFIX + name;
   }
 
-  /**
-   * Returns the table's name in the store.
-   */
+  /** Returns the table's name in the store. */
   public String table() {
     return table;
   }
 
-  /**
-   * Rejects a row that a newer server wrote in another format.
-   */
+  /** Rejects a row that a newer server wrote in another format. */
   void requireFormat(int found, int known) {
     if (found != known) {
       throw new IllegalStateException(

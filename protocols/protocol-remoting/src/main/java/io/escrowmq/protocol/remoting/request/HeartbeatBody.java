@@ -9,7 +9,8 @@ import io.escrowmq.spi.protocol.Subscription;
 import java.util.stream.Collectors;
 
 /**
- * Parses the body of request 34, which lists the groups and subscriptions of one client process (Apache RocketMQ remoting protocol, {@code HeartbeatData}).
+ * Parses the body of request 34, which lists the groups and subscriptions of one client process
+ * (Apache RocketMQ remoting protocol, {@code HeartbeatData}).
  */
 final class HeartbeatBody {
 

@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The listener rules of the remoting protocol. Only the first listener has the name server role, and only listeners with a broker have the broker role.
+ * The listener rules of the remoting protocol. Only the first listener has the name server role,
+ * and only listeners with a broker have the broker role.
  */
 public final class RemotingListeners implements ListenerRules {
 
@@ -36,7 +37,8 @@ public final class RemotingListeners implements ListenerRules {
     }
     String replays =
         plan.asksWho()
-            ? ", and anyone who can read such a connection can replay its signed requests," + " also as requests of another type"
+            ? ", and anyone who can read such a connection can replay its signed requests,"
+                + " also as requests of another type"
             : "";
     return Optional.of(
         "RocketMQ clients may connect without TLS"

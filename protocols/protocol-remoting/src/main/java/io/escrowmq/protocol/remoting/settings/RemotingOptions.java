@@ -7,14 +7,10 @@ import io.escrowmq.spi.storage.StorageOption;
 import java.time.Duration;
 import java.util.List;
 
-/**
- * The operator settings of this protocol, under {@code escrowmq.remoting}.
- */
+/** The operator settings of this protocol, under {@code escrowmq.remoting}. */
 public final class RemotingOptions {
 
-  /**
-   * The name of the protocol.
-   */
+  /** The name of the protocol. */
   public static final String ID = "remoting";
 
   static final StorageOption NAME_SERVER_PORT =
@@ -38,7 +34,8 @@ public final class RemotingOptions {
       StorageOption.number(
           "max-in-flight-per-connection",
           1_000,
-          "Maximum number of in-flight requests per connection. At the limit, the server" + " stops reading from the connection.");
+          "Maximum number of in-flight requests per connection. At the limit, the server"
+              + " stops reading from the connection.");
   static final StorageOption MAX_IN_FLIGHT_SIZE =
       StorageOption.size(
           "max-in-flight-size-per-connection",
@@ -48,17 +45,20 @@ public final class RemotingOptions {
       StorageOption.number(
           "max-subscriptions-per-client",
           2_000,
-          "Maximum number of groups and subscriptions that clients register on one" + " connection; a heartbeat with more is rejected.");
+          "Maximum number of groups and subscriptions that clients register on one"
+              + " connection; a heartbeat with more is rejected.");
   static final StorageOption MAX_WAITING_PULLS =
       StorageOption.number(
           "max-waiting-pulls-per-connection",
           10_000,
-          "Maximum number of long-polling pulls and pops per connection; more are rejected" + " as overload.");
+          "Maximum number of long-polling pulls and pops per connection; more are rejected"
+              + " as overload.");
   static final StorageOption MAX_OUTBOUND_SIZE =
       StorageOption.size(
           "max-outbound-size",
           8 << 20,
-          "Maximum size of the unsent responses per connection. Above the limit, the server" + " stops reading from the connection.");
+          "Maximum size of the unsent responses per connection. Above the limit, the server"
+              + " stops reading from the connection.");
   static final StorageOption MAX_UNFINISHED_SIZE =
       StorageOption.size(
               "max-unfinished-size",
@@ -68,7 +68,8 @@ public final class RemotingOptions {
   static final StorageOption MAX_UNSENT_SIZE =
       StorageOption.size(
               "max-unsent-size",
-              "Memory for the unsent responses of all connections. When it is full," + " connections whose clients read nothing are closed.")
+              "Memory for the unsent responses of all connections. When it is full,"
+                  + " connections whose clients read nothing are closed.")
           .ifUnset("a quarter of the direct memory");
   static final StorageOption FRAME_TIMEOUT =
       StorageOption.duration(
@@ -81,9 +82,7 @@ public final class RemotingOptions {
           Duration.ofMinutes(2),
           "How long a connection may be idle before it is closed.");
 
-  /**
-   * All options, in the order of the reference page.
-   */
+  /** All options, in the order of the reference page. */
   public static final List<StorageOption> ALL =
       List.of(
           StorageOption.onOff(ListenerRules.ENABLED, true, "Serves RocketMQ remoting clients."),

@@ -1,12 +1,12 @@
 package io.escrowmq.protocol.remoting.wire;
 
 /**
- * The encoding of a frame's header, given by the high byte of the frame's second word. A response must use the encoding of its request, because a client that is not configured for the binary form reads only JSON (Apache RocketMQ remoting protocol).
+ * The encoding of a frame's header, given by the high byte of the frame's second word. A response
+ * must use the encoding of its request, because a client that is not configured for the binary form
+ * reads only JSON (Apache RocketMQ remoting protocol).
  */
 public enum HeaderEncoding {
-  /**
-   * A JSON object; the default of official clients.
-   */
+  /** A JSON object; the default of official clients. */
   JSON(0),
   /** Fixed fields followed by length-prefixed text and a length-prefixed map. */
   BINARY(1);

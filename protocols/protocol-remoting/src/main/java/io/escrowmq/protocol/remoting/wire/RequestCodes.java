@@ -3,7 +3,8 @@ package io.escrowmq.protocol.remoting.wire;
 import io.escrowmq.stream.coordinator.StreamRequests;
 
 /**
- * The request codes of the Apache RocketMQ remoting protocol that this server handles or sends. The names follow the protocol so that they can be searched for.
+ * The request codes of the Apache RocketMQ remoting protocol that this server handles or sends. The
+ * names follow the protocol so that they can be searched for.
  */
 public final class RequestCodes {
   public static final int SEND_MESSAGE = 10;
@@ -106,9 +107,7 @@ public final class RequestCodes {
   public static final int AUTH_GET_ACL = 3009;
   public static final int AUTH_LIST_ACL = 3010;
 
-  /**
-   * EscrowMQ extensions; no RocketMQ release uses codes from 30000 to 30999.
-   */
+  /** EscrowMQ extensions; no RocketMQ release uses codes from 30000 to 30999. */
   public static final int OPEN_TRANSACTION = 30_001;
 
   public static final int ADD_TO_TRANSACTION = 30_002;
@@ -131,7 +130,9 @@ public final class RequestCodes {
   private RequestCodes() {}
 
   /**
-   * Restores the full request code from a binary header, which has only 16 bits for the code: POP requests (200050..200079 and 200151) arrive truncated to their low 16 bits. Other codes, and those of JSON headers, are returned unchanged.
+   * Restores the full request code from a binary header, which has only 16 bits for the code: POP
+   * requests (200050..200079 and 200151) arrive truncated to their low 16 bits. Other codes, and
+   * those of JSON headers, are returned unchanged.
    */
   public static int restore(int code) {
     int full = (200_050 & 0xFFFF_0000) | (code & 0xFFFF);

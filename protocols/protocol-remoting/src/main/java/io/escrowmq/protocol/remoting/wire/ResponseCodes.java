@@ -30,7 +30,8 @@ public final class ResponseCodes {
   public static final int POLICY_NOT_EXIST = 3002;
 
   /**
-   * Response codes of EscrowMQ's extension requests; no RocketMQ release uses codes from 30000 to 30999.
+   * Response codes of EscrowMQ's extension requests; no RocketMQ release uses codes from 30000 to
+   * 30999.
    */
   public static final int TRANSACTION_NOT_FOUND = 30_101;
 

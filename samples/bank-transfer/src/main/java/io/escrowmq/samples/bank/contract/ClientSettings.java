@@ -5,6 +5,7 @@ import org.apache.rocketmq.client.ClientConfig;
 
 /**
  * The connection settings of one service instance.
+ *
  * @param nameServer {@code host:port} of the name server
  * @param topic the topic of the transfers
  * @param group the producer or consumer group, shared by all instances of a service

@@ -13,7 +13,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 public record Transfer(String id, int fromAccount, int toAccount, long amountCents) {
   public Transfer {
     if (id.isEmpty() || id.indexOf(' ') >= 0) {
-      throw new IllegalArgumentException("a transfer id must be non-empty and without spaces, got '" + id + "'");
+      throw new IllegalArgumentException(
+          "a transfer id must be non-empty and without spaces, got '" + id + "'");
     }
     if (amountCents <= 0) {
       throw new IllegalArgumentException(
@@ -21,30 +22,22 @@ public record Transfer(String id, int fromAccount, int toAccount, long amountCen
     }
   }
 
-  /**
-   * Encodes the message body as four words of text, so that it is readable in a console.
-   */
+  /** Encodes the message body as four words of text, so that it is readable in a console. */
   public byte[] toBody() {
     return toLine().getBytes(UTF_8);
   }
 
-  /**
-   * Decodes a message body created by {@link #toBody()}.
-   */
+  /** Decodes a message body created by {@link #toBody()}. */
   public static Transfer fromBody(byte[] body) {
     return fromLine(new String(body, UTF_8));
   }
 
-  /**
-   * Formats the transfer as one line of text.
-   */
+  /** Formats the transfer as one line of text. */
   public String toLine() {
     return id + " " + fromAccount + " " + toAccount + " " + amountCents;
   }
 
-  /**
-   * Parses a line created by {@link #toLine()}.
-   */
+  /** Parses a line created by {@link #toLine()}. */
   public static Transfer fromLine(String line) {
     String[] words = line.split(" ", -1);
     if (words.length != 4) {

@@ -1,5 +1,6 @@
 /**
- * The code that the two services share: their message ({@link io.escrowmq.samples.bank.contract.Transfer}), their connection settings, and the account table.
+ * The code that the two services share: their message ({@link
+ * io.escrowmq.samples.bank.contract.Transfer}), their connection settings, and the account table.
  */
 @NullMarked
 package io.escrowmq.samples.bank.contract;

@@ -15,15 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The receiving service. A message may be delivered more than once, after a lost acknowledgement or a restart of a consumer or the server. The inbox of {@link CreditDatabase} filters the duplicates.
+ * The receiving service. A message may be delivered more than once, after a lost acknowledgement or
+ * a restart of a consumer or the server. The inbox of {@link CreditDatabase} filters the
+ * duplicates.
  */
 public final class CreditService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CreditService.class);
   private static final int CONSUMER_THREADS = 4;
 
-  /**
-   * The delay before a redelivery. Level 1 is one second.
-   */
+  /** The delay before a redelivery. Level 1 is one second. */
   private static final int RETRY_DELAY_LEVEL = 1;
 
   private final DefaultMQPushConsumer consumer;

@@ -4,7 +4,8 @@ import io.escrowmq.samples.bank.contract.Transfer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to make a transfer with one message. The client passes this object to the local transaction, which runs on the sending thread, so no lock is needed.
+ * One attempt to make a transfer with one message. The client passes this object to the local
+ * transaction, which runs on the sending thread, so no lock is needed.
  */
 final class DebitAttempt {
   private final Transfer transfer;
@@ -29,7 +30,8 @@ final class DebitAttempt {
   }
 
   /**
-   * Returns the result of the local transaction, or null if it did not run or its outcome is unknown.
+   * Returns the result of the local transaction, or null if it did not run or its outcome is
+   * unknown.
    */
   @Nullable DebitResult result() {
     return result;

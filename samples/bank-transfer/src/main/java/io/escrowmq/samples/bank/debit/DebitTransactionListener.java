@@ -12,7 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The two callbacks of a transactional message: one runs the local transaction, and the other answers a check-back if the decision was lost. Any instance of the service may receive a check-back, so the answer comes from the database and never from memory.
+ * The two callbacks of a transactional message: one runs the local transaction, and the other
+ * answers a check-back if the decision was lost. Any instance of the service may receive a
+ * check-back, so the answer comes from the database and never from memory.
  */
 final class DebitTransactionListener implements TransactionListener {
   private static final Logger LOG = LoggerFactory.getLogger(DebitTransactionListener.class);

@@ -7,9 +7,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.annotation.Transactional;
 
-/**
- * Credits incoming transfers to accounts.
- */
+/** Credits incoming transfers to accounts. */
 @Component
 @RocketMQMessageListener(topic = "transfers", consumerGroup = "credit-bank")
 public class Arrivals implements RocketMQListener<Transfer> {
@@ -21,7 +19,8 @@ public class Arrivals implements RocketMQListener<Transfer> {
   }
 
   /**
-   * A message may be redelivered. The table's primary key prevents two concurrent deliveries from both crediting.
+   * A message may be redelivered. The table's primary key prevents two concurrent deliveries from
+   * both crediting.
    */
   @Override
   @Transactional

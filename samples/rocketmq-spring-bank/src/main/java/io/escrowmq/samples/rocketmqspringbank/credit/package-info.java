@@ -1,6 +1,4 @@
-/**
- * The bank that receives the money.
- */
+/** The bank that receives the money. */
 @NullMarked
 package io.escrowmq.samples.rocketmqspringbank.credit;
 

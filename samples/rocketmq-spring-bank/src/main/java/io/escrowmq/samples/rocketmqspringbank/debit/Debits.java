@@ -6,7 +6,8 @@ import org.springframework.stereotype.Repository;
 import org.springframework.transaction.annotation.Transactional;
 
 /**
- * The local transaction. It is a separate class because Spring starts no transaction for a call within the same class.
+ * The local transaction. It is a separate class because Spring starts no transaction for a call
+ * within the same class.
  */
 @Repository
 class Debits {

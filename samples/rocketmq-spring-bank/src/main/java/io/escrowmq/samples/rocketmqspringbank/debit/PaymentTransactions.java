@@ -9,9 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.messaging.Message;
 
-/**
- * Debits the account between the half message and its decision, and answers check-backs.
- */
+/** Debits the account between the half message and its decision, and answers check-backs. */
 @RocketMQTransactionListener
 @SuppressWarnings("rawtypes") // the interface says so
 class PaymentTransactions implements RocketMQLocalTransactionListener {

@@ -8,9 +8,7 @@ import org.apache.rocketmq.spring.support.RocketMQHeaders;
 import org.springframework.messaging.support.MessageBuilder;
 import org.springframework.stereotype.Service;
 
-/**
- * Sends money to the other bank. {@link PaymentTransactions} debits the account.
- */
+/** Sends money to the other bank. {@link PaymentTransactions} debits the account. */
 @Service
 public class Payments {
 

@@ -5,9 +5,7 @@ import io.escrowmq.spring.EscrowListener;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
-/**
- * Credits incoming transfers to accounts.
- */
+/** Credits incoming transfers to accounts. */
 @Component
 class Arrivals {
 
@@ -17,9 +15,7 @@ class Arrivals {
     this.database = database;
   }
 
-  /**
-   * Takes effect once, however often the message is delivered.
-   */
+  /** Takes effect once, however often the message is delivered. */
   @EscrowListener(topic = "transfers", group = "credit-bank")
   void credit(Transfer transfer) {
     database

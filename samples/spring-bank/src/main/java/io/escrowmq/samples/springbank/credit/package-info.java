@@ -1,5 +1,6 @@
 /**
- * The bank that receives the money. Start at {@link io.escrowmq.samples.springbank.credit.Arrivals}.
+ * The bank that receives the money. Start at {@link
+ * io.escrowmq.samples.springbank.credit.Arrivals}.
  */
 @NullMarked
 package io.escrowmq.samples.springbank.credit;

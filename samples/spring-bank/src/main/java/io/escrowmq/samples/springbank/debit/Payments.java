@@ -6,9 +6,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
-/**
- * Debits accounts and sends the money to the other bank.
- */
+/** Debits accounts and sends the money to the other bank. */
 @Service
 public class Payments {
 
@@ -20,9 +18,7 @@ public class Payments {
     this.messages = messages;
   }
 
-  /**
-   * The account is debited if and only if the message is sent.
-   */
+  /** The account is debited if and only if the message is sent. */
   @Transactional
   public void pay(Transfer transfer) {
     database

@@ -11,9 +11,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Bean;
 
-/**
- * The application that defines the steps of a trip.
- */
+/** The application that defines the steps of a trip. */
 @SpringBootApplication(proxyBeanMethods = false)
 public class Agency {
   @Bean

@@ -8,9 +8,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
-/**
- * The agency's trip records. A trip is BOOKING until its saga has ended.
- */
+/** The agency's trip records. A trip is BOOKING until its saga has ended. */
 @Service
 public class Trips {
   private final JdbcClient database;

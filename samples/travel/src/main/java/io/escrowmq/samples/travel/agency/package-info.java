@@ -1,6 +1,4 @@
-/**
- * Defines the saga, starts it for each trip, and records its result.
- */
+/** Defines the saga, starts it for each trip, and records its result. */
 @NullMarked
 package io.escrowmq.samples.travel.agency;
 

@@ -9,9 +9,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/**
- * Books seats, and releases them when a saga is undone.
- */
+/** Books seats, and releases them when a saga is undone. */
 @SpringBootApplication(proxyBeanMethods = false)
 public class Airline {
   private final JdbcClient database;

@@ -1,5 +1,6 @@
 /**
- * The command {@code ./mq demo --saga}: runs the four applications, kills them, and audits the bookings. Applications need none of this code.
+ * The command {@code ./mq demo --saga}: runs the four applications, kills them, and audits the
+ * bookings. Applications need none of this code.
  */
 @NullMarked
 package io.escrowmq.samples.travel.demo;

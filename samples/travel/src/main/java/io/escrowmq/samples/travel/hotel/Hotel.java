@@ -9,9 +9,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/**
- * Books rooms, and releases them when a saga is undone.
- */
+/** Books rooms, and releases them when a saga is undone. */
 @SpringBootApplication(proxyBeanMethods = false)
 public class Hotel {
   private final JdbcClient database;

@@ -7,9 +7,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/**
- * Charges cards. This step is the pivot: once a card is charged, the trip is final.
- */
+/** Charges cards. This step is the pivot: once a card is charged, the trip is final. */
 @SpringBootApplication(proxyBeanMethods = false)
 public class Payments {
   private final JdbcClient database;

@@ -20,9 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/**
- * Verifies appends: gapless offsets in receipt order, exact bytes, positions and store times.
- */
+/** Verifies appends: gapless offsets in receipt order, exact bytes, positions and store times. */
 public abstract class AppendContract extends StorageContract {
 
   @Test

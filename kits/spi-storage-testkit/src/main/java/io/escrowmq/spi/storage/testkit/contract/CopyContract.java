@@ -40,7 +40,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Verifies that all contents of a store can be listed and copied into another store, of the same or a different engine, and that operation continues there unchanged.
+ * Verifies that all contents of a store can be listed and copied into another store, of the same or
+ * a different engine, and that operation continues there unchanged.
  */
 public abstract class CopyContract extends StorageContract {
 
@@ -296,9 +297,7 @@ public abstract class CopyContract extends StorageContract {
     compare(storage(), second().storage());
   }
 
-  /**
-   * Returns a second store of the engine under test.
-   */
+  /** Returns a second store of the engine under test. */
   private StorageFixture second() {
     if (other == null) {
       other = new StorageFixture(engine(), scratch("second-store")).clock(time());

@@ -21,9 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/**
- * Verifies maintenance, health, and the lifecycle from open to closed.
- */
+/** Verifies maintenance, health, and the lifecycle from open to closed. */
 public abstract class HealthContract extends StorageContract {
 
   @Test

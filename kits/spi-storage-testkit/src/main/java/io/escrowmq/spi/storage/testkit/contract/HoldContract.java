@@ -25,7 +25,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Verifies hold, release and discard: each id has exactly one decision, the decision is retained, and a message is not visible before its release.
+ * Verifies hold, release and discard: each id has exactly one decision, the decision is retained,
+ * and a message is not visible before its release.
  */
 public abstract class HoldContract extends StorageContract {
 
@@ -67,9 +68,7 @@ public abstract class HoldContract extends StorageContract {
                 HoldStatus.State.RELEASED, 1, outcome.position(), receipt.storeTimeMs()));
   }
 
-  /**
-   * Engines may write large batches differently from small ones.
-   */
+  /** Engines may write large batches differently from small ones. */
   @Test
   void hundredsInABatchAreAsOne() {
     int many = 300;
@@ -155,7 +154,8 @@ public abstract class HoldContract extends StorageContract {
   }
 
   /**
-   * This is how a message with a key is stored: a repeated send returns the location of the first message.
+   * This is how a message with a key is stored: a repeated send returns the location of the first
+   * message.
    */
   @Test
   void whatIsHeldAndReleasedInOneBatchIsThereOnceHoweverOftenItComes() {

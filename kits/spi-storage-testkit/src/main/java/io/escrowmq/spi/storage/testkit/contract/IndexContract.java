@@ -22,7 +22,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * Verifies lookups by key and by unique id: results are complete, newest first, paged, and contain only visible messages.
+ * Verifies lookups by key and by unique id: results are complete, newest first, paged, and contain
+ * only visible messages.
  */
 public abstract class IndexContract extends StorageContract {
 
@@ -55,9 +56,7 @@ public abstract class IndexContract extends StorageContract {
     assertThat(storage().log().at(outcome.position())).contains(found);
   }
 
-  /**
-   * The broker relies on this to determine whether a resent message was already stored.
-   */
+  /** The broker relies on this to determine whether a resent message was already stored. */
   @Test
   void aWriteThatChangesNothingIsAnsweredWhenEarlierOnesCanBeFound() {
     for (int i = 0; i < 20; i++) {
@@ -189,7 +188,8 @@ public abstract class IndexContract extends StorageContract {
   }
 
   /**
-   * The unique ids of a batch are consecutive, and an engine may store less than one index row per id.
+   * The unique ids of a batch are consecutive, and an engine may store less than one index row per
+   * id.
    */
   @Test
   void everyIdOfABatchFindsItsMessageAlsoAfterARestart() {

@@ -16,7 +16,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Verifies that an engine works normally with a very large number of queues: 100 000, or the value of the system property {@code escrowmq.kit.queues}.
+ * Verifies that an engine works normally with a very large number of queues: 100 000, or the value
+ * of the system property {@code escrowmq.kit.queues}.
  */
 public abstract class ManyQueuesContract extends StorageContract {
 

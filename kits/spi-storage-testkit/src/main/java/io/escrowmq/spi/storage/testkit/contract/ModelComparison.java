@@ -31,7 +31,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Compares the store under test with the model. Positions and row versions are engine-specific, so they are translated: each model value must always correspond to the same engine value, and no two model values to the same one.
+ * Compares the store under test with the model. Positions and row versions are engine-specific, so
+ * they are translated: each model value must always correspond to the same engine value, and no two
+ * model values to the same one.
  */
 final class ModelComparison {
 
@@ -45,9 +47,7 @@ final class ModelComparison {
   private final Translation positions = new Translation("position");
   private final Translation versions = new Translation("row version");
 
-  /**
-   * Compares the receipts of both stores for the same batch.
-   */
+  /** Compares the receipts of both stores for the same batch. */
   void compare(WriteReceipt model, WriteReceipt engine) {
     assertThat(engine.applied()).as("applied, %s", engine).isEqualTo(model.applied());
     assertThat(engine.outcomes()).hasSameSizeAs(model.outcomes());
@@ -63,9 +63,7 @@ final class ModelComparison {
     }
   }
 
-  /**
-   * Compares the results of all read operations.
-   */
+  /** Compares the results of all read operations. */
   void compareAll(Storage model, Storage engine) {
     for (QueueId queue : RandomBatches.QUEUES) {
       compareQueue(queue, model, engine);
@@ -88,9 +86,7 @@ final class ModelComparison {
     }
   }
 
-  /**
-   * Compares a result that needs no translation.
-   */
+  /** Compares a result that needs no translation. */
   static void same(String what, Storage model, Storage engine, Function<Storage, Object> answer) {
     assertThat(answer.apply(engine)).as(what).isEqualTo(answer.apply(model));
   }
@@ -202,9 +198,7 @@ final class ModelComparison {
     }
   }
 
-  /**
-   * A one-to-one mapping that is built up as values are encountered.
-   */
+  /** A one-to-one mapping that is built up as values are encountered. */
   private static final class Translation {
     private final String what;
     private final Map<Long, Long> toEngine = new HashMap<>();
@@ -222,7 +216,9 @@ final class ModelComparison {
       if (mapped != null) {
         return mapped;
       }
-      assertThat(known.add(engine)).as("%s %s corresponds to two model values", what, engine).isTrue();
+      assertThat(known.add(engine))
+          .as("%s %s corresponds to two model values", what, engine)
+          .isTrue();
       toEngine.put(model, engine);
       return engine;
     }

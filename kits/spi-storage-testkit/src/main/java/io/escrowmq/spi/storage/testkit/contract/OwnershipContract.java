@@ -12,9 +12,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/**
- * Verifies leases: a scope has one owner at a time, and epochs only increase.
- */
+/** Verifies leases: a scope has one owner at a time, and epochs only increase. */
 public abstract class OwnershipContract extends StorageContract {
 
   private static final Duration TTL = Duration.ofSeconds(10);

@@ -8,9 +8,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/**
- * Runs the same task on several threads concurrently.
- */
+/** Runs the same task on several threads concurrently. */
 final class ParallelRun {
 
   private ParallelRun() {}
@@ -19,9 +17,7 @@ final class ParallelRun {
     void run(int thread) throws Exception;
   }
 
-  /**
-   * Runs the task on all threads and waits for them. Throws the first failure.
-   */
+  /** Runs the task on all threads and waits for them. Throws the first failure. */
   static void of(int threads, Work work) {
     List<Callable<Boolean>> tasks = new ArrayList<>();
     for (int i = 0; i < threads; i++) {

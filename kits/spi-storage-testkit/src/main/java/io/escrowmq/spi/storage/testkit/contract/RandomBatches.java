@@ -20,7 +20,8 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Generates random batches over a small set of queues, ids and rows, so that mutations often collide. Not thread-safe.
+ * Generates random batches over a small set of queues, ids and rows, so that mutations often
+ * collide. Not thread-safe.
  */
 final class RandomBatches {
 
@@ -35,7 +36,8 @@ final class RandomBatches {
           new QueueId("restored", 1));
 
   /**
-   * The number of leading queues that receive normal writes. The other queues receive only restored messages.
+   * The number of leading queues that receive normal writes. The other queues receive only restored
+   * messages.
    */
   private static final int LIVE_QUEUES = 5;
 
@@ -53,9 +55,7 @@ final class RandomBatches {
     this.random = random;
   }
 
-  /**
-   * Returns the next batch, which is usually small and sometimes has a precondition.
-   */
+  /** Returns the next batch, which is usually small and sometimes has a precondition. */
   PlannedBatch next() {
     int size = random.nextInt(10) == 0 ? 1 + random.nextInt(40) : 1 + random.nextInt(4);
     List<Mutation> mutations = new ArrayList<>();
@@ -73,7 +73,8 @@ final class RandomBatches {
   }
 
   /**
-   * Returns the n-th id. Both halves vary, and the order of the ids differs from the order of their numbers.
+   * Returns the n-th id. Both halves vary, and the order of the ids differs from the order of their
+   * numbers.
    */
   static HoldId idOf(int number) {
     return new HoldId(number % 7 - 3, number * 0x9E3779B97F4A7C15L);
@@ -176,13 +177,12 @@ final class RandomBatches {
   }
 
   /**
-   * A batch that is not yet bound to a store. Row versions and epochs differ between engines, so preconditions only state whether they refer to the current one.
+   * A batch that is not yet bound to a store. Row versions and epochs differ between engines, so
+   * preconditions only state whether they refer to the current one.
    */
   record PlannedBatch(List<Mutation> mutations) {
 
-    /**
-     * A placeholder for the current version or epoch of the store.
-     */
+    /** A placeholder for the current version or epoch of the store. */
     static final long CURRENT = Long.MAX_VALUE;
 
     WriteBatch resolve(Storage storage) {

@@ -18,7 +18,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Verifies reads of visible messages: bounds, limits, positions, the lifetime of a result, and the first offset stored at or after a given time.
+ * Verifies reads of visible messages: bounds, limits, positions, the lifetime of a result, and the
+ * first offset stored at or after a given time.
  */
 public abstract class ReadContract extends StorageContract {
 
@@ -245,7 +246,8 @@ public abstract class ReadContract extends StorageContract {
   }
 
   /**
-   * Appends in batches of four, because the readers poll without pause and keep the processors busy for as long as the commits take.
+   * Appends in batches of four, because the readers poll without pause and keep the processors busy
+   * for as long as the commits take.
    */
   private void fillByFours(int count) {
     for (int first = 0; first < count; first += 4) {

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * A copy of the files of a store as a crash would leave them, taken while the engine is idle.
+ *
  * @param directory the directory of the copy
  * @param logs the content of each log file, by its path relative to the directory
  */
@@ -35,18 +36,14 @@ record StoreImage(Path directory, Map<Path, byte[]> logs) {
     return new StoreImage(copy, logs);
   }
 
-  /**
-   * Creates a fresh copy of this image, which a test can corrupt and open.
-   */
+  /** Creates a fresh copy of this image, which a test can corrupt and open. */
   Path restoreTo(Path target) throws IOException {
     deleteTree(target);
     copyTree(directory, target);
     return target;
   }
 
-  /**
-   * Returns the bytes that were written between this image and a later one.
-   */
+  /** Returns the bytes that were written between this image and a later one. */
   Change changeTo(StoreImage later) {
     List<Change> changes = new ArrayList<>();
     later.logs.forEach((name, now) -> {
@@ -90,9 +87,7 @@ record StoreImage(Path directory, Map<Path, byte[]> logs) {
     }
   }
 
-  /**
-   * Copies a directory recursively, skipping files that are deleted concurrently.
-   */
+  /** Copies a directory recursively, skipping files that are deleted concurrently. */
   static void copyTree(Path from, Path to) throws IOException {
     Files.walkFileTree(
         from,
@@ -127,9 +122,7 @@ record StoreImage(Path directory, Map<Path, byte[]> logs) {
         });
   }
 
-  /**
-   * A range of bytes in a log file. The path is relative to the store's directory.
-   */
+  /** A range of bytes in a log file. The path is relative to the store's directory. */
   record Change(Path file, int from, Bytes content) {
 
     int length() {

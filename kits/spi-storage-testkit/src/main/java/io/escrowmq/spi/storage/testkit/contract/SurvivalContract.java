@@ -9,7 +9,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Verifies the consistency of an engine's declaration of the failures that its writes survive. Other suites verify that the declaration is true: {@link CrashContract} for kills of the server, and {@code PowerCutContract} for power cuts.
+ * Verifies the consistency of an engine's declaration of the failures that its writes survive.
+ * Other suites verify that the declaration is true: {@link CrashContract} for kills of the server,
+ * and {@code PowerCutContract} for power cuts.
  */
 public abstract class SurvivalContract extends StorageContract {
 
@@ -50,7 +52,8 @@ public abstract class SurvivalContract extends StorageContract {
   }
 
   /**
-   * The kit runs on one machine, and only an engine with replicas can survive the loss of that machine.
+   * The kit runs on one machine, and only an engine with replicas can survive the loss of that
+   * machine.
    */
   @Test
   void nothingIsClaimedThatNoSuiteProves() {

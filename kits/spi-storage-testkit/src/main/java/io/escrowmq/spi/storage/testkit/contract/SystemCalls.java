@@ -13,27 +13,19 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 
-/**
- * The Linux system calls that a power cut needs and that Java does not offer. Thread-safe.
- */
+/** The Linux system calls that a power cut needs and that Java does not offer. Thread-safe. */
 @SuppressWarnings("restricted")
 final class SystemCalls {
 
   private static final int O_RDONLY = 0;
 
-  /**
-   * {@code EXT4_IOC_SHUTDOWN}: stops the file system immediately, as if its device were lost.
-   */
+  /** {@code EXT4_IOC_SHUTDOWN}: stops the file system immediately, as if its device were lost. */
   private static final long SHUTDOWN = 0x8004587DL;
 
-  /**
-   * The journal is not flushed.
-   */
+  /** The journal is not flushed. */
   private static final int NO_LOG_FLUSH = 2;
 
-  /**
-   * {@code SYNC_FILE_RANGE_WRITE}: starts writing dirty pages without waiting for completion.
-   */
+  /** {@code SYNC_FILE_RANGE_WRITE}: starts writing dirty pages without waiting for completion. */
   private static final int WRITE_OUT = 2;
 
   private static final MethodHandle OPEN = handle("open", ValueLayout.ADDRESS, JAVA_INT);
@@ -51,7 +43,8 @@ final class SystemCalls {
   private SystemCalls() {}
 
   /**
-   * Shuts down the ext4 file system. All further writes and syncs fail, and data that has not reached the device is lost.
+   * Shuts down the ext4 file system. All further writes and syncs fail, and data that has not
+   * reached the device is lost.
    */
   static void shutDown(Path anyFile) throws IOException {
     withFile(
@@ -64,16 +57,12 @@ final class SystemCalls {
         });
   }
 
-  /**
-   * Makes the kernel write back a range of the file, as the kernel may do at any time.
-   */
+  /** Makes the kernel write back a range of the file, as the kernel may do at any time. */
   static void writeOut(Path file, long offset, long bytes) throws IOException {
     withFile(file, open -> (int) SYNC_FILE_RANGE.invokeExact(open, offset, bytes, WRITE_OUT));
   }
 
-  /**
-   * Syncs the whole file system, as the kernel does periodically.
-   */
+  /** Syncs the whole file system, as the kernel does periodically. */
   static void syncFileSystem(Path anyFile) throws IOException {
     withFile(anyFile, file -> (int) SYNCFS.invokeExact(file));
   }
@@ -102,9 +91,7 @@ final class SystemCalls {
     }
   }
 
-  /**
-   * Returns a handle for a native function that returns an int.
-   */
+  /** Returns a handle for a native function that returns an int. */
   private static MethodHandle handle(String name, MemoryLayout... arguments) {
     return Linker.nativeLinker()
         .downcallHandle(address(name), FunctionDescriptor.of(JAVA_INT, arguments));

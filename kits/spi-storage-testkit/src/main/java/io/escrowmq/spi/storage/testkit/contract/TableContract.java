@@ -17,9 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Verifies tables: ordered byte strings with versions that never repeat.
- */
+/** Verifies tables: ordered byte strings with versions that never repeat. */
 public abstract class TableContract extends StorageContract {
 
   @Test

@@ -19,7 +19,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Verifies how an engine that manages its own files handles damaged log files. A record that was being written at a power loss is truncated silently, whatever remains of it. Damage to acknowledged data either causes {@link StorageException.Corrupt} (on opening, reading or verification) or has no effect: it never yields wrong data or a silent gap. {@code escrowmq.torn.samples} sets the number of positions tried for each kind of damage (25 by default). With {@code -Descrowmq.campaign=true}, every position and every bit is tried.
+ * Verifies how an engine that manages its own files handles damaged log files. A record that was
+ * being written at a power loss is truncated silently, whatever remains of it. Damage to
+ * acknowledged data either causes {@link StorageException.Corrupt} (on opening, reading or
+ * verification) or has no effect: it never yields wrong data or a silent gap. {@code
+ * escrowmq.torn.samples} sets the number of positions tried for each kind of damage (25 by
+ * default). With {@code -Descrowmq.campaign=true}, every position and every bit is tried.
  */
 public abstract class TornWriteContract extends StorageContract {
 
@@ -32,7 +37,8 @@ public abstract class TornWriteContract extends StorageContract {
   private int images;
 
   /**
-   * The number of acknowledged batches, and the batches that look like a torn tail once they are damaged.
+   * The number of acknowledged batches, and the batches that look like a torn tail once they are
+   * damaged.
    */
   private record Expectation(int count, List<Integer> mayBeLost) {}
 
@@ -113,17 +119,11 @@ public abstract class TornWriteContract extends StorageContract {
     }
   }
 
-  /**
-   * The content of the unwritten remainder of a partially written record.
-   */
+  /** The content of the unwritten remainder of a partially written record. */
   private enum Tail {
-    /**
-     * The previous content, for example preallocated zeros.
-     */
+    /** The previous content, for example preallocated zeros. */
     UNCHANGED,
-    /**
-     * Arbitrary bytes left by the device.
-     */
+    /** Arbitrary bytes left by the device. */
     GARBAGE,
     /** The file ends. */
     ENDS;
@@ -180,7 +180,8 @@ public abstract class TornWriteContract extends StorageContract {
   }
 
   /**
-   * Verifies that the store returns correct data or reports corruption. A gap is allowed only where an engine cannot be expected to detect that a record existed.
+   * Verifies that the store returns correct data or reports corruption. A gap is allowed only where
+   * an engine cannot be expected to detect that a record existed.
    */
   private void openDamaged(Path damaged, String what, Expectation expected) {
     try (StorageFixture reopened = new StorageFixture(engine(), damaged)) {

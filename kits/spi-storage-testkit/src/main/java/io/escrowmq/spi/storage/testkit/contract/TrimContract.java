@@ -9,7 +9,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Verifies trimming: messages below the new minimum offset are unreadable, and the others keep their offsets and positions.
+ * Verifies trimming: messages below the new minimum offset are unreadable, and the others keep
+ * their offsets and positions.
  */
 public abstract class TrimContract extends StorageContract {
 

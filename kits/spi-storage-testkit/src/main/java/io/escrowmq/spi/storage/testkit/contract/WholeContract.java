@@ -3,7 +3,8 @@ package io.escrowmq.spi.storage.testkit.contract;
 import org.junit.jupiter.api.Nested;
 
 /**
- * Runs every suite of the kit for one engine. Extend this class and specify the engine. A suite that is added here immediately applies to all engines.
+ * Runs every suite of the kit for one engine. Extend this class and specify the engine. A suite
+ * that is added here immediately applies to all engines.
  */
 public abstract class WholeContract extends EngineSuites {
 
