@@ -14,9 +14,10 @@ import java.util.regex.Pattern;
  * such as {@code io/escrowmq/saga/Saga}.
  */
 final class ApiScope {
-  /** The types of {@code escrowmq-stream-coordinator} that {@code StreamServices} exposes. */
+  /** The types of {@code escrowmq-stream-coordinator} that the protocol SPI exposes. */
   private static final String STREAM_SERVICE_TYPES =
-      "Commit|Layout|Open|PackedEvents|Plan|ReadEvents|ReadState|StateSize|Take|TaskName|TaskRow";
+      "ApplicationRow|StreamLimits|"
+          + "Commit|Layout|Open|PackedEvents|Plan|ReadEvents|ReadState|StateSize|Take|TaskName|TaskRow";
 
   /** Public types that {@code docs/compatibility.md} excludes from the API. */
   private static final Pattern INTERNAL =
