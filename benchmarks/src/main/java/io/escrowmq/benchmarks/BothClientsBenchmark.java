@@ -72,7 +72,7 @@ record BothClientsBenchmark(BenchmarkSetup benchmarkSetup, BenchmarkTarget bench
 
   void run() throws Exception {
     benchmarkSetup.print(
-        "%nboth clients in turns against %s; processor time in us for a message of 1 KiB%n",
+        "%nboth clients in alternating rounds against %s; CPU time in us per message of 1" + " KiB%n",
         benchmarkTarget.name());
     benchmarkSetup.print("%-34s %-17s %10s %8s %8s%n", "", "", "a second", "client", "server");
     String topic = "both-" + System.nanoTime();
@@ -100,7 +100,7 @@ record BothClientsBenchmark(BenchmarkSetup benchmarkSetup, BenchmarkTarget bench
           () -> push(backlog, stored),
           () -> listen(light, withNewGroup(backlog).byQueue(), stored));
       compare(
-          "receiving, the light one by pops",
+          "receiving, light client with POP",
           () -> push(backlog, stored),
           () -> listen(light, withNewGroup(backlog), stored));
     }

@@ -61,8 +61,7 @@ record ClusterBenchmark(BenchmarkSetup benchmarkSetup, List<Integer> threads) {
       ClusterResult half = three.get(2 * i + 1);
       ClusterResult alone = one.get(2 * i + 1);
       benchmarkSetup.print(
-          "%d threads: %.2f times the rate of one server; at half of that rate, %.1f times the"
-              + " processor time in the server that takes the messages, p99 %.1f times%n",
+          "%d threads: %.2f times the rate of one server; at half that rate, %.1f times the" + " CPU time on the busiest server and %.1f times the p99%n",
           threads.get(i),
           atMaxRate.sends().perSecond() / one.get(2 * i).sends().perSecond(),
           half.micros().getFirst() / alone.micros().getFirst(),
@@ -172,7 +171,7 @@ record ClusterBenchmark(BenchmarkSetup benchmarkSetup, List<Integer> threads) {
             .collect(Collectors.joining(" +"));
     benchmarkSetup.print(
         "%4d threads%-10s %s   server CPU%s us/message%n",
-        count, load.isPaced() ? ", at a pace" : "", sends, each);
+        count, load.isPaced() ? ", paced" : "", sends, each);
     return new ClusterResult(sends, micros);
   }
 }

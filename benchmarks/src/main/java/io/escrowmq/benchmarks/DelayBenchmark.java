@@ -70,7 +70,7 @@ record DelayBenchmark(BenchmarkSetup benchmarkSetup) {
       }
     }
     double seconds = (System.nanoTime() - begin) / 1e9;
-    benchmarkSetup.print("%,d messages for later, sent at %,.0f/s%n", pending, pending / seconds);
+    benchmarkSetup.print("%,d pending messages sent at %,.0f/s%n", pending, pending / seconds);
   }
 
   private void measureLateness(

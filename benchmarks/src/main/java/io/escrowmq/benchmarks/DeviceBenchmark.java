@@ -168,7 +168,7 @@ final class DeviceBenchmark {
     double inHeap = (heapKiB(server) - heap) / (double) sessions;
     double offHeap = (residentKiB(server) - resident) / (double) sessions;
     benchmarkSetup.print(
-        "%d idle sessions %s: %.1f KiB each, %.1f of them in the heap; target: 30%n",
+        "%d idle sessions %s: %.1f KiB each, of which %.1f on the heap; target: 30%n",
         sessions, how, inHeap + offHeap, inHeap);
     mqttTestClients.forEach(MqttTestClient::disconnect);
   }
@@ -200,8 +200,7 @@ final class DeviceBenchmark {
               return mqttTestClient;
             });
     benchmarkSetup.print(
-        "%d sessions that missed %d messages are current after %.1f s, server CPU %d s;"
-            + " target: 60%n",
+        "%d sessions that missed %d messages caught up in %.1f s, server CPU %d s; target:" + " 60%n",
         sessions,
         messages,
         (System.nanoTime() - before) / 1e9,

@@ -78,7 +78,7 @@ record EnqueueBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
                 "  and a NOTIFY in each commit", enqueue("calling"), new RoundResults()),
             new TransferVariant("with enqueue, server moves", enqueue("bank"), new RoundResults()));
     benchmarkSetup.print(
-        "%nenqueue on PostgreSQL: %d clients, bodies of %d bytes, turns of %d s, load average %.1f%n",
+        "%nenqueue on PostgreSQL: %d clients, bodies of %d bytes, rounds of %d s, load" + " average %.1f%n",
         CLIENTS,
         BODY_BYTES,
         ROUND_DURATION.toSeconds(),
@@ -99,7 +99,7 @@ record EnqueueBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
           "%-32s %s%n",
           transferVariant.name(), transferVariant.taken().formatAgainst(plain, "plain"));
     }
-    benchmarkSetup.print("  at most %d rows waited at the end of a turn%n", left);
+    benchmarkSetup.print("  at most %d rows were pending at the end of a round%n", left);
   }
 
   /** Empties the intake tables so that no round pays for rows left by another. */
@@ -148,7 +148,7 @@ record EnqueueBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
   /** Prints the recorded latencies and resets the histogram. */
   private void print(String rate, long sent, Histogram seen) {
     benchmarkSetup.print(
-        "transaction begun to the client's listener, %-26s %6d messages  p50 %7.2f  p99 %7.2f  max %7.2f ms%n",
+        "transaction start to consumer's listener, %-26s %6d messages  p50 %7.2f  p99 %7.2f" + "  max %7.2f ms%n",
         rate,
         sent,
         seen.getValueAtPercentile(50) / 1e6,

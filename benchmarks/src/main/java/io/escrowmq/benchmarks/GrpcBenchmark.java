@@ -74,7 +74,7 @@ record GrpcBenchmark(
 
   private void measure(List<Series> all) throws Exception {
     benchmarkSetup.print(
-        "%nmeanwhile %,d messages of 1 KiB a second from a producer to a push consumer, %d turns of %d s%n",
+        "%nmeanwhile %,d messages of 1 KiB per second from a producer to a push consumer," + " %d rounds of %d s%n",
         rate, turns, benchmarkSetup.length().toSeconds());
     try {
       for (int turn = -WARM_UP_ROUNDS; turn < turns; turn++) {
@@ -89,7 +89,7 @@ record GrpcBenchmark(
     if (all.size() > 1) {
       for (double percentile : new double[] {50, 99}) {
         benchmarkSetup.print(
-            "%.2f times: p%.0f of %s, over that of %s%n",
+            "ratio %.2f: p%.0f of %s to that of %s%n",
             all.getFirst().arrived.medianRatio(all.getLast().arrived, percentile),
             percentile,
             all.getFirst().benchmarkTarget.name(),
@@ -124,7 +124,7 @@ record GrpcBenchmark(
       idle.connect(clients);
       ProcessMemory after = ProcessMemory.of(pid);
       benchmarkSetup.print(
-          "%-28s %.1f KiB of heap and %.1f KiB beside it for each%n",
+          "%-28s %.1f KiB on the heap and %.1f KiB off-heap per client%n",
           benchmarkTarget.name(),
           (after.heapBytes() - before.heapBytes()) / 1024 / clients,
           (after.privateBytes() - before.privateBytes()) / 1024 / clients);
@@ -160,7 +160,7 @@ record GrpcBenchmark(
     public String toString() {
       LoadResult sum = arrived.sum();
       return BenchmarkSetup.format(
-          "%-28s p50 %.2f  p99 %.2f  at most %.1f ms   server CPU %.0f us/message%n  p50/p99 of the turns: %s",
+          "%-28s p50 %.2f  p99 %.2f  max %.1f ms   server CPU %.0f us/message%n  p50/p99" + " per round: %s",
           benchmarkTarget.name(),
           sum.millis(50),
           sum.millis(99),

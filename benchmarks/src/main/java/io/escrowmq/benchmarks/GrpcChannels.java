@@ -30,8 +30,7 @@ final class GrpcChannels {
   static final Duration LONG_POLL = Duration.newBuilder().setSeconds(20).build();
 
   /**
-   * Longer than a long poll plus the time for which a server is suspended while it is not being
-   * measured.
+   * The deadline of a call. It is longer than a long poll plus the time for which a server is suspended while another is measured.
    */
   private static final int DEADLINE_SECONDS = 120;
 

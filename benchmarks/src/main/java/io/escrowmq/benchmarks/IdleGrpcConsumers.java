@@ -239,8 +239,8 @@ final class IdleGrpcConsumers {
           () -> {
             idle = true;
             if (!paused) {
-              // The official client polls again immediately. The short delay spares a server that
-              // responds immediately.
+              // The official client polls again immediately. The short delay avoids a busy loop if
+              // the server responds immediately.
               var _ = scheduler.schedule(this::receiveAgain, 100, TimeUnit.MILLISECONDS);
             }
           },

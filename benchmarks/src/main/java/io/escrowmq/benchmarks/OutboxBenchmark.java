@@ -189,8 +189,7 @@ record OutboxBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
 
   private void print(List<SendVariant> variants) {
     benchmarkSetup.print(
-        "%ntransactions on PostgreSQL: %d threads, a message of %d bytes in each, %d turns of %d s;"
-            + " a turn ends when the server has all messages%n%39s %9s   %s%n",
+        "%ntransactions on PostgreSQL: %d threads, a message of %d bytes in each, %d rounds" + " of %d s; a round ends when the server has all messages%n%39s %9s   %s%n",
         THREADS,
         BODY.length,
         turns,
@@ -211,8 +210,7 @@ record OutboxBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
       double database = sum.cpuMicrosPerOperation(used.database());
       double server = sum.cpuMicrosPerOperation(used.server());
       benchmarkSetup.print(
-          "%-18s %,8.0f/s %9.2f %9.2f   %4.0f + %4.0f + %4.0f = %4.0f   %.2f of the outbox's rate,"
-              + " median turn%n",
+          "%-18s %,8.0f/s %9.2f %9.2f   %4.0f + %4.0f + %4.0f = %4.0f   %.2f of the" + " outbox's rate, median round%n",
           sendVariant.name(),
           sum.perSecond(),
           sum.millis(50),

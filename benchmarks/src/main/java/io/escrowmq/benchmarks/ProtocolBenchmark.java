@@ -76,7 +76,7 @@ final class ProtocolBenchmark {
   private void measure(ServerProcess server, int count) throws Exception {
     out.printf(
         Locale.ROOT,
-        "%n%d connections, %d turns of %d s, %s%n",
+        "%n%d connections, %d rounds of %d s, %s%n",
         count,
         turns,
         load.length().toSeconds(),

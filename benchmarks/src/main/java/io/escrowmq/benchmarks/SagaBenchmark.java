@@ -109,11 +109,11 @@ record SagaBenchmark(BenchmarkSetup benchmarkSetup) {
         figures.computeIfAbsent(entry, _ -> new ArrayList<>()).add(measure(entry, threads));
       }
     }
-    benchmarkSetup.print("%d at a time, medians of the turns%n", threads);
+    benchmarkSetup.print("%d concurrent sagas, medians over the rounds%n", threads);
     double peer = median(figures.values().iterator().next(), Figures::perSecond);
     figures.forEach((entry, turns) ->
         benchmarkSetup.print(
-            "%-25s %6.0f sagas/s (%.2fx), median %6.1f ms, processor %5.2f ms a saga%n",
+            "%-25s %6.0f sagas/s (%.2fx), median %6.1f ms, CPU %5.2f ms per saga%n",
             entry.name(),
             median(turns, Figures::perSecond),
             median(turns, Figures::perSecond) / peer,
@@ -175,7 +175,7 @@ record SagaBenchmark(BenchmarkSetup benchmarkSetup) {
       client.send(SagaLoad.start("next"));
       awaitRunning(server, "next", open + 1);
       benchmarkSetup.print(
-          "after SIGKILL the next one runs within %.1f s%n",
+          "after SIGKILL, the next saga is running within %.1f s%n",
           (System.nanoTime() - beginNanos) / 1e9);
     }
   }

@@ -93,7 +93,7 @@ record SpringBenchmark(BenchmarkSetup benchmarkSetup) {
     }
     producer.shutdown();
     benchmarkSetup.print(
-        "processor time for a send, median of %d turns: official client %.1f us, template %.1f us%n",
+        "CPU time per send, median of %d rounds: official client %.1f us, template %.1f us%n",
         TURNS, RoundResults.median(plain), RoundResults.median(spring));
   }
 

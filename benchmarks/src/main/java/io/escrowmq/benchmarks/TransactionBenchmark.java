@@ -56,7 +56,7 @@ record TransactionBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
   private void measure(List<OfficialProducers> producers, int threads) throws Exception {
     ClientLoad load = new ClientLoad(benchmarkSetup.length());
     benchmarkSetup.print(
-        "%n%d threads, %d turns of %d s%n", threads, turns, load.length().toSeconds());
+        "%n%d threads, %d rounds of %d s%n", threads, turns, load.length().toSeconds());
     List<ServerSeries> all =
         producers.stream()
             .map(it -> new ServerSeries(new Series(it, false), new Series(it, true)))
@@ -80,7 +80,7 @@ record TransactionBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
       ServerSeries theirs = all.getLast();
       ratio(ours.plain, theirs.plain, it -> it.sent);
       ratio(ours.transactional, theirs.transactional, it -> it.sent);
-      benchmarkSetup.print("counting only what consumers could read by the end of the turn, ");
+      benchmarkSetup.print("counting only messages visible to consumers by the end of the round, ");
       ratio(ours.transactional, theirs.transactional, it -> it.visible);
     }
     benchmarkSetup.print("targets: 0.55 of plain sends, 1.5 times RocketMQ's transactional ones%n");
@@ -88,7 +88,7 @@ record TransactionBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
 
   private void ratio(Series one, Series other, Function<Series, RoundResults> what) {
     double ratio = what.apply(one).medianRatio(what.apply(other));
-    benchmarkSetup.print("%.2f times: %s, over %s%n", ratio, one.name, other.name);
+    benchmarkSetup.print("ratio %.2f: %s to %s%n", ratio, one.name, other.name);
   }
 
   /** The rounds of one kind of send on one server. */
@@ -155,8 +155,7 @@ record TransactionBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
     public String toString() {
       LoadResult sum = sent.sum();
       return BenchmarkSetup.format(
-          "%-36s %s%n  turns: %s%n  consumers could read %,.0f/s by the end of the turn,"
-              + " %.1f %% not when it was quiet",
+          "%-36s %s%n  rounds: %s%n  visible to consumers by the end of the round: %,.0f/s;" + " still invisible once the server was idle: %.1f %%",
           name,
           sum.formatWithCpu(cpu),
           String.join(" ", rates),

@@ -69,7 +69,7 @@ final class DataDirectory {
     if (engines.contains(engine)) {
       OwnerOnlyPermissions.create(store);
       if (!tryRestrictToOwner(store)) {
-        log.warn("{}: other accounts of this machine can read the messages in it", store);
+        log.warn("{}: cannot restrict the permissions, so other accounts on this machine can read" + " the stored messages", store);
       }
     }
     Path logs = directory.resolve(LOGS);

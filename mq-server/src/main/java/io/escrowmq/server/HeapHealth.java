@@ -54,8 +54,7 @@ final class HeapHealth implements HealthIndicator, AutoCloseable {
   }
 
   private String reason() {
-    return ("the server is short of memory: more than %s %% of its heap of %s MiB are in use after"
-            + " a garbage collection.")
+    return ("the server is short of memory: more than %s %% of its %s MiB heap is still in use" + " after garbage collection.")
         .formatted(maxPercent, Runtime.getRuntime().maxMemory() >> 20);
   }
 

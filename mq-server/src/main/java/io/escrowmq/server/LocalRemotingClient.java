@@ -85,7 +85,7 @@ final class LocalRemotingClient implements AutoCloseable {
       response = read();
     }
     if (response.path("code").asInt() != 0) {
-      throw new IOException("request " + code + " was refused: " + response);
+      throw new IOException("request " + code + " was rejected: " + response);
     }
     return response.path("extFields");
   }

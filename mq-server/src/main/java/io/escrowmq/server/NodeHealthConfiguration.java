@@ -63,7 +63,7 @@ class NodeHealthConfiguration {
         .orElseGet(() ->
             Health.down()
                 .withDetail("reason", lifecycle.unavailableReason())
-                .withDetail("remedy", "Wait until it is ready, or start it.")
+                .withDetail("remedy", "Wait until the server is ready, or start it if it has stopped.")
                 .build());
   }
 

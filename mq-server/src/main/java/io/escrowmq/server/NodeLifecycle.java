@@ -46,7 +46,7 @@ public final class NodeLifecycle implements SmartLifecycle {
     return node()
         .orElseThrow(() ->
             new BrokerException(
-                ErrorCode.NOT_SERVING, unavailableReason(), "Try again when it is ready."));
+                ErrorCode.NOT_SERVING, unavailableReason(), "Try again when the server is ready."));
   }
 
   /** Returns the brokers that currently run on the server. */
@@ -70,7 +70,7 @@ public final class NodeLifecycle implements SmartLifecycle {
   public void stop() {
     RunningServer running = node;
     if (running != null) {
-      log.info("stopping: no new work; finishing what was accepted");
+      log.info("stopping: rejecting new requests and completing accepted ones");
       running.close();
       node = null;
       log.info("EscrowMQ stopped");

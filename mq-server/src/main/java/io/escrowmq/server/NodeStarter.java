@@ -90,7 +90,7 @@ final class NodeStarter
       node.handle(
               (started, failure) -> {
                 if (started != null) {
-                  log.info("the server did not start: closing what was opened");
+                  log.info("the server did not start: closing the node");
                   started.close();
                 }
                 return started;
@@ -114,8 +114,7 @@ final class NodeStarter
     for (int lookup = 0; lookup < MAX_NAME_LOOKUPS && isUnresolved(host); lookup++) {
       if (lookup == 0) {
         log.warn(
-            "escrowmq.advertised-address={} has no address yet; waiting up to {} s for the name"
-                + " service",
+            "escrowmq.advertised-address={} cannot be resolved yet; waiting up to {} s for" + " the name service",
             host,
             MAX_NAME_LOOKUPS);
       }

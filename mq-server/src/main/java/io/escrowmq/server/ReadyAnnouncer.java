@@ -116,8 +116,7 @@ record ReadyAnnouncer(
   }
 
   /**
-   * Returns the time since the JVM started. The process may be older: it may have begun as a shell
-   * that built the server.
+   * Returns the time since the JVM started. The process start time is not used, because the process may have begun as a shell script that built the server.
    */
   private static long sinceStartMs() {
     return TimeSource.system().nowMs() - ManagementFactory.getRuntimeMXBean().getStartTime();

@@ -88,7 +88,7 @@ final class StartFailure {
     boolean file = root instanceof IOException || root instanceof GeneralSecurityException;
     return failure instanceof ApplicationContextException && cause != null && file
         ? new NodeStartException(
-            "The REST API does not start",
+            "The REST API failed to start",
             "settings that begin with server.",
             Objects.requireNonNullElse(cause.getMessage(), cause.toString()),
             "Correct the affected setting, for example server.ssl.certificate.",

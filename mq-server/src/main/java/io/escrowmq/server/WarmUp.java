@@ -141,7 +141,9 @@ public final class WarmUp {
         "");
   }
 
-  /** Runs a transaction in the way of the official producers: a half message, then END. */
+  /**
+   * Runs a transaction as the official producers do: a half message, then END.
+   */
   private void halfMessage() throws IOException {
     JsonNode sent =
         send(

@@ -21,6 +21,6 @@ final class ApplicationTablesTest {
     CliRun run = CliRun.of("journal", "ddl", "--vendor", "abacus");
 
     assertThat(run.code()).isEqualTo(ExitCode.USAGE);
-    assertThat(run.err()).contains("postgresql, mariadb, mysql or h2. Not: 'abacus'");
+    assertThat(run.err()).contains("postgresql, mariadb, mysql or h2. Got: 'abacus'");
   }
 }

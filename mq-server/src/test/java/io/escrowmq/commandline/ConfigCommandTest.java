@@ -33,7 +33,7 @@ final class ConfigCommandTest {
         .containsPattern("jdbc.url +jdbc:postgresql://db:5432/x\\?currentSchema=mq +")
         .containsPattern("jdbc.password +\\(hidden\\) +")
         .containsPattern("server.port +8099 +")
-        .contains("others have their defaults", "Nothing is wrong")
+        .contains("other settings have their defaults", "No problems found")
         .doesNotContain("a${b}c", "class path");
     assertThat(CliRun.of("config", "check", "--all", file.toString()).out())
         .containsPattern("escrowmq.shutdown-grace +20s +default");

@@ -90,7 +90,7 @@ final class DoctorCommandTest {
   void theDiskIsNearlyFull() {
     Disk full = new SizedDisk(10L << 30, 100L << 30);
     assertThat(run(new DoctorCommand(TimeSource.system(), full, ACCOUNT)).out())
-        .contains("FIX  free space", "90 % of the disk are in use", "deleted early");
+        .contains("FIX  free space", "90 % of the disk is in use", "deleted early");
   }
 
   @Test
@@ -109,7 +109,7 @@ final class DoctorCommandTest {
     try {
       TimeSource late = new Shifted(Duration.ofHours(1));
       assertThat(run(new DoctorCommand(late, Disk.real(), ACCOUNT), "--server", url(server)).out())
-          .containsPattern("FIX  clock +the server's and this machine's are 3[56]\\d\\d s apart")
+          .containsPattern("FIX  clock +the server's clock and this machine's are 3[56]\\d\\d s apart")
           .contains("ok   server");
       assertThat(doctor("--server", url(server)).out()).contains("ok   clock");
     } finally {
@@ -152,8 +152,8 @@ final class DoctorCommandTest {
     HttpServer server = withCertificate("expired.p12");
     try {
       assertThat(doctor("--server", url(server)).out())
-          .contains("FIX  server", "the certificate of " + url(server) + " ended on 2020-01-02")
-          .contains("Give the server a new one");
+          .contains("FIX  server", "the certificate of " + url(server) + " expired on 2020-01-02")
+          .contains("Replace the server's certificate file");
     } finally {
       server.stop(0);
     }

@@ -100,10 +100,10 @@ final class StorageCopyCommandTest {
     String cluster = "raft:" + directory.resolve("member");
     CliRun there = copy("--from", "commitlog:" + old(), "--to", cluster);
     assertThat(there.code()).as(there.err()).isZero();
-    assertThat(there.out()).contains("500 messages", "and the others without data");
+    assertThat(there.out()).contains("500 messages", "and start the other servers without data");
     CliRun again = copy("--from", "commitlog:" + old(), "--to", cluster);
     assertThat(again.code()).isEqualTo(4);
-    assertThat(again.err()).contains("is there already");
+    assertThat(again.err()).contains("already exists");
     CliRun third = copy("--from", "commitlog:" + old(), "--to", cluster, "--to-shard", "2");
     assertThat(third.code()).as(third.err()).isZero();
 
@@ -116,7 +116,7 @@ final class StorageCopyCommandTest {
     assertThat(back.out()).contains("500 messages");
     assertThat(copy("--from", cluster, "--from-shard", "1", "--to", single).code()).isEqualTo(3);
     CliRun none = copy("--from", "commitlog:" + old(), "--from-shard", "0", "--to", single);
-    assertThat(none.err()).contains("without numbered shards");
+    assertThat(none.err()).contains("has no numbered shards");
   }
 
   @Test
@@ -124,7 +124,7 @@ final class StorageCopyCommandTest {
     CliRun absent =
         copy("--from", "rocksdb:" + directory.resolve("none"), "--to", "rocksdb:" + old());
     assertThat(absent.code()).isEqualTo(3);
-    assertThat(absent.err()).contains("mq: there is no store: rocksdb in ").contains("Name the");
+    assertThat(absent.err()).contains("mq: there is no store: rocksdb in ").contains("Specify the");
 
     try (Storage running = open("commitlog", directory.resolve("old"))) {
       CliRun used = copy("--from", "commitlog:" + old(), "--to", "rocksdb:" + old());
@@ -155,7 +155,7 @@ final class StorageCopyCommandTest {
         .contains("Did you mean 'escrowmq.storage.type'");
     CliRun shared = copy("--from", "commitlog", "--to", "jdbc", "--to-set", "cluster.shards=2");
     assertThat(shared.code()).isEqualTo(2);
-    assertThat(shared.err()).contains("--to: cluster.shards=2", "knows one store only");
+    assertThat(shared.err()).contains("--to: cluster.shards=2", "supports only a single store");
     CliRun noValue = copy("--from", "commitlog", "--to", "rocksdb", "--from-set", "storage.type");
     assertThat(noValue.code()).isEqualTo(2);
     assertThat(noValue.err()).contains("KEY=VALUE");

@@ -53,7 +53,7 @@ final class CheckBackSender {
 
   /**
    * @param outdated notified of the handles whose attributes changed
-   * @param decider ends the transactions that the rules give up on
+   * @param decider rolls back the transactions for which the check-back rules require a rollback
    */
   CheckBackSender(
       Storage storage,
@@ -80,9 +80,7 @@ final class CheckBackSender {
   }
 
   /**
-   * Identifies the in-flight action of one transaction, so that the late result of an abandoned
-   * check-back finds a different ticket.
-   *
+   * Identifies the in-flight action of one transaction, so that a late result of an abandoned check-back can be recognized and ignored.
    * @param recording true once the action waits for a write to the store
    */
   private record Ticket(long number, long sinceMs, boolean recording) {
@@ -175,7 +173,8 @@ final class CheckBackSender {
     try {
       entry = storage.escrow().get(txHandle.holdId()).map(HeldMessage::entry);
     } catch (StorageException.Corrupt e) {
-      // Reported when the scan, which knows the hold's position, reaches it.
+      // The corruption is reported when the scan, which knows the hold's position, reaches this
+      // hold.
       return;
     }
     if (entry.isEmpty() || entry.get().kind() != HoldKind.TRANSACTION) {
@@ -388,7 +387,7 @@ final class CheckBackSender {
         stage
             .<@Nullable Object>handle((value, error) -> {
               if (error != null) {
-                context.events().checkError("A check could not be recorded", error);
+                context.events().checkError("A check-back could not be recorded", error);
               }
               return value;
             })

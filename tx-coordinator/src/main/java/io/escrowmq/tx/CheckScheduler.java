@@ -76,7 +76,7 @@ final class CheckScheduler implements AutoCloseable {
 
   /**
    * @param outdated notified of the handles whose attributes changed
-   * @param decider ends the transactions that the rules give up on
+   * @param decider rolls back the transactions for which the check-back rules require a rollback
    */
   CheckScheduler(
       Storage storage,
@@ -306,7 +306,7 @@ final class CheckScheduler implements AutoCloseable {
       } catch (StorageException.Closed e) {
         return;
       } catch (RuntimeException e) {
-        events.checkError("A round of transaction checks was aborted", GuardedStages.unwrapped(e));
+        events.checkError("A round of transaction check-backs was aborted", GuardedStages.unwrapped(e));
         pauseMs = ERROR_PAUSE_MS;
       }
       if (!closed && !sweepSoon.get()) {

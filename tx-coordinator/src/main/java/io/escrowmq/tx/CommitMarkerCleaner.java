@@ -27,8 +27,7 @@ final class CommitMarkerCleaner {
   private static final long INTERVAL_MS = 60_000;
 
   /**
-   * The time budget of one pass. The scheduler must also send check-backs, and in a database each
-   * lookup takes a while.
+   * The time budget of one pass. The scheduler's thread must also send check-backs, and each lookup can be slow on a database.
    */
   private static final long TIME_BUDGET_NS = TimeUnit.MILLISECONDS.toNanos(50);
 

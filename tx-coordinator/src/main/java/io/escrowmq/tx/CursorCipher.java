@@ -58,7 +58,7 @@ final class CursorCipher {
       return new String(
           cipher(Cipher.DECRYPT_MODE, nonce).doFinal(all, all.length - length, length), UTF_8);
     } catch (GeneralSecurityException | IllegalArgumentException e) {
-      throw new IllegalArgumentException("not a cursor of this register: " + cursor, e);
+      throw new IllegalArgumentException("the cursor is malformed or was not issued by this store: " + cursor, e);
     }
   }
 

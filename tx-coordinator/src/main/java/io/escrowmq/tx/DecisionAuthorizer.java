@@ -23,8 +23,8 @@ record DecisionAuthorizer(HoldReader reader, TransactionRegister register) {
     if (known instanceof TransactionState.Open open) {
       authorize(request, open);
     } else if (request.approval().isPresent()) {
-      // The hold is gone. The audit trail has the decided transaction for as long as the trail is
-      // retained.
+      // The hold no longer exists, so take the topic and group from the audit trail, if the record
+      // is still retained.
       Optional<TransactionEntry> decided = register.find(request.handle()).map(Details::entry);
       request
           .approval()

@@ -58,10 +58,9 @@ public final class DecisionLoop {
     record Write<R>(WriteBatch batch, Function<WriteReceipt, Step<R>> then) implements Step<R> {}
 
     /**
-     * Read again, because a concurrent write came first.
-     *
-     * @param maxAttempts after so many the request fails
-     * @param exhausted supplies the result after the last try, or throws
+     * Reads the state again, because a concurrent write came first.
+     * @param maxAttempts the maximum number of attempts
+     * @param exhausted supplies the result after the last attempt, or throws
      */
     record Retry<R>(int maxAttempts, Supplier<R> exhausted) implements Step<R> {
 

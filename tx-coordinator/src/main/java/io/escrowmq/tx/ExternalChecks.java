@@ -142,8 +142,7 @@ public final class ExternalChecks implements CheckChannel, AutoCloseable {
           long pauseMs = endpoint.end(error == null, time.steadyMs());
           if (error != null && pauseMs > 0) {
             log.warn(
-                "Transactions of producer group {} cannot be checked by {}; it is left alone for"
-                    + " {} ms, nothing is counted: {}",
+                "Could not check back transactions of producer group {} through {};" + " retrying in {} ms without counting an attempt: {}",
                 checkRequest.producerGroup(),
                 endpoint.check.name(),
                 pauseMs,

@@ -23,7 +23,9 @@ final class HandleGenerator {
 
   private static final String ALGORITHM = "HmacSHA256";
 
-  /** Longer than any producer group name, so that no half message produces the same HMAC input. */
+  /**
+   * Separates these HMAC inputs from those of half messages, because the value is longer than any producer group name.
+   */
   private static final String MULTI_MESSAGE_DOMAIN = "joint transaction".repeat(16);
 
   private static final String MEMBER_DOMAIN = "member of a joint".repeat(16);

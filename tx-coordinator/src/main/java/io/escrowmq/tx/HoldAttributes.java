@@ -169,7 +169,7 @@ record HoldAttributes(
     return switch (code) {
       case 1 -> Decision.COMMIT;
       case 2 -> Decision.ROLLBACK;
-      default -> throw new IllegalArgumentException("no decision has code " + code);
+      default -> throw new IllegalArgumentException("unknown decision code " + code);
     };
   }
 
@@ -193,8 +193,7 @@ record HoldAttributes(
     byte version = in.get();
     if (version < VERSION || version > VERSION_REARMED) {
       throw new IllegalStateException(
-          ("a transaction was held by a newer version of this software (attributes version"
-                  + " %s, known is %s): start that version to decide it")
+          ("the transaction was written by a newer version of this software (attributes" + " version %s, supported up to %s): start that version to decide it")
               .formatted(version, VERSION_REARMED));
     }
     int decided = in.get();
@@ -252,7 +251,7 @@ record HoldAttributes(
     try {
       return UTF_8.newDecoder().decode(slice).toString();
     } catch (CharacterCodingException e) {
-      throw new IllegalStateException("attributes of a transaction hold invalid UTF-8", e);
+      throw new IllegalStateException("the attributes of a transaction contain invalid UTF-8", e);
     }
   }
 

@@ -6,13 +6,7 @@ import io.escrowmq.spi.storage.HoldId;
 import java.util.zip.CRC32C;
 
 /**
- * The common prefix of all handles of a unique key: 47 bits that depend only on the key, namely the
- * time at which an official client generated the key, and a checksum. The holds of a key are
- * therefore adjacent in a store and can be found without scanning others. Holds of the same moment
- * are adjacent too, which is cheaper: stores keep their entries by id in sorted files or trees,
- * where access to neighbors costs a fraction of random access. The prefix is not secret from anyone
- * who knows the key.
- *
+ * The common prefix of all handles of a unique key: 47 bits that depend only on the key, namely the time at which an official client generated the key, and a checksum. The holds of a key are therefore adjacent in a store and can be found without scanning others. Holds created at the same time are adjacent too, which is cheaper: stores keep their entries by id in sorted files or trees, where access to neighbors costs a fraction of random access. The prefix is not secret, because it can be computed from the key.
  * @param bits the prefix, which is not negative
  */
 record KeyPrefix(long bits) {
@@ -41,7 +35,7 @@ record KeyPrefix(long bits) {
     CRC32C sum = new CRC32C();
     sum.update(key.getBytes(UTF_8));
     long time = timestampOf(key);
-    // A key without a timestamp gets an arbitrary position.
+    // For a key without a timestamp, the checksum takes the timestamp's place.
     long begin = (time < 0 ? sum.getValue() : time) >>> 1;
     return new KeyPrefix(begin << SUM_BITS | sum.getValue() & (1L << SUM_BITS) - 1);
   }

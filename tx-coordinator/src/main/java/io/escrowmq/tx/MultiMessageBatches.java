@@ -89,7 +89,9 @@ record MultiMessageBatches(HandleGenerator handleGenerator) {
         .build();
   }
 
-  /** T4: holds one more message. */
+  /**
+   * Returns the batch that holds one more message (row T4 in {@code docs/transactions.md}).
+   */
   WriteBatch add(MultiMessageEntry message, Bytes digest, long registerVersion) {
     TxHandle transaction = message.transaction();
     MultiMessageRows.Member member =
@@ -118,7 +120,9 @@ record MultiMessageBatches(HandleGenerator handleGenerator) {
   /** The index of the hold in the batch of {@link #add}. */
   static final int HOLD_IN_ADD = 2;
 
-  /** Deletes the row of a message that could not be held. */
+  /**
+   * Returns the batch that deletes the row of a message that could not be held.
+   */
   static WriteBatch remove(TxHandle transaction, int sequence) {
     return WriteBatch.of(
         new Mutation.Delete(
@@ -135,7 +139,9 @@ record MultiMessageBatches(HandleGenerator handleGenerator) {
     return List.copyOf(absent);
   }
 
-  /** T5, T7: decides all messages at once. */
+  /**
+   * Returns the batch that decides all messages at once (rows T5 and T7 in {@code docs/transactions.md}).
+   */
   Attempt decide(
       DecisionRequest request,
       TransactionState.Open anchor,

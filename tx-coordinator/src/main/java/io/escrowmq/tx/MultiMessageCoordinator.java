@@ -109,7 +109,9 @@ public final class MultiMessageCoordinator {
         .thenCompose(receipt -> opened(half, held, receipt.outcome(0)));
   }
 
-  /** Holds one more message. A repeated call for the same message returns the first one. */
+  /**
+   * Holds one more message. A repeated call for the same message returns the result of the first call.
+   */
   public CompletionStage<Added> add(MultiMessageEntry message) {
     Bytes digest = digest(message);
     return serialExecutor.submit(
@@ -166,7 +168,7 @@ public final class MultiMessageCoordinator {
               case Ended.Conflict it -> new TransactionServices.Ended.Conflict(it.recorded());
               case Ended.Incomplete it ->
                   throw new IllegalStateException(
-                      "the store lost messages of %s, numbers %s: run its verification"
+                      ("the store has lost messages of transaction %s with the sequence" + " numbers %s: verify the store")
                           .formatted(request.handle(), it.missing()));
               case Ended.OtherMessages _, Ended.StillOpen _ ->
                   throw new IllegalStateException(
@@ -177,10 +179,10 @@ public final class MultiMessageCoordinator {
   private static void checkKey(String key) {
     if (key.isEmpty() || key.getBytes(UTF_8).length > MAX_KEY_BYTES) {
       throw MultiMessageErrors.badKey(
-          "a transaction key has 1 to " + MAX_KEY_BYTES + " bytes of UTF-8: '" + key + "'");
+          "a transaction key must have 1 to " + MAX_KEY_BYTES + " bytes of UTF-8: '" + key + "'");
     }
     if (key.chars().anyMatch(Character::isISOControl)) {
-      throw MultiMessageErrors.badKey("a transaction key has no control characters");
+      throw MultiMessageErrors.badKey("a transaction key must not contain control characters");
     }
   }
 
@@ -196,7 +198,7 @@ public final class MultiMessageCoordinator {
       case ALREADY_RELEASED -> throw MultiMessageErrors.decided(key, Decision.COMMIT);
       case ALREADY_DISCARDED -> throw MultiMessageErrors.decided(key, Decision.ROLLBACK);
       case NOT_APPLIED, PRECONDITION_FAILED, UNKNOWN ->
-          throw new IllegalStateException("the store answered " + outcome + " to a hold");
+          throw new IllegalStateException("the store returned the unexpected outcome " + outcome + " for a hold");
     };
   }
 
@@ -384,6 +386,6 @@ public final class MultiMessageCoordinator {
 
   private static <R> Step<R> retry(TxHandle transaction) {
     return new Step.Retry<>(
-        MAX_ATTEMPTS, "the store refuses to change " + transaction + " and says it is undecided");
+        MAX_ATTEMPTS, "the store repeatedly rejected changes to transaction " + transaction + ", although the transaction is undecided");
   }
 }

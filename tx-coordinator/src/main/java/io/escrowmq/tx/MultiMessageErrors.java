@@ -22,7 +22,7 @@ final class MultiMessageErrors {
         ErrorCode.TRANSACTION_DECIDED,
         "transaction "
             + transaction
-            + (decision == Decision.COMMIT ? " was committed already" : " was rolled back already"),
+            + (decision == Decision.COMMIT ? " was already committed" : " was already rolled back"),
         "Begin a new transaction, with a new key.");
   }
 
@@ -30,24 +30,24 @@ final class MultiMessageErrors {
   static BrokerException notFound(String transaction) {
     return new BrokerException(
         ErrorCode.TRANSACTION_NOT_FOUND,
-        "there is no transaction of several messages "
+        "multi-message transaction "
             + transaction
-            + " on this broker, or it was decided longer ago than decisions are kept",
-        "Use the id that opening the transaction returned, on the broker that opened it.");
+            + " does not exist on this broker, or its decision is no longer retained",
+        "Use the id that was returned when the transaction was opened, and send the request" + " to the broker that opened it.");
   }
 
   static BrokerException wrongGroup(String transaction, String group) {
     return new BrokerException(
         ErrorCode.NO_PERMISSION,
         "transaction " + transaction + " was not opened by the producer group " + group,
-        "Add and decide as the group that opened it.");
+        "Add messages and decide as the producer group that opened the transaction.");
   }
 
   static BrokerException numberTaken(String transaction, int sequence) {
     return new BrokerException(
         ErrorCode.ILLEGAL_OPERATION,
-        "transaction " + transaction + " has another message with the number " + sequence,
-        "Give every message of a transaction a number of its own; repeat an addition unchanged.");
+        "transaction " + transaction + " already has a different message with the sequence number " + sequence,
+        "Give each message of a transaction its own sequence number. To retry adding a" + " message, repeat the request unchanged.");
   }
 
   /**
@@ -57,7 +57,7 @@ final class MultiMessageErrors {
   static BrokerException keyUsed(String transaction, int sequence) {
     return new BrokerException(
         ErrorCode.ILLEGAL_OPERATION,
-        ("the key of transaction %s was used before, and the store still knows its message" + " %s")
+        ("the key of transaction %s was used before, and the store still retains message %s" + " of the earlier transaction")
             .formatted(transaction, sequence),
         "Roll back, and begin again with a key that was never used.");
   }

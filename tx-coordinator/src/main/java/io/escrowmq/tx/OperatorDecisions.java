@@ -340,11 +340,11 @@ public final class OperatorDecisions {
   public static void check(String operator, String reason) {
     if (operator.isBlank() || operator.length() > MAX_OPERATOR) {
       throw new IllegalArgumentException(
-          "an operator has a name of 1 to " + MAX_OPERATOR + " characters");
+          "the operator's name must have 1 to " + MAX_OPERATOR + " characters");
     }
     if (reason.isBlank() || reason.length() > MAX_REASON) {
       throw new IllegalArgumentException(
-          "a decision by hand needs a reason of 1 to " + MAX_REASON + " characters");
+          "a manual decision requires a reason of 1 to " + MAX_REASON + " characters");
     }
   }
 }

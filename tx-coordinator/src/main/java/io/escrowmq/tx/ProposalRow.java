@@ -53,7 +53,7 @@ record ProposalRow(Proposal proposal, String confirmedBy) {
   private static String text(Map<String, Object> fields, String name) {
     Object value = fields.get(name);
     if (value == null) {
-      throw new IllegalArgumentException("a proposal without " + name);
+      throw new IllegalArgumentException("the stored proposal lacks the field " + name);
     }
     return value.toString();
   }

@@ -46,7 +46,7 @@ record RegisterCursor(Source source, String position) {
       return new RegisterCursor(
           Source.valueOf(text.substring(0, Math.max(0, dot))), text.substring(dot + 1));
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("not a cursor of this register: " + text, e);
+      throw new IllegalArgumentException("the cursor is malformed: " + text, e);
     }
   }
 

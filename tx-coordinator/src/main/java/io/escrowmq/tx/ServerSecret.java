@@ -60,7 +60,7 @@ public final class ServerSecret {
       row = storage.tables().get(TABLE, KEY);
     }
     return row.orElseThrow(
-            () -> new IllegalStateException("the store lost the row it just wrote: " + TABLE))
+            () -> new IllegalStateException("the store did not return the row that was just written to table " + TABLE))
         .value()
         .toArray();
   }

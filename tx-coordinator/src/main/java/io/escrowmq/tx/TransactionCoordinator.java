@@ -117,7 +117,9 @@ public final class TransactionCoordinator implements AutoCloseable {
     return new TransactionCoordinator(storage, time, handleGenerator, context, rules);
   }
 
-  /** Returns the register, for queries about open and decided transactions. */
+  /**
+   * Returns the service for queries about open and decided transactions.
+   */
   public TransactionRegister register() {
     return decisionAuthorizer.register();
   }
@@ -293,13 +295,15 @@ public final class TransactionCoordinator implements AutoCloseable {
     return statistics;
   }
 
-  /** Whether a hold with the handle already existed and was not committed. */
+  /**
+   * Whether the handle is already in use by a hold that is undecided or was rolled back.
+   */
   private static boolean isTaken(Outcome outcome) {
     return switch (outcome.result()) {
       case ALREADY_HELD, ALREADY_DISCARDED -> true;
       case APPLIED, ALREADY_RELEASED -> false;
       case NOT_APPLIED, PRECONDITION_FAILED, UNKNOWN ->
-          throw new IllegalStateException("the store answered " + outcome + " to a hold");
+          throw new IllegalStateException("the store returned the unexpected outcome " + outcome + " for a hold");
     };
   }
 
@@ -392,7 +396,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     if (!applied) {
       return new Step.Retry<>(
           MAX_ATTEMPTS,
-          "the store refuses to decide " + request.handle() + " and says it is undecided");
+          "the store repeatedly rejected the decision for transaction " + request.handle() + ", although the transaction is undecided");
     }
     effects.decided(request, step.before());
     effects.committed(request.handle().holdId(), step.visibleAtMs());
@@ -414,7 +418,7 @@ public final class TransactionCoordinator implements AutoCloseable {
   }
 
   /**
-   * Returns the age of the oldest open transaction among the first ones by id; 0 if none is open.
+   * Returns the age of the oldest open transaction, scanning only about {@link #OLDEST_SCAN_LIMIT} holds in id order; 0 if none is open.
    */
   private long oldestOpenMs() {
     long nowMs = time.nowMs();

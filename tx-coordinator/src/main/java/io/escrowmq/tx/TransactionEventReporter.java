@@ -91,9 +91,7 @@ final class TransactionEventReporter {
     givenUp.increment();
     if (mayLog(nextParkedLineNanos)) {
       log.warn(
-          "Transaction {} of producer group {} is parked ({}): no producer decided it. It stays held;"
-              + " find out what became of its local transaction, then commit, roll back or re-arm it."
-              + " Others parked in the same second are in {} only.",
+          "Transaction {} of producer group {} is parked ({}): no producer decided it, so" + " its messages stay held. Determine the outcome of the local transaction, then" + " commit, roll back or re-arm it. Other transactions parked within the same" + " second are recorded only in {}.",
           park.handle(),
           park.attributes().producerGroup(),
           park.reason(),
@@ -106,8 +104,7 @@ final class TransactionEventReporter {
     conflicts.increment();
     if (mayLog(nextConflictLineNanos)) {
       log.warn(
-          "Transaction {} is decided {}; {} {} asked for {}: not obeyed ({} conflicts so far)."
-              + " Compare this producer's journal with its audit records.",
+          "Transaction {} was already decided as {}, so the request of {} {} for {} was" + " rejected ({} conflicts so far). Compare this producer's journal with its audit" + " records.",
           request.handle(),
           recorded,
           request.decider().kind(),

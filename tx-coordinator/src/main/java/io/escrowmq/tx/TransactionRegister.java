@@ -82,11 +82,8 @@ public final class TransactionRegister {
   }
 
   /**
-   * Lists transactions: first parked ones, then held ones, both in no particular order, then
-   * decided ones, newest first.
-   *
-   * @throws IllegalArgumentException if the cursor was not issued by this register, or the limit is
-   *     not 1 to {@link #MAX_LIMIT}
+   * Lists transactions: first parked ones, then held ones, both in no particular order, then decided ones, newest first.
+   * @throws IllegalArgumentException if the cursor was not issued for this store, or the limit is not 1 to {@link #MAX_LIMIT}
    */
   public Page list(Query query) {
     checkLimit(query.limit());
@@ -101,7 +98,7 @@ public final class TransactionRegister {
 
   private static void checkLimit(int limit) {
     if (limit < 1 || limit > MAX_LIMIT) {
-      throw new IllegalArgumentException("the limit is 1 to " + MAX_LIMIT + ": " + limit);
+      throw new IllegalArgumentException("the limit must be 1 to " + MAX_LIMIT + ": " + limit);
     }
   }
 
@@ -189,16 +186,14 @@ public final class TransactionRegister {
 
   /**
    * Returns the audit records of a time range.
-   *
-   * @throws IllegalArgumentException if the cursor was not issued by this register, or the limit is
-   *     not 1 to {@link #MAX_LIMIT}
+   * @throws IllegalArgumentException if the cursor was not issued for this store, or the limit is not 1 to {@link #MAX_LIMIT}
    */
   public Trail events(TrailQuery query) {
     checkLimit(query.limit());
     long from = audit.offsetAt(query.fromMs());
     long end = query.toMs() == Long.MAX_VALUE ? audit.bounds().max() : audit.offsetAt(query.toMs());
-    // Records before the first retained one have been deleted, unless the trail still starts at
-    // offset 0.
+    // The result is incomplete if the range begins at the first retained record and retention has
+    // deleted earlier records.
     boolean complete = from > audit.bounds().min() || audit.bounds().min() == 0;
     Optional<Long> cursor = query.cursor().map(text -> cursor(text).offset());
     AuditReader.Page page =

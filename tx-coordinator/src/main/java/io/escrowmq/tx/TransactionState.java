@@ -23,6 +23,8 @@ sealed interface TransactionState {
   /** The transaction is decided, which is final. */
   record Decided(Decision decision) implements TransactionState {}
 
-  /** No transaction ever held the message, or the transaction is no longer retained. */
+  /**
+   * The transaction never existed, or is no longer retained.
+   */
   record Nothing() implements TransactionState {}
 }

@@ -208,7 +208,7 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
         return reschedule.wakeAtMs();
       }
     }
-    throw new IllegalArgumentException("the batch reschedules nothing: " + batch);
+    throw new IllegalArgumentException("the batch contains no reschedule mutation: " + batch);
   }
 
   /**
@@ -230,9 +230,7 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
   }
 
   /**
-   * Moves a check-back earlier that was scheduled before the clock was set back. Returns empty if
-   * no correction is needed.
-   *
+   * Returns the batch that moves a check-back to an earlier time if it was scheduled before the clock was set back, or empty if no correction is needed.
    * @throws IllegalArgumentException if the coordinator did not write this hold
    */
   Optional<WriteBatch> corrected(HoldEntry entry, ClockStep step, long nowMs) {
@@ -247,7 +245,7 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
                 entry.id(),
                 attributes.earlier(step, nowMs),
                 HoldKind.TRANSACTION,
-                // Keeps the hold ahead of those that were already scanned.
+                // A time after the present keeps the hold ahead of the scheduler's front cursor.
                 Math.max(nowMs + 1, entry.wakeAtMs() - earlierMs))
             .durability(Durability.WRITTEN)
             .build());
@@ -330,8 +328,8 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
 
   /** T8: returns the audit record of a request that contradicts the recorded decision. */
   static WriteBatch conflict(DecisionRequest request, Decision recorded, long nowMs) {
-    // The group and the key vanished with the hold, so the record has the group that the request
-    // claimed.
+    // The group and the key were deleted with the hold, so the record uses the group named in the
+    // request.
     AuditTrail.Subject subject =
         new AuditTrail.Subject(request.handle().toString(), request.producerGroup(), "", "");
     return WriteBatch.of(

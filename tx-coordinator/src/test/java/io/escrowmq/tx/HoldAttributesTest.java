@@ -96,7 +96,7 @@ final class HoldAttributesTest {
     byte[] bytes = FULL.encode().toArray();
     bytes[1] = 4;
     assertThatThrownBy(() -> HoldAttributes.decode(Bytes.wrap(bytes)))
-        .hasMessageContaining("version 4, known is 3");
+        .hasMessageContaining("version 4, supported up to 3");
   }
 
   @Test

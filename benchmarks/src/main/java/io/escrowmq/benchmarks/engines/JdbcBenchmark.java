@@ -43,7 +43,7 @@ public record JdbcBenchmark(BenchmarkSetup setup, int turns) {
   private void run(String url) throws Exception {
     try (RawDatabase raw = new RawDatabase(url)) {
       setup.print(
-          "%nengine jdbc on %s%n%d queues, bodies of %d bytes, turns of %d s%n",
+          "%nengine jdbc on %s%n%d queues, bodies of %d bytes, rounds of %d s%n",
           raw.version(), StorageLoad.QUEUES, StorageLoad.BODY_BYTES, ROUND_DURATION.toSeconds());
       try (Storage storage = open(url)) {
         double full = append(storage, raw);
@@ -77,7 +77,7 @@ public record JdbcBenchmark(BenchmarkSetup setup, int turns) {
     setup.print("raw insert, %d rows a commit  %s%n", RAW_BATCH, baseline.sum());
     print("append, window " + WINDOW, plain, baseline);
     print("append with key index", keyed, baseline);
-    setup.print("  %d rows a commit%n", rows / (StorageLoad.commitCount(storage) - commits));
+    setup.print("  %d rows per commit%n", rows / (StorageLoad.commitCount(storage) - commits));
     return plain.sum().perSecond();
   }
 
@@ -106,8 +106,7 @@ public record JdbcBenchmark(BenchmarkSetup setup, int turns) {
     setup.print("raw commit of %d rows, paced  %s%n", batch, baseline.sum());
     setup.print("  from when it was due        %s%n", due.sum());
     setup.print(
-        "acknowledgement, half load    %s   = p99 in the median turn %.2f of a raw commit's,"
-            + " %.2f of one's from when it was due; over all turns %.2f and %.2f%n",
+        "acknowledgement, half load    %s   = p99 in the median round: %.2f of a raw" + " commit's, %.2f of a raw commit's measured from its due time; over all rounds:" + " %.2f and %.2f%n",
         engine.sum(),
         engine.medianRatio(baseline, 99),
         engine.medianRatio(due, 99),

@@ -40,7 +40,7 @@ public record RocksDbBenchmark(BenchmarkSetup setup) {
   public void run() throws Exception {
     RocksDB.loadLibrary();
     setup.print(
-        "%nengine rocksdb, RocksDB %s%n%d queues, bodies of %d bytes, turns of %d ms%n",
+        "%nengine rocksdb, RocksDB %s%n%d queues, bodies of %d bytes, rounds of %d ms%n",
         RocksDB.rocksdbVersion(),
         StorageLoad.QUEUES,
         StorageLoad.BODY_BYTES,

@@ -48,13 +48,13 @@ final class BacklogGrowth extends GrowthScenario {
   @Override
   List<TimedQuery> queries() {
     return List.of(
-        TimedQuery.overAll("all of them read (client)", this::readAll),
+        TimedQuery.overAll("read all (client)", this::readAll),
         TimedQuery.lookup(
-            "how many they are (REST)",
+            "lag of the group (REST)",
             () -> server.get("/api/v1/groups/" + GROUP, "\"lag\":" + currentSize())),
-        TimedQuery.lookup("the first of a queue (client)", () -> pull(0, 0, 1)),
+        TimedQuery.lookup("first message of a queue (client)", () -> pull(0, 0, 1)),
         TimedQuery.lookup(
-            "offset at a time (client)",
+            "offset by timestamp (client)",
             () -> api.searchOffset(broker, FIRST_QUEUE, firstSizeMs, REQUEST_TIMEOUT_MS)));
   }
 

@@ -40,13 +40,13 @@ final class GroupGrowth extends GrowthScenario {
   List<TimedQuery> queries() {
     return List.of(
         TimedQuery.overAll(
-            "list of all with what is unread (REST)",
+            "list all with their lag (REST)",
             () -> server.get("/api/v1/groups", "\"growth-" + (currentSize() - 1))),
         TimedQuery.overAll(
-            "the 100 furthest behind (REST)",
+            "top 100 by lag (REST)",
             () -> server.get("/api/v1/groups?limit=100&sort=lag", "\"cause\"")),
         TimedQuery.overAll(
-            "who reads the topic (client)",
+            "groups of the topic (client)",
             () -> {
               Set<String> groups =
                   api.queryTopicConsumeByWho(broker, TOPIC, REQUEST_TIMEOUT_MS).getGroupList();
@@ -55,7 +55,7 @@ final class GroupGrowth extends GrowthScenario {
         TimedQuery.lookup(
             "one with its offsets (REST)",
             () -> server.get("/api/v1/groups/growth-7", "\"queue\":" + (QUEUES - 1))),
-        TimedQuery.lookup("offset of one in a queue (client)", this::queryOffset));
+        TimedQuery.lookup("one committed offset (client)", this::queryOffset));
   }
 
   private void queryOffset() throws Exception {

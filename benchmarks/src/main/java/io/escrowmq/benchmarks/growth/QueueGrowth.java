@@ -58,7 +58,7 @@ final class QueueGrowth extends GrowthScenario {
               require(found == currentSize(), found + " queues");
             }),
         TimedQuery.lookup(
-            "end of one (client)",
+            "max offset of one queue (client)",
             () -> {
               long end =
                   api.getMaxOffset(broker, new MessageQueue(TOPIC, "", 7), REQUEST_TIMEOUT_MS);

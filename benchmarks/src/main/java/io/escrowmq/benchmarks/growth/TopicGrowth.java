@@ -49,7 +49,7 @@ final class TopicGrowth extends GrowthScenario {
             "one, with its queues (REST)",
             () -> server.get("/api/v1/topics/growth-7", "\"queue\":" + (QUEUES - 1))),
         TimedQuery.lookup(
-            "route to one (client)",
+            "route of one topic (client)",
             () -> {
               List<QueueData> brokers =
                   api.getTopicRouteInfoFromNameServer("growth-7", REQUEST_TIMEOUT_MS)

@@ -38,7 +38,7 @@ public final class RoundResults {
   /** Formats the combined result and its ratio to a baseline. */
   public String formatAgainst(RoundResults other, String otherName) {
     return BenchmarkSetup.format(
-        "%s   = %.2f of %s, median turn %.2f",
+        "%s   = %.2f of %s, median round %.2f",
         sum(), sum().perSecond() / other.sum().perSecond(), otherName, medianRatio(other));
   }
 

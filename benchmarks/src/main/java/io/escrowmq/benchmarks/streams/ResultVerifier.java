@@ -108,9 +108,9 @@ final class ResultVerifier implements Results {
       id = id * 10 + json[at] - '0';
     }
     if (id < 0 || id >= feeHashes.length || feeHashes[id] != Arrays.hashCode(json)) {
-      reportWrongResult("no payment has the fee " + new String(json, UTF_8));
+      reportWrongResult("a fee matches no payment: " + new String(json, UTF_8));
     } else if (!raise(id, 1)) {
-      reportWrongResult("a fee came twice: " + new String(json, UTF_8));
+      reportWrongResult("a fee was received twice: " + new String(json, UTF_8));
     }
   }
 
@@ -124,9 +124,9 @@ final class ResultVerifier implements Results {
           card
               + " has the count "
               + count
-              + " after "
+              + ", but its previous count is "
               + seen[cell]
-              + ", and "
+              + " and it has "
               + expected[cell]
               + " events");
     }

@@ -34,7 +34,7 @@ class ResultVerifierTest {
     resultVerifier.count("card-0", Results.NO_WINDOW, 3);
 
     assertThatThrownBy(() -> resultVerifier.await(Duration.ZERO))
-        .hasMessage("wrong result: card-0 has the count 3 after 0, and 2 events");
+        .hasMessage("wrong result: card-0 has the count 3, but its previous count is 0 and it has 2" + " events");
   }
 
   @Test
@@ -45,7 +45,7 @@ class ResultVerifierTest {
     resultVerifier.count("card-0", Job.WINDOW.toMillis(), 2);
 
     assertThatThrownBy(() -> resultVerifier.await(Duration.ZERO))
-        .hasMessageContaining("and 0 events");
+        .hasMessageContaining("and it has 0 events");
   }
 
   @Test
@@ -58,7 +58,7 @@ class ResultVerifierTest {
     resultVerifier.fee(fees(50).getLast().json());
 
     assertThatThrownBy(() -> resultVerifier.await(Duration.ZERO))
-        .hasMessageContaining("came twice");
+        .hasMessageContaining("received twice");
   }
 
   @Test
@@ -70,7 +70,7 @@ class ResultVerifierTest {
     resultVerifier.fee(new Payment.Fee(right.id(), right.card(), right.cents() + 1).json());
 
     assertThatThrownBy(() -> resultVerifier.await(Duration.ZERO))
-        .hasMessageContaining("no payment has");
+        .hasMessageContaining("matches no payment");
   }
 
   private static List<Payment.Fee> fees(int events) {

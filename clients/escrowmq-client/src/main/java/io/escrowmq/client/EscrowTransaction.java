@@ -91,7 +91,7 @@ public final class EscrowTransaction {
       add(messages, first);
     } catch (EscrowException e) {
       failure =
-          (messages.size() == 1 ? "message " : "one of the messages from ")
+          (messages.size() == 1 ? "message " : "one of the messages starting at number ")
               + first
               + " was not added: "
               + e.getMessage();
@@ -134,7 +134,7 @@ public final class EscrowTransaction {
 
   private void decide(LocalOutcome outcome) throws EscrowException {
     if (decided != null && decided != outcome) {
-      throw new IllegalStateException("transaction " + key + " was decided as " + decided);
+      throw new IllegalStateException("transaction " + key + " was already decided as " + decided);
     }
     decided = outcome;
     if (location == null) {
@@ -243,7 +243,7 @@ public final class EscrowTransaction {
 
   private void requireUndecided() {
     if (decided != null) {
-      throw new IllegalStateException("transaction " + key + " was decided as " + decided);
+      throw new IllegalStateException("transaction " + key + " was already decided as " + decided);
     }
     if (failure != null) {
       throw new IllegalStateException("only a rollback is possible: " + failure);

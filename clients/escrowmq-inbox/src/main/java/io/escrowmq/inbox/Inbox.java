@@ -63,7 +63,7 @@ public final class Inbox {
   public static Inbox inSchema(String schema) {
     if (!NAME.matcher(schema).matches()) {
       throw new IllegalArgumentException(
-          "the schema name '" + schema + "' has other characters than letters, digits and _");
+          "the schema name '" + schema + "' may contain only letters, digits and _");
     }
     return new Inbox(schema + ".escrow_inbox", Clock.systemUTC());
   }
@@ -169,8 +169,7 @@ public final class Inbox {
     check("message key", inboxEntry.messageKey());
     if (connection.getAutoCommit()) {
       throw new IllegalStateException(
-          "the connection commits every statement by itself, so the effects could stay without the"
-              + " note about them: switch auto-commit off, or use once(DataSource, ...)");
+          "auto-commit is on, so changes could commit without the inbox record: switch" + " auto-commit off, or use once(DataSource, ...)");
     }
     if (!InboxDialect.of(connection).insert(connection, table, inboxEntry, clock.millis())) {
       return false;
@@ -252,7 +251,7 @@ public final class Inbox {
     int length = value.length();
     if (length == 0 || length > MAX_CHARACTERS) {
       throw new IllegalArgumentException(
-          "the %s has %s characters (%s bytes), it may have 1 to %s"
+          "the %s has %s characters (%s bytes), but must have 1 to %s"
               .formatted(
                   what, length, value.getBytes(StandardCharsets.UTF_8).length, MAX_CHARACTERS));
     }

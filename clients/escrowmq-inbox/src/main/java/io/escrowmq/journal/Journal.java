@@ -59,7 +59,7 @@ public final class Journal {
   public static Journal inSchema(String schema) {
     if (!NAME.matcher(schema).matches()) {
       throw new IllegalArgumentException(
-          "the schema name '" + schema + "' has other characters than letters, digits and _");
+          "the schema name '" + schema + "' may contain only letters, digits and _");
     }
     return new Journal(schema + ".escrow_tx");
   }
@@ -86,11 +86,11 @@ public final class Journal {
    */
   public void committing(Connection connection, String key) throws SQLException {
     if (key.isEmpty() || key.length() > MAX_CHARACTERS) {
-      throw new IllegalArgumentException("a key has 1 to 64 characters, not " + key.length());
+      throw new IllegalArgumentException("a key must have 1 to 64 characters, not " + key.length());
     }
     if (connection.getAutoCommit()) {
       throw new IllegalStateException(
-          "the connection commits every statement by itself: switch auto-commit off");
+          "auto-commit is on, so the journal row would not be part of the transaction:" + " switch auto-commit off");
     }
     if (connection.getMetaData().getDatabaseProductName().startsWith("PostgreSQL")) {
       // On PostgreSQL, a savepoint costs a round trip and as much as the row itself.

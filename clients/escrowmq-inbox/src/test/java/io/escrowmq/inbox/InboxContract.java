@@ -174,7 +174,7 @@ abstract class InboxContract {
             () -> inbox.once(source, GROUP, "m1", new byte[] {4}, c -> effect(c, "m1", "c")))
         .isInstanceOf(ReusedKeyException.class)
         .hasMessageContaining("m1")
-        .hasMessageContaining("key of the business");
+        .hasMessageContaining("Use a business key");
     // Who does not tell the content is told nothing about it.
     assertThat(inbox.once(source, GROUP, "m1", c -> effect(c, "m1", "d"))).isFalse();
     assertThat(inbox.once(source, GROUP, "m2", c -> effect(c, "m2", "e"))).isTrue();

@@ -73,7 +73,7 @@ final class BrokerRegistry implements ServerChannel.ChannelOwner {
     ServerChannel serverChannel = channels.get(name);
     if (serverChannel == null) {
       throw new ClientException(
-          ClientException.Kind.REFUSED, "no route has named a broker " + name);
+          ClientException.Kind.REFUSED, "no topic route has listed broker " + name);
     }
     return serverChannel;
   }

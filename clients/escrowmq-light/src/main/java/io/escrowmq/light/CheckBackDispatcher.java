@@ -56,7 +56,7 @@ final class CheckBackDispatcher {
   void add(String group, OutcomeResolver resolver) {
     if (byGroup.putIfAbsent(group, resolver) != null) {
       throw new IllegalStateException(
-          "this client answers for producer group " + group + " already");
+          "this client already answers check-backs for producer group " + group + "; register each group only once");
     }
   }
 
@@ -99,7 +99,7 @@ final class CheckBackDispatcher {
 
   private static Outcome outcomeOf(OutcomeResolver resolver, String key, StoredMessage held) {
     try {
-      return Objects.requireNonNull(resolver.outcomeOf(key, held), "the outcome is null");
+      return Objects.requireNonNull(resolver.outcomeOf(key, held), "the check-back handler returned null");
     } catch (Exception e) { // any exception from application code
       log.warn("The check-back failed for transaction {}; the broker will retry later", key, e);
       return Outcome.UNKNOWN;

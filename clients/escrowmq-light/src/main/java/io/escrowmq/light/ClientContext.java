@@ -89,7 +89,7 @@ record ClientContext(
         new RetryingRequest.FixedOperation(
             broker,
             outboundRequest,
-            "notifying a broker",
+            "notifying the broker",
             Set.of(),
             () -> broker.readyConnection() != null));
   }

@@ -42,7 +42,9 @@ final class ClientFutures {
     }
   }
 
-  /** False if it has not ended within the timeout, or this thread is interrupted. */
+  /**
+   * Waits for a future to complete, normally or exceptionally. Returns false if the timeout expires first or the calling thread is interrupted.
+   */
   static boolean awaitCompletion(CompletableFuture<?> future, long timeoutNanos) {
     try {
       future.get(timeoutNanos, TimeUnit.NANOSECONDS);
@@ -93,7 +95,7 @@ final class ClientFutures {
             completionCallback.onComplete(value, failure == null ? null : failureOf(failure));
           } catch (RuntimeException | Error e) {
             LoggerFactory.getLogger(ClientFutures.class)
-                .error("A task of the client failed; please report it", e);
+                .error("Unexpected error in a client callback; please report this as a bug", e);
           }
         });
   }

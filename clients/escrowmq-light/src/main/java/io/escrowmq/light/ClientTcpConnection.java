@@ -57,8 +57,7 @@ final class ClientTcpConnection {
   private volatile long lastReceivedNanos;
 
   /**
-   * The start of the silence in which a request timed out; obsolete once a later frame is received.
-   * Used only by the timer thread.
+   * The start of the period without received frames in which a request timed out; obsolete once a later frame is received. Used only by the timer thread.
    */
   private long missedSinceNanos;
 
@@ -106,8 +105,8 @@ final class ClientTcpConnection {
     } catch (IOException e) {
       close(e);
     } catch (RuntimeException | Error e) {
-      log.error("The connection to {} failed inside the client", serverEndpoint, e);
-      close(new IOException("the connection failed inside the client: " + e, e));
+      log.error("Closing the connection to {} after an unexpected error in the client", serverEndpoint, e);
+      close(new IOException("unexpected error in the client: " + e, e));
     }
   }
 
@@ -167,10 +166,8 @@ final class ClientTcpConnection {
   }
 
   /**
-   * Fails the calls that have timed out, and closes the connection if the server has stopped
-   * responding altogether.
-   *
-   * @return true if the server has been silent long enough to be suspect
+   * Fails the calls that have timed out, and closes the connection if the server has stopped responding altogether.
+   * @return true if a request other than a long poll has waited for one second in which the server sent nothing
    */
   boolean sweep(long nowNanos) {
     long lastReceived = lastReceivedNanos;
@@ -202,7 +199,7 @@ final class ClientTcpConnection {
 
   private static IOException timeoutException(long nanos) {
     return new SocketTimeoutException(
-        "no answer within " + TimeUnit.NANOSECONDS.toMillis(nanos) + " ms");
+        "no response within " + TimeUnit.NANOSECONDS.toMillis(nanos) + " ms");
   }
 
   private void failCall(int opaque, IOException cause) {

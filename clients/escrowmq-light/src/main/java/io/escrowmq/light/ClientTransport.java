@@ -99,7 +99,9 @@ final class ClientTransport {
     return timeout;
   }
 
-  /** When a request that begins now is given up, by {@link ClientClock#nanos}. */
+  /**
+   * Returns the deadline, in {@link ClientClock#nanos} time, of a request that starts now.
+   */
   long deadline() {
     return clock.nanos() + timeout.toNanos();
   }
@@ -137,7 +139,7 @@ final class ClientTransport {
       try {
         task.run();
       } catch (RuntimeException | Error e) { // the timer would silently cancel a periodic task
-        log.error("A task of the client failed; please report it", e);
+        log.error("Unexpected error in a scheduled client task; please report this as a bug", e);
       }
     };
   }

@@ -184,8 +184,7 @@ public final class EscrowClient implements AutoCloseable {
   public Transaction begin(String key) {
     if (transactions == null) {
       throw new IllegalStateException(
-          "no check-back handler could resolve this transaction after a crash: start the"
-              + " client with transactions(group, checkBack)");
+          "cannot begin a transaction without a check-back handler, which resolves it after" + " a crash; start the client with transactions(group, checkBack)");
     }
     return transactions.begin(key);
   }
@@ -210,7 +209,7 @@ public final class EscrowClient implements AutoCloseable {
     int limit = listening.isPop() ? Listening.MAX_POP_BATCH_SIZE : Listening.MAX_PULL_BATCH_SIZE;
     if (maxBatchSize < 1 || maxBatchSize > limit) {
       throw new IllegalArgumentException(
-          "this listener gets 1 to " + limit + " messages at once, not " + maxBatchSize);
+          "the batch size of this listener must be 1 to " + limit + " messages, not " + maxBatchSize);
     }
     synchronized (subscriptions) {
       if (closing) {

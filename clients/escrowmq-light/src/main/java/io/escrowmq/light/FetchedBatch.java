@@ -9,8 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class FetchedBatch {
 
   /**
-   * A listener that has not returned for this long counts as stalled, and its leases are left to
-   * expire.
+   * The time without a completed listener call after which the batch counts as stalled and its leases are left to expire.
    */
   private static final long STALL_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(30);
 

@@ -23,7 +23,9 @@ final class LeasedMessage implements InFlightMessage {
 
   private volatile boolean lost;
 
-  /** This field and the next are guarded by {@code this}. */
+  /**
+   * The pending or last renewal. This field and {@code settled} are guarded by {@code this}.
+   */
   private CompletableFuture<?> renewal = ClientFutures.DONE;
 
   private boolean settled;

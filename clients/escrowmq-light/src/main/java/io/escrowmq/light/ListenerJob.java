@@ -28,7 +28,9 @@ final class ListenerJob {
   private int next;
   private int batchSize;
 
-  /** The number of local failures of the next message. */
+  /**
+   * The number of times that the next message has failed and been retried locally.
+   */
   private int failures;
 
   private long resumeNanos;
@@ -49,8 +51,7 @@ final class ListenerJob {
   }
 
   /**
-   * Whether the backoff has elapsed or the next message is no longer valid. A backoff of any length
-   * does not count as a stall.
+   * Whether the backoff has elapsed or the next message is no longer valid. Also records progress, so that a long backoff does not count as a stall.
    */
   boolean isDue(long nowNanos) {
     fetchedBatch.recordProgress(nowNanos);
@@ -69,7 +70,7 @@ final class ListenerJob {
       } else {
         if (listenerPool.listening().isPop()) {
           log.warn(
-              "{} skips {} messages, which will be redelivered: their lease has ended",
+              "{} is skipping {} messages because a lease has expired or was lost; they" + " will be redelivered",
               listenerPool,
               remaining());
         }
@@ -88,7 +89,7 @@ final class ListenerJob {
       settle(slice.size(), InFlightMessage::acknowledge);
       if (willBeRedelivered && listenerPool.listening().isOrdered()) {
         settle(
-            remaining(), InFlightMessage::drop); // so that they are redelivered after it, in order
+            remaining(), InFlightMessage::drop); // so that the rest is redelivered in order, after the messages that are no longer valid
       }
       return true;
     }
@@ -143,7 +144,7 @@ final class ListenerJob {
     try {
       if (handler.isPresent()) {
         return Objects.requireNonNull(
-            handler.get().failed(message, failure), "the verdict is null");
+            handler.get().failed(message, failure), "the failure handler returned null");
       }
     } catch (RuntimeException | Error e) { // any exception from application code
       log.error("The failure handler of {} threw an exception", listenerPool.listening(), e);
@@ -152,7 +153,9 @@ final class ListenerJob {
     return listenerPool.listening().isBroadcast() ? Verdict.done() : Verdict.retry();
   }
 
-  /** Schedules a local retry of the next message. */
+  /**
+   * Schedules a local retry of the next message. Returns true if the pool is closing, so that the job continues and returns its messages instead of waiting.
+   */
   private boolean pause(Duration time) {
     failures++;
     resumeNanos = listenerPool.clock().nanos() + time.toNanos();

@@ -86,7 +86,7 @@ final class ListenerPool {
               worker.setContextClassLoader(application);
               return worker;
             },
-            (task, closed) -> task.run()); // after shutdown, a job only returns its messages
+            (task, closed) -> task.run()); // after shutdown, a job only gives its messages back
   }
 
   /** Starts one thread. The others start when messages arrive. */
@@ -191,8 +191,8 @@ final class ListenerPool {
     OutboundRequest back = listening.consumerGroupSpec().sendBack(message, delayLevel);
     maxAttempts.ifPresent(limit -> back.with("maxReconsumeTimes", limit - 1));
     try {
-      // The broker does not count local attempts of ordered consumption, and may already have
-      // deleted the message.
+      // Send a copy instead if the last attempt follows local retries, which the broker has not
+      // counted, or if the send-back fails because the broker may have deleted the message.
       if ((isLast && attempt > message.earlierAttempts() + 1)
           || send(inFlightMessage, back, Set.of(ProtocolCodes.SYSTEM_ERROR)).code()
               != ProtocolCodes.SUCCESS) {
@@ -212,7 +212,7 @@ final class ListenerPool {
       InFlightMessage inFlightMessage,
       OutboundRequest outboundRequest,
       Set<Integer> acceptedCodes) {
-    String description = "giving back message " + inFlightMessage.message().id();
+    String description = "sending back message " + inFlightMessage.message().id();
     return ClientFutures.await(
         RetryingRequest.begin(
             clientContext.clientTransport(),
@@ -244,7 +244,7 @@ final class ListenerPool {
     try {
       batchListener.listener().handle(Collections.unmodifiableList(messages));
       return null;
-    } catch (Throwable e) { // for application code, this is the top of the thread
+    } catch (Throwable e) { // catch everything that application code throws, including errors
       return e;
     }
   }
@@ -288,7 +288,9 @@ final class ListenerPool {
     return unsettled.get() == 0;
   }
 
-  /** Interrupts the listeners and returns the messages that no listener has started. */
+  /**
+   * Interrupts the listeners, and gives the messages that no listener has started back to the broker.
+   */
   void abandon() {
     abandoned = true;
     threads.shutdownNow().forEach(Runnable::run);

@@ -96,7 +96,7 @@ public final class Listening {
    */
   public Listening and(String topic) {
     if (consumerGroupSpec.subscriptionFilters().stream().anyMatch(it -> it.topic().equals(topic))) {
-      throw new IllegalArgumentException("topic " + topic + " is named twice");
+      throw new IllegalArgumentException("topic " + topic + " is already part of this subscription");
     }
     List<SubscriptionFilter> all = new ArrayList<>(consumerGroupSpec.subscriptionFilters());
     all.add(SubscriptionFilter.all(PropertyCodec.checked("the topic", topic)));
@@ -153,12 +153,7 @@ public final class Listening {
   }
 
   /**
-   * Assigns the queues among the group's clients, and each client reads its own queues, as official
-   * consumers do; official consumers may be in the same group. This costs brokers less than leasing
-   * single messages, and the queues of a crashed client are reassigned immediately. However, a slow
-   * client delays its queues, and clients beyond the number of queues stay idle. All clients of a
-   * group must use the same mode, and a client can have only one such subscription per group at a
-   * time.
+   * Assigns the queues among the group's clients, so that each client reads only its own queues. Official consumers work the same way and may be in the same group. <p>This mode costs brokers less than leasing single messages, and the queues of a crashed client are reassigned immediately. However, a slow client delays its queues, and clients beyond the number of queues stay idle. All clients of a group must use the same mode, and a client can have only one such subscription per group at a time.
    */
   public Listening byQueue() {
     return with(ConsumerGroupSpec.ConsumeMode.PULL, consumerGroupSpec.subscriptionFilters());
@@ -217,7 +212,7 @@ public final class Listening {
    */
   public Listening retryAfter(Duration... times) {
     if (times.length == 0) {
-      throw new IllegalArgumentException("specify at least one retry pause");
+      throw new IllegalArgumentException("specify at least one retry backoff");
     }
     List<Duration> all =
         Stream.of(times).map(it -> checkRange(Duration.ofMillis(1), "pause", it)).toList();
@@ -255,12 +250,14 @@ public final class Listening {
   private static Duration checkRange(Duration min, String name, Duration time) {
     if (time.compareTo(min) < 0 || time.compareTo(MAX_DURATION) > 0) {
       throw new IllegalArgumentException(
-          "a " + name + " must last from " + min.toMillis() + " ms to 12 hours, not " + time);
+          "a " + name + " must be between " + min.toMillis() + " ms and 12 hours, not " + time);
     }
     return time;
   }
 
-  /** Returns the group, including its retry topic if the group has to read that topic. */
+  /**
+   * Returns the group's subscription, which in pull mode includes the retry topic.
+   */
   ConsumerGroupSpec consumerGroupSpec() {
     return groupWithRetries;
   }

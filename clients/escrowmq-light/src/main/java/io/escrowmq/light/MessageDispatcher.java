@@ -115,7 +115,7 @@ final class MessageDispatcher {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return notSent(
-          sendOperation.message, ClientException.Kind.UNAVAILABLE, "the thread is interrupted");
+          sendOperation.message, ClientException.Kind.UNAVAILABLE, "the thread was interrupted");
     }
   }
 
@@ -172,7 +172,7 @@ final class MessageDispatcher {
         message,
         ClientException.Kind.BUSY,
         MAX_IN_FLIGHT_UNITS
-            + " messages or 32 MiB of this client are in flight. Wait for some sends to complete");
+            + " messages or 32 MiB are already in flight on this client. Wait for some sends" + " to complete");
   }
 
   private CompletableFuture<Sent> notSent(Outgoing message, ClientException.Kind kind, String why) {
@@ -257,8 +257,7 @@ final class MessageDispatcher {
     }
 
     /**
-     * If no thread is waiting for this send, the timeout restarts here, because thousands of
-     * successful predecessors may have used it up.
+     * Dispatches the send after its predecessors. If no thread is waiting for this send, the timeout restarts here, because thousands of successful predecessors may have used it up.
      */
     private CompletableFuture<Sent> dispatchInOrder() {
       deadlineNanos = writer == null ? clientTransport.deadline() : deadlineNanos;
@@ -269,7 +268,7 @@ final class MessageDispatcher {
       return CompletableFuture.failedFuture(
           new ClientException(
               ClientException.Kind.UNAVAILABLE,
-              message + " was not sent, because an earlier one with its ordering key failed"));
+              message + " was not sent, because an earlier message with the same ordering key failed"));
     }
 
     private CompletableFuture<Sent> dispatch() {
@@ -326,7 +325,9 @@ final class MessageDispatcher {
       return "sending message " + id + " to topic " + message.topic();
     }
 
-    /** A message with an idempotency key gets the id of the first message stored with that key. */
+    /**
+     * Builds the send result. A message with an idempotency key gets the id of the first message stored with that key.
+     */
     private Sent sentOf(InboundFrame response) {
       String stored = response.field("transactionId");
       return new Sent(

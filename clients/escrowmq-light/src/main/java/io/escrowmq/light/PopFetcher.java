@@ -150,11 +150,13 @@ final class PopFetcher {
         });
   }
 
-  /** Passes the popped messages to the workers. Returns true if the broker has more messages. */
+  /**
+   * Passes the popped messages to the listener pool. Returns true if the broker has more messages.
+   */
   private boolean handleResponse(InboundFrame response) {
     if (lastFailure != null) {
       lastFailure = null;
-      log.info("{} receives from {} again", listening, broker.channel());
+      log.info("{} resumed receiving from {}", listening, broker.channel());
     }
     List<StoredMessage> messages =
         response.code() == ProtocolCodes.SUCCESS ? StoredMessage.allOf(response.body()) : List.of();
@@ -200,7 +202,7 @@ final class PopFetcher {
         new RetryingRequest.FixedOperation(
             broker.channel(),
             outboundRequest,
-            "receiving for " + listening,
+            "fetching messages for " + listening,
             acceptedCodes,
             this::isWanted,
             true);

@@ -17,7 +17,9 @@ final class PrefetchLimiter {
 
   private static final int MAX_PREFETCH_BYTES = 32 << 20;
 
-  /** A new sample has a weight of one over this value in the moving average. */
+  /**
+   * The inverse of a new sample's weight in the moving average.
+   */
   private static final int SMOOTHING_DIVISOR = 8;
 
   private final boolean ordered;

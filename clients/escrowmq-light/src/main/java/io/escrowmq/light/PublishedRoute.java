@@ -179,7 +179,7 @@ record PublishedRoute(
     throw new ClientException(
         ClientException.Kind.REFUSED,
         ProtocolCodes.MESSAGE_ILLEGAL,
-        "the message selects queue %s, but its topic has %s, counted from 0"
+        ("the message selects queue %s, but the topic has only %s writable queues, numbered" + " from 0")
             .formatted(chosen, queues),
         null);
   }

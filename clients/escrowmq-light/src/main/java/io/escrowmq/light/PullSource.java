@@ -31,7 +31,9 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
   /** A queue gets a new reader only after the previous reader has ended. */
   private final Map<QueueName, QueueReader> readers = new ConcurrentHashMap<>();
 
-  /** The readers that are waiting for the workers to have capacity. */
+  /**
+   * The readers that are waiting for the listener pool to have capacity.
+   */
   private final Queue<QueueReader> idleReaders = new ConcurrentLinkedQueue<>();
 
   /**

@@ -37,7 +37,9 @@ final class QueueOwnership {
   private final QueueName queue;
   private final ServerChannel broker;
 
-  /** Empty if no lock is needed. */
+  /**
+   * The id under which the queue is locked, or empty if no lock is needed.
+   */
   private final String lockOwner;
 
   private volatile long lockedNanos;
@@ -251,7 +253,7 @@ final class QueueOwnership {
     return new RetryingRequest.FixedOperation(
         broker,
         outboundRequest,
-        "receiving for group " + consumerGroupSpec.name() + " from " + queue,
+        "fetching messages for group " + consumerGroupSpec.name() + " from " + queue,
         acceptedCodes,
         wanted,
         true);

@@ -56,8 +56,7 @@ final class QueueReader {
 
   /**
    * Creates a reader without starting it.
-   *
-   * @param onIdle arranges for {@link #pull} to be called when the workers have capacity
+   * @param onIdle arranges for {@link #pull} to be called when the listener pool has capacity
    */
   QueueReader(
       ClientContext clientContext,
@@ -135,13 +134,12 @@ final class QueueReader {
   }
 
   /**
-   * Passes the pulled messages to the workers and returns the delay before the next pull, in
-   * milliseconds.
+   * Passes the pulled messages to the listener pool and returns the delay before the next pull, in milliseconds.
    */
   private long handleResponse(InboundFrame response) {
     long end = response.number("nextBeginOffset");
     if (response.code() == ProtocolCodes.OFFSET_MOVED && end < queueOffsetTracker.next()) {
-      log.warn("{} goes back to offset {}, where {} ends", listenerPool, end, queue());
+      log.warn("{} is rewinding, because its position is beyond the end offset {} of {}", listenerPool, end, queue());
       moveTo(Math.min(end, queueOffsetTracker.committableOffset()));
       return 0;
     }
@@ -187,7 +185,7 @@ final class QueueReader {
       if (!queueOwnership.isSafe()) {
         close();
       } else if (!queueOffsetTracker
-          .isClosed()) { // once closed, the broker would take a commit for the final one
+          .isClosed()) { // after closing, the broker would mistake a periodic commit for the final commit
         queueOwnership.commitIfDue(queueOffsetTracker.committableOffset(), nowNanos);
       }
     }

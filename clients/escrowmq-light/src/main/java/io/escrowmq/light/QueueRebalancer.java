@@ -109,15 +109,14 @@ final class QueueRebalancer {
                 this,
                 (former, next) -> former.stage == Stage.IN ? former : follow(former)))) {
       throw new IllegalStateException(
-          "this client reads the queues of group "
+          "this client already has a queue-based subscription for group "
               + consumerGroupSpec.name()
-              + " already: close that subscription first, or name all topics in one");
+              + "; close that subscription first, or list all topics in one subscription");
     }
   }
 
   /**
-   * Brokers know both members by the same client id, so the previous member must unregister first.
-   * A broadcast does not depend on registration.
+   * Makes this member wait until the previous member has unregistered, because brokers know both by the same client id. A broadcast does not depend on registration and does not wait.
    */
   private QueueRebalancer follow(QueueRebalancer former) {
     pendingOperation =
@@ -251,7 +250,7 @@ final class QueueRebalancer {
     if (self < 0) { // the broker has restarted since the heartbeat
       throw new ClientException(
           ClientException.Kind.UNAVAILABLE,
-          "the broker does not know this member of " + consumerGroupSpec + " yet");
+          "the broker has not registered this client as a member of " + consumerGroupSpec + " yet");
     }
     if (isActive()) {
       all.forEach((topic, topicQueues) ->

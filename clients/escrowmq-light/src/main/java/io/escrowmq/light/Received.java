@@ -54,7 +54,7 @@ public final class Received {
 
   Origin origin() {
     if (origin == null) {
-      throw new IllegalStateException(this + " has not come from a broker");
+      throw new IllegalStateException(this + " was not received from a broker");
     }
     return origin;
   }

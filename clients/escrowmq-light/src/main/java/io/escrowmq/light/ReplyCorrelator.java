@@ -103,16 +103,18 @@ final class ReplyCorrelator {
     throw stored.isDone() && !stored.isCompletedExceptionally()
         ? new ClientException(
             ClientException.Kind.NO_REPLY,
-            requestMessage + " is stored, and had no reply before " + reason)
+            requestMessage + " was stored, but no reply arrived before " + reason)
         : new ClientException(
             ClientException.Kind.OUTCOME_UNKNOWN,
             requestMessage
-                + " was not known to be stored when "
+                + " had not been acknowledged when "
                 + reason
-                + "; check that a server runs");
+                + "; check that a server is running");
   }
 
-  /** Official clients may reply through any broker, so every broker has to know this client. */
+  /**
+   * Registers this client with every broker, because official clients may reply through any broker.
+   */
   private void registerWithBrokers(
       ClientContext clientContext, Supplier<CompletableFuture<PublishedRoute>> any, long deadline) {
     if (registered) {

@@ -153,7 +153,7 @@ final class RetryingRequest implements RequestAttempt.ResponseHandler {
     long remainingNanos = deadlineNanos - clientTransport.clock().nanos();
     ClientTcpConnection clientTcpConnection = channel.readyConnection();
     if (clientTcpConnection == null) {
-      recordFailure(channel.failure(), "it has not answered yet");
+      recordFailure(channel.failure(), "the server has not responded yet");
     }
     if (clientTransport.isClosed()) {
       lastError = "the client was closed";
@@ -226,7 +226,7 @@ final class RetryingRequest implements RequestAttempt.ResponseHandler {
     ClientException.Kind kind = inDoubt ? ClientException.Kind.OUTCOME_UNKNOWN : unlessInDoubt;
     String how =
         inDoubt
-            ? " may have happened or not"
+            ? " may or may not have taken effect"
             : kind == ClientException.Kind.UNAVAILABLE ? " was not possible" : " was refused";
     response.completeExceptionally(
         new ClientException(

@@ -14,7 +14,9 @@ final class RoutePoller {
 
   private static final Logger log = LoggerFactory.getLogger(RoutePoller.class);
 
-  /** A missing topic is polled every 200 ms for one minute, and then every 2 s. */
+  /**
+   * The number of polls for a missing topic at the fast interval (190 ms, about one minute in total). Later polls are 2 s apart.
+   */
   private static final int MAX_FAST_POLLS = 300;
 
   private static final long FAST_POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(190);
@@ -68,12 +70,12 @@ final class RoutePoller {
   private void onResult(@Nullable PublishedRoute fresh, @Nullable ClientException failure) {
     ClientException found = fresh == null ? failure : permissionFailure(fresh);
     if (found != null && lastFailure == null && !topicRouteCache.isClosed()) {
-      log.warn("{} cannot receive and will retry: {}", consumerGroupSpec, found.getMessage());
+      log.warn("{} cannot receive messages and will retry: {}", consumerGroupSpec, found.getMessage());
     }
     lastFailure = found;
     if (fresh != null) {
       if (publishedRoute == null && !fresh.exists() && !isRetryTopic()) {
-        log.info("{} waits for a first message to {}", consumerGroupSpec, topic);
+        log.info("{} is waiting for topic {} to be created", consumerGroupSpec, topic);
       }
       publishedRoute = fresh;
       watcher.accept(fresh);
@@ -103,7 +105,7 @@ final class RoutePoller {
     return fresh.exists() && fresh.readableBrokers().isEmpty()
         ? new ClientException(
             ClientException.Kind.REFUSED,
-            "topic " + topic + " may not be read: give it the read permission")
+            "topic " + topic + " is not readable: give it the read permission")
         : null;
   }
 

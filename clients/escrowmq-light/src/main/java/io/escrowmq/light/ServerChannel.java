@@ -27,7 +27,9 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
   /** Slightly shorter than the sweep interval. */
   private static final long RECONNECT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(90);
 
-  /** Longer than a leader election. After this time, the client reconnects only once per second. */
+  /**
+   * The time without a connection after which the client reconnects only once per second. Longer than a leader election.
+   */
   private static final long OUTAGE_THRESHOLD_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -9,7 +9,9 @@ interface SubscriptionSource {
   /** Performs periodic work. Called on the timer thread, ten times per second. */
   void tick(long nowNanos);
 
-  /** Called when the workers may have capacity for more messages. */
+  /**
+   * Called when the listener pool may have capacity for more messages.
+   */
   void resume();
 
   /**
@@ -21,7 +23,9 @@ interface SubscriptionSource {
   /** Returns the failure that prevents receiving from some or all brokers. */
   Optional<ClientException> currentFailure();
 
-  /** Called when the workers begin to close. */
+  /**
+   * Called when the subscription begins to close.
+   */
   default void beginToClose() {}
 
   /** Sends the final requests to the brokers and leaves the group. */

@@ -117,7 +117,7 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
     return new ClientException(
         ClientException.Kind.UNAVAILABLE,
         "timed out looking up the route of topic %s; %s: %s"
-            .formatted(topic, asked, why == null ? "no answer" : why),
+            .formatted(topic, asked, why == null ? "no response" : why),
         why);
   }
 
@@ -167,7 +167,7 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
       return other;
     }
     ClientFutures.whenComplete(
-        query(routeRequest(topic), "asking where topic " + topic + " is", ProtocolCodes.NO_TOPIC)
+        query(routeRequest(topic), "looking up the route of topic " + topic + " is", ProtocolCodes.NO_TOPIC)
             .thenApply(response -> updateCache(topic, response)),
         (publishedRoute, failure) -> {
           pendingLookups.remove(topic);

@@ -62,11 +62,11 @@ public final class Transaction {
   public void sendAll(List<Outgoing> messages) {
     requireNoFailure();
     if (decided != Outcome.UNKNOWN) {
-      throw new IllegalStateException("transaction " + key + " was decided as " + decided);
+      throw new IllegalStateException("transaction " + key + " is already decided: " + decided);
     }
     if (messages.stream().anyMatch(it -> it.find(PropertyCodec.IDEMPOTENCY_KEY).isPresent())) {
       throw new IllegalArgumentException(
-          "a message of a transaction cannot have an idempotency key");
+          "a message in a transaction cannot have an idempotency key");
     }
     try {
       add(messages);
@@ -144,9 +144,7 @@ public final class Transaction {
         || !publishedRoute.writableBrokers().contains(holder)) {
       throw new ClientException(
           ClientException.Kind.REFUSED,
-          ("%s belongs to another broker than %s, which holds transaction %s. Give the topic queues"
-                  + " on all brokers, begin with the message that has an ordering key, or use a"
-                  + " transaction for each broker")
+          ("%s must go to a broker other than %s, which holds transaction %s. Create the" + " topic's queues on all brokers, send the message that has an ordering key first," + " or use one transaction per broker")
               .formatted(message, holder.name(), key));
     }
     return targetQueue;
@@ -215,7 +213,7 @@ public final class Transaction {
 
   private CompletableFuture<?> decide(Outcome outcome, boolean mayBlock) {
     if (decided != Outcome.UNKNOWN && decided != outcome) {
-      throw new IllegalStateException("transaction " + key + " was decided as " + decided);
+      throw new IllegalStateException("transaction " + key + " is already decided: " + decided);
     }
     decided = outcome;
     ServerChannel holder = broker;

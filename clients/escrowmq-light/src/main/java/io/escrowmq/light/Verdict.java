@@ -32,7 +32,7 @@ public final class Verdict {
   /** Retries the message after this backoff, which must be at least 1 ms. */
   public static Verdict retryAfter(Duration pause) {
     if (pause.toMillis() < 1) {
-      throw new IllegalArgumentException("a pause must be 1 ms or more, not " + pause);
+      throw new IllegalArgumentException("the retry backoff must be 1 ms or more, not " + pause);
     }
     return new Verdict(Kind.RETRY, pause);
   }

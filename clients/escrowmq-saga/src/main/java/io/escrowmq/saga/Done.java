@@ -37,7 +37,7 @@ public final class Done {
       throw new IllegalStateException(
           "the answer of "
               + step
-              + " is not passed on: with those before it, it has more than 512 KiB");
+              + " is not available: together with the earlier answers, it exceeds 512 KiB");
     }
     Object answer =
         answers.has(step)
@@ -45,7 +45,7 @@ public final class Done {
             : null;
     if (answer == null) {
       throw new IllegalStateException(
-          "step " + step + " has no answer; the steps that are done: " + answers.raw().keySet());
+          "step " + step + " has no answer; the completed steps are " + answers.raw().keySet());
     }
     return UncheckedCasts.cast(answer);
   }

@@ -70,8 +70,7 @@ public final class EscrowSagas {
   }
 
   /**
-   * Runs a saga's two-parameter functions when the server requests their commands. The topic and
-   * the consumer group are {@code NAME-compose}.
+   * Serves the server's requests to compose commands, by running the saga's two-parameter functions. The topic and the consumer group are {@code NAME-compose}.
    */
   public Subscription serve(Saga<?> saga) {
     String topic = saga.composeTopic();

@@ -22,7 +22,7 @@ record PayloadCodec(SagaJson json) {
     int bytes = text.getBytes(UTF_8).length;
     if (bytes > MAX_BYTES) {
       throw new IllegalArgumentException(
-          description + " has " + bytes + " bytes, the limit is 256 KiB: send a reference to it");
+          description + " has " + bytes + " bytes, but the limit is 256 KiB: store the data elsewhere and send a reference");
     }
     return text;
   }

@@ -24,7 +24,9 @@ record PlainTransactions(DataSource database) implements LocalTransactions {
     }
   }
 
-  /** Auto-commit stays off unless the rollback succeeds, because enabling it would commit. */
+  /**
+   * Rolls back. Auto-commit is restored only if the rollback succeeds, because enabling it would commit the open transaction.
+   */
   private static void rollBack(Connection connection, boolean autoCommit, Throwable cause) {
     try {
       connection.rollback();

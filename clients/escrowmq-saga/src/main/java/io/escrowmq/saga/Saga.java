@@ -53,7 +53,9 @@ public final class Saga<T> {
     PIVOT
   }
 
-  /** A step. It has no function here if its command is composed later. */
+  /**
+   * The definition of a step. {@code atStart} is null if the step's command is composed later.
+   */
   private record StepDefinition<T>(
       String name,
       Place place,
@@ -138,10 +140,10 @@ public final class Saga<T> {
     if (steps.isEmpty()
         || steps.subList(0, steps.size() - 1).stream().anyMatch(it -> it.place() == Place.PIVOT)) {
       throw new IllegalArgumentException(
-          "a time limit follows its step, and steps after the pivot have none");
+          "within(..) must follow the step that it limits, and steps after the pivot cannot" + " have a time limit");
     }
     if (limit.compareTo(Duration.ofSeconds(1)) < 0 || limit.compareTo(Duration.ofDays(30)) > 0) {
-      throw new IllegalArgumentException("a time limit is 1 s to 30 days, not " + limit);
+      throw new IllegalArgumentException("a time limit must be 1 s to 30 days, not " + limit);
     }
     List<StepDefinition<T>> all = new ArrayList<>(steps);
     StepDefinition<T> last = all.remove(all.size() - 1);
@@ -167,11 +169,11 @@ public final class Saga<T> {
       throw duplicateStep(step);
     }
     if (List.of(TOPIC, endTopic(), composeTopic()).contains(step)) {
-      throw new IllegalArgumentException("no step of saga " + name + " can be called " + step);
+      throw new IllegalArgumentException("a step of saga " + name + " cannot use the reserved name " + step);
     }
     if (steps.size() == MAX_STEPS || !fits(place)) {
       throw new IllegalArgumentException(
-          "saga %s cannot have the step %s there: it has up to %s steps, 16 of them side by side, and one pivot, which runs alone; the first step has nothing to run together with"
+          ("saga %s cannot have the step %s at this position: a saga can have at most %s" + " steps, at most 16 in parallel, and one pivot, which runs alone; the first step" + " cannot be added with together(..)")
               .formatted(name, step, MAX_STEPS));
     }
     List<StepDefinition<T>> all = new ArrayList<>(steps);
@@ -230,7 +232,7 @@ public final class Saga<T> {
       throw new IllegalArgumentException(
           "saga "
               + name
-              + " needs a step, and a key of 1 to "
+              + " needs at least one step, and a key of 1 to "
               + MAX_KEY_LENGTH
               + " characters without control characters");
     }
@@ -252,7 +254,7 @@ public final class Saga<T> {
             + "}";
     if (start.getBytes(UTF_8).length > MAX_START_BYTES) {
       throw new IllegalArgumentException(
-          "the commands of saga " + name + " have more than 1 MiB together: send references");
+          "the commands of saga " + name + " exceed 1 MiB in total: store large data elsewhere and send references");
     }
     return start;
   }
@@ -287,7 +289,7 @@ public final class Saga<T> {
               + step
               + " of saga "
               + name
-              + ": keep it with retired(..) while sagas need it");
+              + ": keep the function with retired(..) until all sagas that use it have ended");
     }
     try {
       T value =

@@ -137,7 +137,7 @@ public final class Step<C, A> {
   public Step<C, A> concurrency(int count) {
     if (count < 1 || count > MAX_THREADS) {
       throw new IllegalArgumentException(
-          "the concurrency is 1 to " + MAX_THREADS + ", not " + count);
+          "the concurrency must be 1 to " + MAX_THREADS + ", not " + count);
     }
     return new Step<>(definition, undoMode, undo, confirm, outside, count);
   }
@@ -152,19 +152,19 @@ public final class Step<C, A> {
       throw new IllegalArgumentException(
           "step "
               + name()
-              + " does not say how it is undone: give it an undo, or say that there is nothing to undo, or that it cannot be undone");
+              + " does not declare how it is undone: give it an undo, or declare that there" + " is nothing to undo or that it cannot be undone");
     }
     if (outside && !canBeUndone()) {
       throw new IllegalArgumentException(
           "step "
               + name()
-              + " has its effect outside, so it needs an undo even as the pivot: an attempt may get through before another one is refused");
+              + " has its effect outside the database, so it needs an undo even as the pivot:" + " one attempt may succeed before another one is refused");
     }
     if (!hasDatabase && !outside) {
       throw new IllegalArgumentException(
           "step "
               + name()
-              + " has no database, so nothing keeps it from running twice: give it one, or make it idempotent and mark it as outside");
+              + " has no database, so it could run twice: serve it with a database, or make" + " it idempotent and mark it as outside");
     }
   }
 
@@ -189,7 +189,7 @@ public final class Step<C, A> {
       throws Exception {
     if (!canBeUndone() && command.text("place").equals("before-pivot")) {
       throw new StepRefused(
-          "step " + name() + " cannot be undone: make it the pivot, or put it behind that");
+          "step " + name() + " cannot be undone: make it the pivot, or place it after the pivot");
     }
     return payloadCodec.write(
         "the answer of " + name(),
@@ -206,7 +206,7 @@ public final class Step<C, A> {
     String action = command.text("action");
     Sequel<C, A> sequel = action.equals("undo") ? undo : confirm;
     if (sequel == null) {
-      throw new IllegalStateException("this instance has no " + action + " for step " + name());
+      throw new IllegalStateException("this instance has no " + action + " function for step " + name());
     }
     A answered =
         UncheckedCasts.cast(

@@ -26,7 +26,7 @@ record StepParticipant(
     return switch (action) {
       case "do", "settle" -> forward(command, action.equals("settle"));
       case "undo", "confirm" -> undoOrConfirm(command, action.equals("undo"));
-      default -> StepReply.failed("this instance does not know the action " + action);
+      default -> StepReply.failed("this instance does not support the action " + action);
     };
   }
 
@@ -134,7 +134,7 @@ record StepParticipant(
       throw new IllegalStateException(
           "step "
               + step.name()
-              + " was done, and this database has no row of it: another service with another database serves it too, or escrow_step was cleaned too early");
+              + " was done, but this database has no row for it: either a service with" + " another database also serves the step, or escrow_step was cleaned up too" + " early");
     }
     boolean fits = state == Fence.State.DONE || (undoing && state != Fence.State.CONFIRMED);
     if (!fits) {
@@ -143,7 +143,7 @@ record StepParticipant(
               + step.name()
               + " is "
               + state
-              + " in this database, and is asked to "
+              + " in this database, which conflicts with the requested action "
               + command.text("action"));
     }
     return state != Fence.State.NEW;

@@ -53,7 +53,7 @@ final class SagaTest {
     assertThatThrownBy(() -> decided.step("b", it -> it).within(Duration.ofMinutes(1)))
         .hasMessageContaining("after the pivot");
     assertThatThrownBy(() -> EMPTY.step("a b", it -> it)).hasMessageContaining("not a valid name");
-    assertThatThrownBy(() -> EMPTY.step("s-ended", it -> it)).hasMessageContaining("can be called");
+    assertThatThrownBy(() -> EMPTY.step("s-ended", it -> it)).hasMessageContaining("reserved name");
     assertThatThrownBy(() -> decided.startOf("k\n", "x", new Jackson()))
         .hasMessageContaining("control characters");
     Saga<String> wide = EMPTY.step("first", it -> it);
@@ -62,7 +62,7 @@ final class SagaTest {
     }
     Saga<String> widest = wide;
     assertThatThrownBy(() -> widest.together("more", it -> it))
-        .hasMessageContaining("side by side");
+        .hasMessageContaining("16 in parallel");
     assertThatThrownBy(() -> widest.startOf("k", "x".repeat(100_000), new Jackson()))
         .hasMessageContaining("1 MiB");
     assertThatThrownBy(() -> decided.startOf("k", "x".repeat(300_000), new Jackson()))

@@ -21,7 +21,7 @@ record AfterCommitPath(PlainSender plain) implements CommitPath {
             messages,
             (message, cause) ->
                 log.error(
-                    "{} is lost: its transaction committed, and it could not be sent",
+                    "{} is lost: its transaction committed, but the message could not be sent",
                     message,
                     cause));
       }

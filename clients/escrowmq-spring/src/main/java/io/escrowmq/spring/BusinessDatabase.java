@@ -43,11 +43,10 @@ public final class BusinessDatabase {
 
   /**
    * Runs an action within the current transaction.
-   *
-   * @throws IllegalStateException if the transaction is not one of this database
+   * @throws IllegalStateException if the current transaction does not belong to this database
    */
   <T> T inTransaction(OnConnection<T> action) throws SQLException {
-    // Read before a connection is requested, because Spring binds that connection too.
+    // Read the binding before requesting a connection, because the request binds a resource too.
     @Nullable Object bound = TransactionSynchronizationManager.getResource(target(source));
     boolean own =
         CurrentTransaction.find().map(it -> it.commits(bound)).orElseGet(() -> bound != null);
@@ -67,9 +66,7 @@ public final class BusinessDatabase {
 
   private static IllegalStateException wrongDatabase() {
     return new IllegalStateException(
-        "the transaction is not one of the database that messages belong to: its transaction"
-            + " manager has another DataSource; mark the right one as @Primary, or send outside of"
-            + " the transaction");
+        "the current transaction does not belong to the database that is used for" + " messaging: its transaction manager uses another DataSource. Mark the correct" + " DataSource as @Primary, or send outside the transaction");
   }
 
   /**

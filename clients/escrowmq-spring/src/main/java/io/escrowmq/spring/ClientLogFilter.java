@@ -59,14 +59,18 @@ public final class ClientLogFilter extends TurboFilter {
     return FilterReply.DENY;
   }
 
-  /** The client wraps the failure when it looks up a topic route. */
+  /**
+   * Returns whether no server is reachable. The client wraps this failure when it looks up a topic route.
+   */
   private static boolean isServerUnreachable(Throwable failure) {
     return failure instanceof RemotingException
         || (failure instanceof IllegalStateException
             && failure.getCause() instanceof RemotingException);
   }
 
-  /** The client often passes the exception as the last argument. */
+  /**
+   * Returns the exception of a log event, which the client often passes as the last argument.
+   */
   private static @Nullable Throwable cause(Object[] values, @Nullable Throwable failure) {
     boolean isLast = values.length > 0 && values[values.length - 1] instanceof Throwable;
     return failure == null && isLast ? (Throwable) values[values.length - 1] : failure;

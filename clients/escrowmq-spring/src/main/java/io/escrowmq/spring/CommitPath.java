@@ -40,7 +40,9 @@ interface CommitPath {
   /** Messages that wait for the outcome of the transaction. Neither method throws. */
   interface PendingMessages {
 
-    /** Needs no action. */
+    /**
+     * An instance that needs no action after the transaction.
+     */
     PendingMessages NOTHING =
         new PendingMessages() {
           @Override

@@ -61,7 +61,9 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
   private ListenerDefaults defaults = ListenerDefaults.NONE;
   private @Nullable ConfigurableBeanFactory beans;
 
-  /** Set only if the application's outbox has no client for these servers. */
+  /**
+   * The client that this registry created and must close. Set only if the application's outbox has no client for these servers.
+   */
   private @Nullable SharedClient ownClient;
 
   /** Creates the registry. No dependency is resolved before the first listener starts. */
@@ -98,7 +100,7 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
 
   private static EscrowTemplate noTemplate() {
     throw new SendFailedException(
-        "these listeners were made without a template", new IllegalStateException());
+        "these listeners were created without an EscrowTemplate", new IllegalStateException());
   }
 
   @Override
@@ -133,7 +135,9 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
         : Set.of();
   }
 
-  /** No other bean depends on a bean that only receives, so a lazy one would never be created. */
+  /**
+   * Instantiates lazy beans that have listener methods. No other bean depends on a bean that only receives, so it would otherwise never be created.
+   */
   private void instantiateLazyListeners(ConfigurableListableBeanFactory factory) {
     for (String name : factory.getBeanDefinitionNames()) {
       BeanDefinition definition = factory.getMergedBeanDefinition(name);
@@ -187,7 +191,7 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
       return all;
     }
     ConfigurableBeanFactory application =
-        Objects.requireNonNull(beans, "a listener without a bean factory");
+        Objects.requireNonNull(beans, "the bean factory is not set");
     ListenerFactory factory =
         new ListenerFactory(
             application,
@@ -204,11 +208,11 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
         throw new SetupException(
             "Two listeners have the group "
                 + group
-                + ", and each would get a part of the other one's messages: "
+                + ", so each would receive part of the other's messages: "
                 + other
                 + " and "
                 + one.method(),
-            "Give each a group of its own.");
+            "Give each listener its own group.");
       }
     }
     return all;
@@ -263,7 +267,7 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     ListenerContainer container = running.get(group);
     if (container == null) {
       throw new IllegalArgumentException(
-          "no listener has the group " + group + "; there are " + running.keySet());
+          "no listener has the group " + group + "; the existing groups are " + running.keySet());
     }
     return container;
   }

@@ -122,9 +122,9 @@ public final class EscrowStreams implements SmartLifecycle {
       return settings.start(topology);
     } catch (StreamsException e) {
       throw failure(
-          "The server refuses the topology " + topology.application(),
+          "The server rejected the topology " + topology.application(),
           e,
-          "Remove that cause; until then, escrowmq.streams.enabled=false starts the application without its topologies.");
+          "Fix the cause. Until then, escrowmq.streams.enabled=false starts the application" + " without its topologies.");
     } catch (IllegalArgumentException e) {
       throw failure(
           "The topology " + topology.application() + " cannot run",
@@ -148,8 +148,8 @@ public final class EscrowStreams implements SmartLifecycle {
       Topology other = byName.put(topology.application(), topology);
       if (other != null && !other.equals(topology)) {
         throw new SetupException(
-            "Two beans are topologies with the name " + topology.application(),
-            "Give each a name of its own, or put the steps of both into one.");
+            "Two Topology beans have the name " + topology.application(),
+            "Give each topology its own name, or merge them into one.");
       }
     }
     return byName;
@@ -190,17 +190,17 @@ public final class EscrowStreams implements SmartLifecycle {
       Streams streams = started.get(application);
       if (streams == null) {
         throw new IllegalStateException(
-            "topology " + application + " does not run: " + notRunningReason());
+            "topology " + application + " is not running: " + notRunningReason());
       }
       return streams;
     }
 
     private String notRunningReason() {
       if (!started.isEmpty()) {
-        return "those that do are " + started.keySet();
+        return "the running topologies are " + started.keySet();
       }
       return autoStartup
-          ? "beans of type Topology run only when all other beans are there"
+          ? "beans of type Topology start only after all other beans have been created"
           : "escrowmq.streams.enabled is false";
     }
 

@@ -130,7 +130,7 @@ public class EscrowTemplate {
 
   private static Object required(@Nullable Object payload, Type wanted) {
     if (payload == null) {
-      throw new MessageConversionException("no converter makes a " + wanted + " of the message");
+      throw new MessageConversionException("no message converter can create a " + wanted + " from the message");
     }
     return payload;
   }

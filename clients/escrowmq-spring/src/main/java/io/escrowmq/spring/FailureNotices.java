@@ -28,7 +28,9 @@ final class FailureNotices {
   /** A notice property: that client's correlation id. */
   private static final String CONFIRM_ID = "ESCROW_CONFIRM_ID";
 
-  /** Longer than the requester tries to send the confirmation. */
+  /**
+   * The timeout for the confirmation, which is longer than the requester tries to send it.
+   */
   private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(10);
 
   private static final long MAX_CLOCK_SKEW_MS = 60_000;
@@ -79,10 +81,10 @@ final class FailureNotices {
     }
     String failure = type + ": " + response.text();
     String unconfirmed =
-        "The listener failed, and may try again, because it could not be told that this is known here (%s): %s";
+        "The listener failed and may process the request again, because its failure notice" + " could not be confirmed (%s): %s";
     try {
       if (!Wire.reply(response, confirmationOf(response))) {
-        throw new SendFailedException(unconfirmed.formatted("it is not connected", failure));
+        throw new SendFailedException(unconfirmed.formatted("the listener is not connected", failure));
       }
     } catch (ClientException e) {
       throw new SendFailedException(unconfirmed.formatted(e.getMessage(), failure), e);

@@ -98,8 +98,7 @@ final class HalfMessagePath implements CommitPath {
       return pendingMessages;
     } catch (SQLException e) {
       throw new SendFailedException(
-          "the transaction cannot be written into the journal escrow_tx, and its messages are"
-              + " dropped: "
+          "the transaction could not be recorded in the journal escrow_tx, so its messages" + " are dropped: "
               + e.getMessage(),
           e);
     } finally {
@@ -116,7 +115,7 @@ final class HalfMessagePath implements CommitPath {
     } catch (ClientException | IllegalArgumentException e) {
       throw new SendFailedException(
           MessageDraft.describeAll(messages)
-              + " not known to be held ("
+              + " not confirmed as held by the server ("
               + client.address()
               + "): "
               + e.getMessage(),
@@ -136,8 +135,7 @@ final class HalfMessagePath implements CommitPath {
       }
     } catch (SQLException | SendFailedException e) {
       log.warn(
-          "Transactions that were open when this application ended stay undecided until it sends"
-              + " the next message within one",
+          "Could not resume check-backs: transactions that were open when this application" + " last stopped stay undecided until it sends its next transactional message",
           e);
     }
   }

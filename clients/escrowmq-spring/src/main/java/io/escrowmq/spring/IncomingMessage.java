@@ -20,7 +20,9 @@ public final class IncomingMessage {
 
   private final Received message;
 
-  /** Takes precedence once it exists, because an interceptor may have modified it. */
+  /**
+   * The official client's form of the message. Takes precedence once it exists, because an interceptor may have modified it.
+   */
   private @Nullable OfficialMessage official;
 
   IncomingMessage(Received message) {
@@ -76,7 +78,9 @@ public final class IncomingMessage {
     return message;
   }
 
-  /** Call only if {@link OfficialClient#IS_PRESENT}. */
+  /**
+   * Returns the official client's form of the message. Call only if {@link OfficialClient#IS_PRESENT}.
+   */
   OfficialMessage official() {
     if (official == null) {
       official = new OfficialMessage(message);

@@ -14,14 +14,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table that {@code escrowmq_send} fills. The function's checks take as long as the insert
- * itself, so messages that obviously pass them are inserted directly.
- *
+ * The table that {@code escrowmq_send} fills. The function's checks take as long as the insert itself, so messages that obviously pass them are inserted directly.
  * @param insertMinimal inserts topic and body only, which needs no privileges on other columns
  * @param insertFull inserts everything except a delivery time
  * @param returning the clause that makes either statement return the id
- * @param wakeMover wakes a sleeping server
- * @param checkedNanos the time of the last check that found no sleeping server
+ * @param wakeMover notifies the server's outbox relay if it is idle
+ * @param checkedNanos the time of the last check that found no idle relay
  */
 record IntakeTable(
     String insertMinimal,
@@ -40,7 +38,9 @@ record IntakeTable(
           + " timestamptz)') and not p.prosecdef and obj_description(p.oid, 'pg_proc') = 'EscrowMQ"
           + " intake, functions 2'";
 
-  /** A server that was awake stays awake for longer than this after a message. */
+  /**
+   * The interval between checks for an idle relay. An active relay stays active for longer than this after a message.
+   */
   private static final long AWAKE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final Pattern TOPIC = Pattern.compile("[A-Za-z0-9_|-][A-Za-z0-9_|%-]{0,126}");
@@ -72,8 +72,8 @@ record IntakeTable(
         (" returning %s.escrow_intake_source() || upper(to_hex((enqueued_at_ms << 20) | (id &"
                 + " 1048575)))")
             .formatted(schema),
-        // Returns a row if a server was asleep. A transaction that has sent a notification cannot
-        // be prepared (XA).
+        // Returns a row if an idle relay was notified. Skipped if prepared transactions are
+        // enabled, because a transaction that has sent a notification cannot be prepared (XA).
         ("select pg_notify('escrowmq_intake', '') where exists (select 1 from"
                 + " %s.escrow_intake_mover m where m.asleep) and"
                 + " current_setting('max_prepared_transactions') = '0'")

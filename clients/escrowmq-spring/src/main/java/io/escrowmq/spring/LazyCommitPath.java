@@ -60,7 +60,7 @@ final class LazyCommitPath implements CommitPath {
     try {
       chosen().resume();
     } catch (SQLException | IllegalStateException e) {
-      log.warn("Messages within transactions cannot be sent yet: {}", e.getMessage());
+      log.warn("Transactional messages cannot be sent yet: {}", e.getMessage());
     }
   }
 
@@ -69,7 +69,7 @@ final class LazyCommitPath implements CommitPath {
     try {
       chosen().connect();
     } catch (SQLException | IllegalStateException | SendFailedException | TransactionException e) {
-      log.debug("Not connected ahead of the first message", e);
+      log.debug("Could not connect in advance; the first message will try again", e);
     }
   }
 

@@ -46,10 +46,10 @@ record ListenerBeans(BeanFactory beans) {
     long kinds = Stream.of(own, official).filter(it -> it.stream().findAny().isPresent()).count();
     if (kinds > 1 || chosen.size() < kinds) {
       throw new SetupException(
-          "There are several beans ReceiveErrorHandler or ListenerErrorHandler, and "
+          "There are several ReceiveErrorHandler or ListenerErrorHandler beans, and "
               + listener
-              + " names none",
-          "Name one of them as its errorHandler; or have all of one type, and mark one as @Primary.");
+              + " does not specify which one to use",
+          "Set the listener's errorHandler to one of the bean names, or use only one of the" + " two types and mark one bean as @Primary.");
     }
     return chosen.isEmpty() ? ReceiveError::usual : chosen.get(0);
   }

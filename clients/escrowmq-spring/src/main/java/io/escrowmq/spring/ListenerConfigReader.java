@@ -35,13 +35,13 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
   ListenerConfig of(EscrowListener listener, Method method) {
     List<String> topics = splitList(listener.topic());
     if (topics.isEmpty()) {
-      throw new SetupException("topic of " + method + " is empty", "Name a topic.");
+      throw new SetupException("topic of " + method + " is empty", "Specify a topic.");
     }
     String group = resolved(listener.group());
     refuse(
         group.isEmpty(),
         "group of " + method + " is empty",
-        "Name one that no other listener has, and keep it: by it the server knows what was received.");
+        "Specify a group that no other listener uses, and do not change it later: the" + " server tracks consumption progress by group.");
     topics.forEach(topic -> checkName("The topic of " + method, topic));
     checkName("The group of " + method, group);
     ListenerConfig.DeliveryMode deliveryMode =
@@ -53,15 +53,15 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
     refuse(
         deliveryMode.batch() > MAX_BATCH,
         "batch of " + method + " is " + deliveryMode.batch(),
-        "It can be " + MAX_BATCH + " at most.");
+        "It must be at most " + MAX_BATCH + ".");
     refuse(
         deliveryMode.concurrency() > MAX_CONCURRENCY,
         "concurrency of " + method + " is " + deliveryMode.concurrency(),
-        "It can be " + MAX_CONCURRENCY + " at most.");
+        "It must be at most " + MAX_CONCURRENCY + ".");
     refuse(
         deliveryMode.batch() > 1 && deliveryMode.ordered(),
-        method + " is ordered and wants several messages at once",
-        "Leave out batch or ordered: if one of them failed, it would take the others with it.");
+        method + " is both ordered and a batch listener",
+        "Remove batch or ordered: one failed message would make the whole ordered batch fail.");
     return new ListenerConfig(
         topics.stream().distinct().map(topic -> selection(topic, listener, method)).toList(),
         group,
@@ -77,8 +77,8 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
     String group = resolved(deadLetters.of());
     refuse(
         group.isEmpty(),
-        "A method with @EscrowDeadLetters does not say whose they are",
-        "Name the listener's group: of = \"billing\".");
+        "A method with @EscrowDeadLetters does not specify the listener's group",
+        "Specify the group, for example: of = \"billing\".");
     checkName("The group of a method with @EscrowDeadLetters", group);
     return new ListenerConfig(
         List.of(SubscriptionFilter.all(DEAD_LETTERS + group)),
@@ -92,8 +92,8 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
   private static void checkName(String description, String name) {
     refuse(
         !NAME.matcher(name).matches(),
-        description + " is '" + name + "', which no server takes as a name",
-        "Use letters from A to Z, digits, - and _, and no dots: payments-done.");
+        description + " is '" + name + "', which is not a valid name",
+        "Use only letters from A to Z, digits, - and _, and no dots, for example" + " payments-done.");
   }
 
   private SubscriptionFilter selection(String topic, EscrowListener listener, Method method) {
@@ -101,8 +101,8 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
     String tags = resolved(listener.tags());
     refuse(
         !sql.isEmpty() && !tags.equals("*"),
-        method + " selects by tags and by sql",
-        "Use one of them; in sql, TAGS is the tag.");
+        method + " filters by both tags and sql",
+        "Use only one of them; in sql, refer to the tag as TAGS.");
     return sql.isEmpty()
         ? SubscriptionFilter.tags(topic, tags)
         : SubscriptionFilter.where(topic, sql);
@@ -123,8 +123,8 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
             && (specifiesAttempts(listener)
                 || !listener.backOff().isEmpty()
                 || listener.notRetried().length > 0),
-        method + " receives broadcasts, which are not delivered again",
-        "Leave out attempts, backOff and notRetried.");
+        method + " receives broadcasts, which are never redelivered",
+        "Remove attempts, backOff and notRetried.");
     List<Duration> pauses =
         splitList(listener.backOff()).stream().map(it -> pause(it, method)).toList();
     pauses.forEach(it -> check(it, listener.ordered(), method));
@@ -159,13 +159,13 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
   private static void check(Duration pause, boolean ordered, Method method) {
     refuse(
         ordered && pause.compareTo(ListenerRetryPolicy.MAX_ORDERED_BACK_OFF) > 0,
-        "backOff of " + method + " has a pause of " + pause.toSeconds() + " s",
+        "backOff of " + method + " has a delay of " + pause.toSeconds() + " s",
         "An ordered listener waits at most "
             + ListenerRetryPolicy.MAX_ORDERED_BACK_OFF.toSeconds()
             + " s.");
     refuse(
         pause.compareTo(ListenerRetryPolicy.MIN_BACK_OFF) < 0,
-        "backOff of " + method + " has a pause of " + pause.toMillis() + " ms",
+        "backOff of " + method + " has a delay of " + pause.toMillis() + " ms",
         "The minimum delay before a redelivery is one second.");
   }
 
@@ -174,8 +174,8 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
       return DurationFormatterUtils.detectAndParse(text);
     } catch (IllegalArgumentException e) {
       throw new SetupException(
-          "backOff of " + method + " has '" + text + "'",
-          "Write pauses with their unit and commas between them: 1s, 30s, 5m.");
+          "backOff of " + method + " has the invalid delay '" + text + "'",
+          "Write delays with a unit and separate them with commas: 1s, 30s, 5m.");
     }
   }
 
@@ -185,12 +185,12 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
       return number(description, Integer.parseInt(value), method);
     } catch (NumberFormatException e) {
       throw new SetupException(
-          description + " of " + method + " is '" + value + "'", "It has to be a number.");
+          description + " of " + method + " is '" + value + "'", "It must be a number.");
     }
   }
 
   private static int number(String description, int value, Method method) {
-    refuse(value < 1, description + " of " + method + " is " + value, "It has to be 1 or more.");
+    refuse(value < 1, description + " of " + method + " is " + value, "It must be 1 or more.");
     return value;
   }
 
@@ -199,7 +199,7 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
     refuse(
         !wanted && !text.equalsIgnoreCase("false"),
         "autoStartup of " + method + " is '" + text + "'",
-        "It has to be true or false.");
+        "It must be true or false.");
     return wanted;
   }
 

@@ -84,11 +84,11 @@ final class ListenerContainer {
                   + client.address()
                   + "): "
                   + failure.getMessage(),
-              "Correct its annotation, or what it needs on the server.");
+              "Correct the listener's annotation, or the server configuration that it" + " depends on.");
       wrong.initCause(failure);
       throw wrong;
     }
-    log.warn("{} receives nothing, and tries again: {}", this, describe(failure));
+    log.warn("{} cannot receive messages and will retry: {}", this, describe(failure));
     return failure.kind() == ClientException.Kind.REFUSED;
   }
 
@@ -143,7 +143,7 @@ final class ListenerContainer {
     String rest = " (" + client.address() + "): " + failure.getMessage();
     if (CauseChain.of(failure).anyMatch(SSLException.class::isInstance)) {
       return ServerCertificates.refusal(client.address())
-          .orElse("there is no encrypted connection" + rest);
+          .orElse("the TLS connection failed" + rest);
     }
     return switch (failure.kind()) {
       case REFUSED, CONFLICT -> "the server refuses it" + rest;

@@ -31,11 +31,11 @@ public record ListenerDefaults(
     if (concurrency < 1 || (attempts < 1 && !isDefault)) {
       throw new SetupException(
           "escrowmq.client.listener has concurrency " + concurrency + ", attempts " + attempts,
-          "Both have to be 1 or more.");
+          "Both must be 1 or more.");
     }
     if (backOff.stream().anyMatch(pause -> pause.compareTo(ListenerRetryPolicy.MIN_BACK_OFF) < 0)) {
       throw new SetupException(
-          "escrowmq.client.listener.back-off has a pause below a second",
+          "escrowmq.client.listener.back-off has a delay of less than one second",
           "The minimum delay before a redelivery is one second.");
     }
   }

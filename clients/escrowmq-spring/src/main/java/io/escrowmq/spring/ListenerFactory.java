@@ -89,8 +89,8 @@ record ListenerFactory(
       return value == null ? "" : value.strip();
     } catch (IllegalArgumentException e) {
       throw new SetupException(
-          "A listener's annotation names a setting that is missing: " + e.getMessage(),
-          "Set it, or write a default into the annotation: ${name:default}.");
+          "A listener's annotation refers to a missing property: " + e.getMessage(),
+          "Set the property, or give a default in the annotation: ${name:default}.");
     }
   }
 }

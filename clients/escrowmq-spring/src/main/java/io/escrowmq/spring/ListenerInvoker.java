@@ -119,11 +119,11 @@ record ListenerInvoker(
                       attempt,
                       failure,
                       defaultStep));
-      return Objects.requireNonNull(wanted, "the next step is null") == NextStep.RETRY && last
+      return Objects.requireNonNull(wanted, "the error handler returned null") == NextStep.RETRY && last
           ? NextStep.DEAD_LETTER
           : wanted;
     } catch (RuntimeException | LinkageError e) {
-      log.error("The error handler of {} failed itself", method, e);
+      log.error("The error handler of {} failed; the default handling applies", method, e);
       return defaultStep;
     }
   }

@@ -18,7 +18,7 @@ import org.springframework.messaging.support.GenericMessage;
 record ListenerMethod(InvocableHandlerMethod method, Optional<PayloadList> list) {
 
   private static final String LIST_HINT =
-      " (the List is the payload of one message; to get several messages, say batch = 100)";
+      " (the List is the payload of one message; to receive several messages per call, set" + " batch = 100)";
 
   /**
    * Returns the result of the method, and rethrows its exceptions.

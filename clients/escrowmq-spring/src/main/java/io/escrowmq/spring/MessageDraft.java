@@ -68,14 +68,16 @@ record MessageDraft(
     return value == null ? message : Wire.with(message, name, value);
   }
 
-  /** Headers allow more names and characters than the client's own properties. */
+  /**
+   * Adds headers to a message. Headers allow more names and characters than the client's own properties.
+   */
   static Outgoing withHeaders(Outgoing bare, Map<String, String> headers) {
     Outgoing message = bare;
     for (Map.Entry<String, String> header : headers.entrySet()) {
       String name = header.getKey();
       if (PropertyCodec.isProtocolName(name) || name.isBlank() || header.getValue().isBlank()) {
         throw new IllegalArgumentException(
-            "the header '" + name + "' is blank, or has a name that servers use themselves");
+            "the header '" + name + "' has a blank name or value, or a reserved name");
       }
       message = Wire.with(message, name, header.getValue());
     }

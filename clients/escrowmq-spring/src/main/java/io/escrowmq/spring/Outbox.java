@@ -54,8 +54,7 @@ public final class Outbox implements AutoCloseable {
     if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
       throw new IllegalStateException(
           message
-              + " was sent within a read-only transaction, which no message can belong to: leave out"
-              + " readOnly, or send outside of it");
+              + " was sent within a read-only transaction, which messages cannot join: remove" + " readOnly, or send outside the transaction");
     }
     TransactionMessages messages =
         (TransactionMessages) TransactionSynchronizationManager.getResource(this);
@@ -70,8 +69,7 @@ public final class Outbox implements AutoCloseable {
     if (inTransaction()) {
       throw new IllegalStateException(
           message
-              + " was sent without waiting within a transaction: use send, which waits for the"
-              + " transaction only");
+              + " was sent asynchronously within a transaction, which is not supported: use" + " send, which defers the message until the commit");
     }
     return plain.sendAsync(message);
   }
@@ -103,7 +101,7 @@ public final class Outbox implements AutoCloseable {
     try {
       client().wire().prepare();
     } catch (IllegalArgumentException | IllegalStateException e) {
-      log.debug("Not connected ahead of the first message", e);
+      log.debug("Could not connect in advance; the first message will try again", e);
     }
     path.connect();
   }
@@ -118,9 +116,7 @@ public final class Outbox implements AutoCloseable {
     if (ReactiveTransaction.isActive()) {
       throw new IllegalStateException(
           message
-              + " was sent within a reactive transaction, which no message can belong to: send it"
-              + " when the transaction has ended, behind the method that has @Transactional, or use"
-              + " a transaction of JDBC");
+              + " was sent within a reactive transaction, which messages cannot join: send it" + " after the @Transactional method has completed, or use a JDBC transaction");
     }
   }
 

@@ -26,7 +26,7 @@ public record OutboxSettings(
 
   public OutboxSettings {
     if (commitPatience.isNegative() || commitPatience.isZero()) {
-      throw new IllegalArgumentException("patience must be more than 0, not " + commitPatience);
+      throw new IllegalArgumentException("the commit timeout (patience) must be positive, not " + commitPatience);
     }
   }
 }

@@ -61,7 +61,7 @@ public final class OutgoingMessage {
   public OutgoingMessage keys(String... names) {
     for (String name : names) {
       if (name.isBlank() || name.contains(" ")) {
-        throw new IllegalArgumentException("a key has no blanks and is not empty: '" + name + "'");
+        throw new IllegalArgumentException("a key must not be empty or contain spaces: '" + name + "'");
       }
     }
     keys = List.of(names);
@@ -174,7 +174,7 @@ public final class OutgoingMessage {
   /** Builds the complete message on a copy, because this builder may be sent again. */
   private MessageDraft draftOf(@Nullable Object payload) {
     if (payload == null) {
-      throw new IllegalArgumentException("a message needs a payload, not null");
+      throw new IllegalArgumentException("the payload of a message must not be null");
     }
     OutgoingMessage whole = new OutgoingMessage(this);
     Object content = payload;

@@ -33,8 +33,8 @@ record PayloadList(
       }
     }
     throw new SetupException(
-        method + " wants several messages at once and has no parameter for them",
-        "Give it a List of payloads.");
+        method + " is a batch listener but has no List parameter",
+        "Add a parameter that is a List of payloads.");
   }
 
   List<Object> of(List<IncomingMessage> messages) {

@@ -37,9 +37,7 @@ record PlainSender(SharedClient client) {
   }
 
   /**
-   * Sends the messages of a completed transaction, which can no longer be failed. While no server
-   * accepts connections, only the first message waits for one.
-   *
+   * Sends the messages of a transaction that has already committed, so a failed send cannot roll it back. While no server accepts connections, only the first message waits for one.
    * @param lost notified of each message that is not known to be stored
    */
   void sendAfterCommit(
@@ -69,7 +67,7 @@ record PlainSender(SharedClient client) {
       return reply;
     } catch (ClientException e) {
       throw e.kind() == ClientException.Kind.NO_REPLY
-          ? new SendFailedException(request + " had no answer within " + timeout, e)
+          ? new SendFailedException(request + " received no reply within " + timeout, e)
           : failed(request, e);
     } catch (IllegalArgumentException | IllegalStateException e) {
       throw failed(request, e);

@@ -67,7 +67,7 @@ public final class SagaServices implements SmartLifecycle {
     Map<String, Saga<?>> byName = new TreeMap<>();
     for (Saga<?> saga : beans.getBeansOfType(Saga.class, false, false).values()) {
       if (byName.put(saga.name(), saga) != null) {
-        throw new IllegalArgumentException("two beans are sagas with the name " + saga.name());
+        throw new IllegalArgumentException("two Saga beans have the name " + saga.name());
       }
     }
     return byName.values().stream().filter(Saga::composes).toList();
@@ -105,11 +105,11 @@ public final class SagaServices implements SmartLifecycle {
         database.create("escrow_step", Fence::ddl);
       } else if (!database.hasTable("escrow_step")) {
         log.error(
-            "The table escrow_step is missing, and @SagaStep methods fail until it is there: './mq saga ddl --vendor postgresql' (or mariadb, mysql, h2) prints its script; or set escrowmq.client.create-tables=always");
+            "The table escrow_step is missing, and @SagaStep methods fail until it exists:" + " './mq saga ddl --vendor postgresql' (or mariadb, mysql, h2) prints its" + " script; or set escrowmq.client.create-tables=always");
       }
     } catch (SQLException e) {
       log.error(
-          "The table escrow_step cannot be found or made, and @SagaStep methods fail until it is there",
+          "The table escrow_step could not be found or created, and @SagaStep methods fail" + " until it exists",
           e);
     }
   }

@@ -20,7 +20,7 @@ record SentPayload(ByteBuffer body, SentHeaders headers) {
     Message<?> converted = converter.toMessage(payload, NO_HEADERS);
     if (converted == null || !(converted.getPayload() instanceof byte[] bytes)) {
       throw new MessageConversionException(
-          "no converter makes bytes of a " + payload.getClass().getName());
+          "no message converter can serialize a " + payload.getClass().getName());
     }
     return new SentPayload(ByteBuffer.wrap(bytes), SentHeaders.ofConverter(converted));
   }

@@ -71,7 +71,7 @@ public final class ServerCertificates {
               TRUSTSTORE
                   + " has "
                   + describe(one)
-                  + ": put the authority's renewed certificate there")
+                  + ": add the certificate authority's renewed certificate to it")
           .toList();
     } catch (IOException | GeneralSecurityException e) {
       return List.of(TRUSTSTORE + " cannot be read: " + e.getMessage());
@@ -169,7 +169,7 @@ public final class ServerCertificates {
           return subject
               + " is not valid before "
               + one.getNotBefore().toInstant()
-              + ": set the clock of this machine right, or renew the certificate on the server";
+              + ": correct this machine's clock, or renew the certificate on the server";
         }
       }
       String shown =
@@ -182,7 +182,7 @@ public final class ServerCertificates {
               + TRUSTSTORE
               + ", which has "
               + known()
-          : shown + " is refused: " + cause.getMessage();
+          : shown + " was rejected: " + cause.getMessage();
     }
 
     /**

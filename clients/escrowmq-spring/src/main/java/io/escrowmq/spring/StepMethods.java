@@ -109,24 +109,24 @@ final class StepMethods {
     AnnotatedMethod other = all.put(step, annotatedMethod);
     if (other != null) {
       throw new SetupException(
-          "Two methods do the same for step "
+          "Two methods have the same annotation for step "
               + step
               + ": "
               + other.declared()
               + " and "
               + annotatedMethod.declared(),
-          "Keep one of them.");
+          "Remove one of them.");
     }
     if (annotatedMethod.payloads().size() > maxPayloads) {
       throw new SetupException(
-          annotatedMethod.declared() + " has parameters that nothing fills",
-          "A step gets its command; an undo or a confirmation also the step's answer. Each may have a StepCall besides.");
+          annotatedMethod.declared() + " has too many parameters",
+          "A step method takes the command; an undo or confirm method may also take the" + " step's answer. Each may additionally take a StepCall.");
     }
     if (isAsynchronous(annotatedMethod.declared())) {
       throw new SetupException(
           annotatedMethod.declared()
-              + " may return before it has its effect, outside of the step's transaction",
-          "Let it wait for its result, and leave @Async out.");
+              + " is asynchronous, so its effect could happen outside of the step's transaction",
+          "Make the method wait for its result, and remove @Async.");
     }
   }
 
@@ -148,8 +148,8 @@ final class StepMethods {
               annotatedMethod.declared()
                   + " belongs to step "
                   + name
-                  + ", and no method has @SagaStep with that name",
-              "Write that method, or correct the name to one of " + steps.keySet() + ".");
+                  + ", but no method has @SagaStep with that name",
+              "Add that method, or correct the name to one of " + steps.keySet() + ".");
         }
       });
     }
@@ -165,8 +165,8 @@ final class StepMethods {
               + name
               + (undo == null
                   ? " has no method with @Undo"
-                  : " has a method with @Undo, and says undo = " + annotation.undo()),
-          "Either write that method, or say undo = NOTHING (its effect may stay) or undo = IMPOSSIBLE (it is the pivot, or comes after it).");
+                  : " has a method with @Undo, but declares undo = " + annotation.undo()),
+          "Use either an @Undo method, or undo = NOTHING (the effect may remain), or undo =" + " IMPOSSIBLE (the step is the pivot, or comes after it).");
     }
     AnnotatedMethod confirmation = confirmations.get(name);
     Type command =
@@ -205,11 +205,11 @@ final class StepMethods {
           .isAssignableFrom(ResolvableType.forType(given.get(i)))) {
         throw new SetupException(
             followUp.declared()
-                + " wants a "
+                + " has a parameter of type "
                 + wanted.get(i).getTypeName()
-                + " where it gets a "
+                + ", but would receive a "
                 + given.get(i).getTypeName(),
-            "Its parameters are the command of its step, and then what that returns.");
+            "The parameters must be the step's command, followed by the step's return value.");
       }
     }
   }

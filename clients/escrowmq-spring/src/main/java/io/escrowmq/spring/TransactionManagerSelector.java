@@ -45,10 +45,9 @@ record TransactionManagerSelector(
       }
       if (!fitting.isEmpty()) {
         throw new SetupException(
-            "Several transaction managers fit the database in which @EscrowListener methods have"
-                + " effects: "
+            "Several transaction managers match the database of the @EscrowListener methods: "
                 + String.join(", ", fitting.stream().map(Map.Entry::getKey).sorted().toList()),
-            "Mark one of them as @Primary, or declare a bean OnceInDatabase with it.");
+            "Mark one of them as @Primary, or declare a bean of type OnceInDatabase that" + " uses it.");
       }
     }
     return new JdbcTransactionManager(target);

@@ -111,7 +111,9 @@ final class TransactionMessages implements TransactionSynchronization {
     hold();
   }
 
-  /** From here on, messages can join only a watched transaction. */
+  /**
+   * From here on, messages can join the transaction only if its manager is registered with {@link WatchedTransactions}.
+   */
   @Override
   public void beforeCompletion() {
     committing = false;

@@ -92,7 +92,7 @@ class ListenerRulesTest {
     ListenerConfigReader reader = new ListenerConfigReader(text -> text, ListenerDefaults.NONE);
     assertThatThrownBy(() -> reader.of(letters))
         .isInstanceOf(SetupException.class)
-        .hasMessageContaining("Name the listener's group");
+        .hasMessageContaining("Specify the group");
   }
 
   @Test

@@ -24,7 +24,9 @@ record EventTimeSource(
         List.of(new TimestampStep(topic, source)));
   }
 
-  /** Returns the timing of results that may lag a step's watermark by the given delay. */
+  /**
+   * Returns the event-time source of results that may lag a step's watermark by the given delay.
+   */
   static EventTimeSource behind(String step, long delayMs) {
     return new EventTimeSource(
         List.of(new CompiledTopology.Upstream("", step, delayMs)), List.of());
@@ -33,7 +35,7 @@ record EventTimeSource(
   EventTimeSource setBy(TopologyNode step) {
     if (upstream.stream().anyMatch(it -> it.topic().isEmpty())) {
       throw new IllegalArgumentException(
-          "timestamps has to come before keyBy: results have the time of their events or windows");
+          "timestamps() must be called before keyBy(): results already have the time of" + " their events or windows");
     }
     return new EventTimeSource(
         upstream,

@@ -29,7 +29,9 @@ record KeySlots(StateStore stateStore, KeyState state, ProcessingContext process
     return processingContext.watermark(stateStore);
   }
 
-  /** Returns the due time of a group's first slot: its first number plus {@code afterMs}. */
+  /**
+   * Returns the due time of a group's first slot, which is the slot's first number plus {@code afterMs}, or {@link StateStore#NEVER} if the group is empty.
+   */
   static long due(KeyState state, int group, long afterMs) {
     StateSlot first = state.first(group);
     return first == null ? StateStore.NEVER : first.first() + afterMs;

@@ -65,7 +65,7 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
   private void requireDefaultLateness(String instead) {
     if (!lateness.equals(Lateness.DEFAULT)) {
       throw new IllegalArgumentException(
-          "grace and late of keyed events are for a join of two streams; " + instead);
+          "grace() and late() on a keyed stream apply only to a join of two streams; " + instead);
     }
   }
 
@@ -97,7 +97,7 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
 
   @Override
   public Windowed<K, V> window(Windows windows) {
-    requireDefaultLateness("windows have their own settings");
+    requireDefaultLateness("for windows, use Windows.grace() and Windowed.late()");
     return new WindowedNode<>(this, (WindowRules) windows, false, "");
   }
 
@@ -131,7 +131,7 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
 
   private <T, R> Stream<R> joinTable(
       Table<K, T> other, boolean left, BiFunction<V, @Nullable T, R> joiner, Format<R> values) {
-    requireDefaultLateness("a table is joined in its current state");
+    requireDefaultLateness("a table join uses the table's current state, so no event is late");
     TableNode<K, T> table = (TableNode<K, T>) other;
     topologyGraph.requireOwn(table.topologyGraph());
     TableNode.Plain<T> rows = table.joinedBy(keys);
@@ -178,7 +178,7 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
   @Override
   public <S, R> Stream<R> process(
       String store, Format<S> states, Processor<K, V, S, R> processor, Format<R> values) {
-    requireDefaultLateness("a processor gets every event");
+    requireDefaultLateness("a processor receives every event, late or not");
     return new ProcessorStep<>(this, store, states, processor, values).results();
   }
 

@@ -16,7 +16,9 @@ final class MissingInputs {
   private final Set<String> reported = new HashSet<>();
   private final Predicate<String> exists;
 
-  /** Not thread-safe. */
+  /**
+   * Creates a detector for the given topics. Not thread-safe.
+   */
   MissingInputs(Collection<String> topics, Predicate<String> exists) {
     this.unseen = new LinkedHashSet<>(topics);
     this.exists = exists;

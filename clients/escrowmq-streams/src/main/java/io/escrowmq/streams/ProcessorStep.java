@@ -139,7 +139,7 @@ final class ProcessorStep<K, V, S, R> {
                 + due
                 + " at "
                 + time()
-                + ": it would never fire, or would fire endlessly");
+                + ": the time must be in range and, in a timer callback, later than the" + " current timer");
       }
       requireRunning();
       changes.put(new StateSlot(WAKE, dueMs, 0), Optional.of(NOTHING));

@@ -104,7 +104,7 @@ final class RunningStreams implements Streams {
                 // them over.
                 trouble = "this instance has stopped: " + e;
                 log.error(
-                    "{} stops in this instance after an unexpected failure",
+                    "{} is stopping on this instance after an unexpected failure",
                     topologyGraph.application(),
                     e);
                 closing.countDown();
@@ -156,8 +156,7 @@ final class RunningStreams implements Streams {
 
   private void warnMissingTopic(String topic) {
     log.warn(
-        "{} reads topic {}, which does not exist, and waits for it. Check its name, or create it:"
-            + " ./mq topic create {}",
+        "{} reads topic {}, which does not exist; waiting for the topic to be created." + " Check its name, or create it: ./mq topic create {}",
         topologyGraph.application(),
         topic,
         topic);

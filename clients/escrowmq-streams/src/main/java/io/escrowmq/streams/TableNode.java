@@ -95,7 +95,7 @@ record TableNode<K, V>(
   Plain<V> joinedBy(Format<?> keys) {
     if (plain == null) {
       throw new IllegalArgumentException(
-          "a table of windows cannot be joined; key its changes, and join that stream");
+          "a table of windows cannot be joined; call changes() and keyBy(), and join that" + " stream");
     }
     KeyedNode.requireSameKeys(keys, plain.keys());
     return plain;
@@ -138,7 +138,7 @@ record TableNode<K, V>(
         throw new IllegalArgumentException(
             "a value of "
                 + stateStore.name()
-                + " has no bytes, and an empty message would delete its key");
+                + " is encoded as zero bytes, and an empty message would delete its key");
       }
       processingContext.sendLatest(topic, stateStore, window == null ? "" : window, body);
     });
@@ -151,7 +151,7 @@ record TableNode<K, V>(
 
   Map<K, V> scan(StreamsInstance streamsInstance, int limit) {
     if (limit < 1) {
-      throw new IllegalArgumentException("a scan needs a limit of at least one row, not " + limit);
+      throw new IllegalArgumentException("the limit of a scan must be at least 1, not " + limit);
     }
     Map<K, V> found = new LinkedHashMap<>();
     streamsInstance.scan(

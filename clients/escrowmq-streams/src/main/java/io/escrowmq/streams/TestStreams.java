@@ -137,7 +137,7 @@ public final class TestStreams implements Streams {
   /** Advances the clock. */
   public void advance(Duration time) {
     if (time.isNegative()) {
-      throw new IllegalArgumentException("the clock cannot advance by " + time);
+      throw new IllegalArgumentException("the clock cannot move backward: the duration is " + time);
     }
     now = now.plus(time);
     runUntilIdle();

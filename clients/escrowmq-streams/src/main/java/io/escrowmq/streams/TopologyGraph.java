@@ -152,7 +152,7 @@ final class TopologyGraph implements Topology {
   private static <K> StateKey keyOf(ProcessingContext processingContext, Format<K> keys) {
     if (processingContext.orderingKey().isEmpty()) {
       throw new IllegalArgumentException(
-          "a message of a table has no ordering key; send it with one");
+          "a message of a table has no ordering key; the producer must set the row's key as" + " the ordering key");
     }
     return new StateKey(
         keys.encode(
@@ -164,7 +164,7 @@ final class TopologyGraph implements Topology {
       throw new IllegalArgumentException(
           "topic "
               + topic
-              + " is read already; attach several steps to the existing stream or table");
+              + " is already read by this topology; attach further steps to the existing" + " stream or table");
     }
   }
 
@@ -194,8 +194,7 @@ final class TopologyGraph implements Topology {
   }
 
   /**
-   * Registers a step or store name. {@code stateSignature} is the state signature, which describes
-   * how the state is interpreted.
+   * Registers a step or store name. {@code stateSignature} describes how the state is interpreted.
    */
   void name(String name, String stateSignature, boolean handsOver) {
     if (named.putIfAbsent(

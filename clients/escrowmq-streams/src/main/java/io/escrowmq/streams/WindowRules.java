@@ -38,7 +38,7 @@ record WindowRules(Kind kind, long sizeMs, long advanceMs, ZoneId zone, long gra
     long advanceMs = millis("the advance of windows", advance, 1);
     if (advanceMs > sizeMs || sizeMs > MAX_OVERLAPPING * advanceMs) {
       throw new IllegalArgumentException(
-          "windows of %s cannot advance by %s: each event has to be in 1 to %s of them"
+          "windows of %s cannot advance by %s: each event must fall into 1 to %s of them"
               .formatted(size, advance, MAX_OVERLAPPING));
     }
     return new WindowRules(Kind.HOPPING, sizeMs, advanceMs, ZoneOffset.UTC, DEFAULT_GRACE_MS);
@@ -54,7 +54,7 @@ record WindowRules(Kind kind, long sizeMs, long advanceMs, ZoneId zone, long gra
         || time.toMillis() < minMs
         || !Duration.ofMillis(time.toMillis()).equals(time)) {
       throw new IllegalArgumentException(
-          "%s must be whole milliseconds, from %s ms to ten years, not %s"
+          "%s must be a whole number of milliseconds, from %s ms to ten years, not %s"
               .formatted(description, minMs, time));
     }
     return time.toMillis();

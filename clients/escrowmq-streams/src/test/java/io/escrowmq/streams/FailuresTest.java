@@ -107,7 +107,7 @@ final class FailuresTest {
             it -> assertThat(it).contains("the key of by-text is null"),
             it -> assertThat(it).contains("1 to 512 bytes, not 0"),
             it -> assertThat(it).contains("not 513"),
-            it -> assertThat(it).contains("not text without control characters"));
+            it -> assertThat(it).contains("must be UTF-8 text without control characters"));
     assertThat(test.read("out", Format.longs())).containsExactly(1L);
   }
 
@@ -150,7 +150,7 @@ final class FailuresTest {
     assertThat(test.deadLetters())
         .singleElement()
         .asString()
-        .contains("one event causes 1901 messages");
+        .contains("a single event produces 1901 messages");
   }
 
   @Test
@@ -422,7 +422,7 @@ final class FailuresTest {
     assertThat(renewals)
         .containsExactly(
             "1 well",
-            "0 a function has not returned for five minutes, so the tasks on broker-0 are given up");
+            "0 a function has not returned for five minutes, so the tasks on broker-0 are" + " released to other instances");
     assertThat(streamsInstance.trouble()).isEmpty();
   }
 
@@ -434,7 +434,7 @@ final class FailuresTest {
     assertThatThrownBy(
             () -> lab.start(version("in", it -> it.sum("counts", String::length)), OnPoison.STOP))
         .hasMessageContaining(
-            "has the state of 'count by by-text', and this topology makes it 'sum by by-text'");
+            "has stored state for 'count by by-text', but this topology defines the step as" + " 'sum by by-text'");
     assertThatThrownBy(
             () -> lab.start(version("elsewhere", it -> it.count("counts")), OnPoison.STOP))
         .hasMessageContaining("it may be a different application");

@@ -33,25 +33,25 @@ final class TopologyTest {
     Table<Long, String> names = topology.table("names", Format.longs(), TEXT);
     refused("1 to 48 letters", () -> Topology.of("my shop"));
     refused("the name of a topic", () -> orders.to("a.b"));
-    refused("is read already", () -> topology.stream("orders", TEXT));
+    refused("is already read", () -> topology.stream("orders", TEXT));
     refused("two steps or stores with the name by-shop", () -> keyed.count("by-shop"));
     refused("before keyBy", () -> keyed.count("counts").changes().timestamps(it -> Instant.EPOCH));
     refused(
         "different times",
         () -> orders.timestamps(it -> Instant.EPOCH).keyBy("other", it -> it, TEXT));
-    refused("joined with themselves", () -> keyed.join(keyed, SECOND, (one, other) -> one, TEXT));
+    refused("joined with itself", () -> keyed.join(keyed, SECOND, (one, other) -> one, TEXT));
     refused(
         "different formats",
         () ->
             orders
                 .keyBy("by-json", it -> 1L, Format.json(Long.class))
                 .join(names, (one, other) -> one, TEXT));
-    refused("windows have their own", () -> keyed.grace(SECOND).window(Windows.tumbling(SECOND)));
+    refused("use Windows.grace() and Windowed.late()", () -> keyed.grace(SECOND).window(Windows.tumbling(SECOND)));
     refused(
         "belongs to topology other",
         () -> orders.merge(Topology.of("other").stream("orders", TEXT)));
     refused("1 to 500 of them", () -> Windows.hopping(Duration.ofHours(1), SECOND));
-    refused("whole milliseconds", () -> Windows.session(Duration.ZERO));
+    refused("a whole number of milliseconds", () -> Windows.session(Duration.ZERO));
     refused("reads no topic", () -> TestStreams.of(Topology.of("empty")));
   }
 
@@ -136,7 +136,7 @@ final class TopologyTest {
     assertThat(TEXT.decode("\uFEFFKöln \uFFFD".getBytes(UTF_8))).isEqualTo("Köln \uFFFD");
     assertThat(Format.longs().decode("\uFEFF-12\r\n".getBytes(UTF_8))).isEqualTo(-12);
     refused("not UTF-8", () -> TEXT.decode("Köln".getBytes(StandardCharsets.ISO_8859_1)));
-    refused("perhaps UTF-16", () -> TEXT.decode("Bonn".getBytes(StandardCharsets.UTF_16)));
+    refused("may be UTF-16", () -> TEXT.decode("Bonn".getBytes(StandardCharsets.UTF_16)));
   }
 
   @Test

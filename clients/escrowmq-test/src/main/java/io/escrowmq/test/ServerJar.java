@@ -51,11 +51,11 @@ final class ServerJar {
 
   private static IllegalStateException missing(Path library) {
     return new IllegalStateException(
-        "There is no server in "
+        "No server jar was found in "
             + library
             + ". Set the system property "
             + PROPERTY
-            + " to the mq-server.jar of a build, which has mq-server-testing.jar beside it.");
+            + " to the mq-server.jar of a build; mq-server-testing.jar must be in the same" + " directory.");
   }
 
   private static Path unpacked(Path library) {
@@ -93,7 +93,7 @@ final class ServerJar {
     for (JarEntry entry : files) {
       Path target = home.resolve(entry.getName().substring(INSIDE.length())).normalize();
       if (!target.startsWith(home)) {
-        throw new IOException("not a file of the server: " + entry.getName());
+        throw new IOException("the jar entry is outside the server's directory: " + entry.getName());
       }
       Files.createDirectories(target.getParent());
       Path temporary = target.resolveSibling(target.getFileName() + ".new");

@@ -83,7 +83,7 @@ public final class TestSteps implements AutoCloseable {
       throw new IllegalStateException(
           "step "
               + step
-              + " is served by this application, which would share its commands with the test: leave its bean out of the test, for example with @Profile, or do not play the step");
+              + " is served by this application, which would compete with the stub for its" + " commands: exclude its bean from the test, for example with @Profile, or do" + " not stub the step");
     }
     return played.computeIfAbsent(step, Played::new);
   }
@@ -180,7 +180,7 @@ public final class TestSteps implements AutoCloseable {
     public SagaEnd endsComplete() {
       SagaEnd found = ended();
       if (!found.complete()) {
-        throw new AssertionError("the saga was to end complete: " + found);
+        throw new AssertionError("expected the saga to complete, but it ended as " + found);
       }
       return found;
     }
@@ -194,7 +194,7 @@ public final class TestSteps implements AutoCloseable {
       SagaEnd found = ended();
       if (found.complete() || !Set.copyOf(undone).equals(Set.of(steps))) {
         throw new AssertionError(
-            "the saga was to undo " + List.of(steps) + ", and has undone " + undone + ": " + found);
+            "expected the saga to undo " + List.of(steps) + ", but it undid " + undone + ": " + found);
       }
       return found;
     }
@@ -213,7 +213,7 @@ public final class TestSteps implements AutoCloseable {
         return type.cast(json.read(command, type));
       } catch (Exception e) { // any exception of the application's JSON library
         throw new AssertionError(
-            "the command of step " + step + " is no " + type.getName() + ": " + command, e);
+            "the command of step " + step + " is not a valid " + type.getName() + ": " + command, e);
       }
     }
 
@@ -228,7 +228,7 @@ public final class TestSteps implements AutoCloseable {
         List<String> reached =
             commands.keySet().stream().filter(step -> commandOf(step).isDone()).toList();
         throw new AssertionError(
-            "saga %s has not %s within %s s. Played steps that got a command: %s; is each step played or served?"
+            ("saga %s has not %s within %s s. Stubbed steps that received a command: %s. Is" + " every step either stubbed or served?")
                 .formatted(nameAndKey, expectation, TIMEOUT.toSeconds(), reached),
             e);
       }

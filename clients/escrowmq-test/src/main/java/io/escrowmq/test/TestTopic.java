@@ -18,7 +18,9 @@ public final class TestTopic {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-  /** An idle machine polls more often than this within the ten seconds. */
+  /**
+   * The minimum number of polls before an assertion fails. An idle machine polls more often than this within the timeout.
+   */
   private static final int MIN_POLLS = 400;
 
   private final ServerProcess server;
@@ -71,7 +73,7 @@ public final class TestTopic {
     List<String> lines = new ArrayList<>();
     lines.add("expected in topic " + name + ": " + expected);
     lines.add("but there are " + messages.size() + ": " + messages);
-    lines.add("What clients did:");
+    lines.add("Client operations:");
     server.sendCommand("events").forEach(event -> lines.add("  " + event));
     return new AssertionError(String.join("\n", lines));
   }

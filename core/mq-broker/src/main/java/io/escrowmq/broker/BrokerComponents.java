@@ -84,7 +84,9 @@ final class BrokerComponents {
   private final PeriodicTaskRunner periodicTaskRunner;
   private final CounterRates counterRates;
 
-  /** Null once the broker is closed. */
+  /**
+   * Removes the append listener, the retention registration and the poller when closed. Null once the broker is closed.
+   */
   private final AtomicReference<@Nullable Registration> arrivals = new AtomicReference<>(() -> {});
 
   /** The engines that run sagas and stream applications. */

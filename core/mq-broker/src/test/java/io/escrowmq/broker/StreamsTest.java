@@ -309,7 +309,7 @@ final class StreamsTest {
         "bytes, and the limit is 8388608",
         () -> send(commit("app", row, List.of(), large, large, large)));
     refused(
-        "a row of state has 262145 bytes", () -> send(commit("app", row, newRows(0, 1, 262_145))));
+        "a state row has 262145 bytes", () -> send(commit("app", row, newRows(0, 1, 262_145))));
     refused("not its own", () -> send(commit("app", row, List.of(foreign))));
     refused(
         "does not send to in",
@@ -409,7 +409,7 @@ final class StreamsTest {
     fixture.messageBroker.groups().connectionClosed(connection);
 
     assertThat(desk().reset("app")).isTrue();
-    refused("it was reset", () -> send(commit("app", next(row), List.of())));
+    refused("the application was reset", () -> send(commit("app", next(row), List.of())));
     fixture.restart();
     assertThat(desk().list()).isEmpty();
     assertThat(fixture.storage.tables().names())

@@ -58,8 +58,8 @@ record AuditedStoreMembers(SharedStore store, ShardLeaseManager keeper, TimeSour
     if (first == null && !members.addresses().isEmpty()) {
       throw new StorageException.Unavailable(
           StorageException.Kind.RETRIABLE,
-          "shard 0 has just left this server",
-          "Try again in some seconds.");
+          "this server no longer serves shard 0",
+          "Try again in a few seconds.");
     }
     List<String> before = members.addresses();
     change.accept(members);
@@ -77,7 +77,7 @@ record AuditedStoreMembers(SharedStore store, ShardLeaseManager keeper, TimeSour
     } catch (StorageException | BrokerException e) {
       Author author = Author.current();
       log.warn(
-          "the audit log lacks {} {} by {} from {}: {}",
+          "could not write the audit record for {} {} by {} from {}: {}",
           action,
           member,
           author.user(),

@@ -26,7 +26,7 @@ record DuplicateAddressCheck(ServerRegister register, Duration lease) {
     Optional<ServerState> other = other(server, address);
     other.ifPresent(it ->
         log.info(
-            "server {} has the address {} too: waiting {} s, in case it was killed",
+            "server {} is also registered with the address {}; waiting up to {} s for its" + " lease to expire, in case it was killed",
             it.name(),
             address,
             lease.toSeconds()));
@@ -36,13 +36,13 @@ record DuplicateAddressCheck(ServerRegister register, Duration lease) {
     }
     if (other.isPresent()) {
       throw new NodeStartException(
-          "Two servers have one address",
+          "Two servers have the same address",
           "escrowmq.advertised-address",
           "server "
               + server
               + " and server "
               + other.get().name()
-              + " both tell clients "
+              + " both advertise "
               + address,
           "Set it to each server's own host name or address.",
           null);

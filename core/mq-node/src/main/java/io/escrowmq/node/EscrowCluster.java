@@ -104,7 +104,7 @@ public final class EscrowCluster implements RunningServer {
                 new NodeStartException(
                     "Servers cannot share this store",
                     "escrowmq.cluster.shards=" + cluster.shards(),
-                    "a store of the engine " + engine.id() + " belongs to one server",
+                    "a store of the engine " + engine.id() + " can be used by only one server",
                     "Choose escrowmq.storage.type=jdbc, or set escrowmq.cluster.shards=0.",
                     null));
     EscrowCluster server = new EscrowCluster(settings, cluster, context, store);
@@ -371,7 +371,7 @@ public final class EscrowCluster implements RunningServer {
       StorageHealth down =
           new StorageHealth(
               StorageHealth.State.DOWN,
-              "the shared store does not answer: " + view.trouble(),
+              "the shared store is not responding: " + view.trouble(),
               "Check that the database is up and reachable; the server then recovers"
                   + " automatically.");
       return new NodeHealth(false, down.reason(), down.remedy(), down, listening);

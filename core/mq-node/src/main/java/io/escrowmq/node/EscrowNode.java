@@ -171,7 +171,7 @@ public final class EscrowNode implements RunningServer {
     if (stopped.isPresent()) {
       return new NodeHealth(
           false,
-          "protocol " + stopped.get() + " does not listen any more",
+          "protocol " + stopped.get() + " is no longer listening",
           "Restart the server; the log says why the listener closed.",
           store,
           listening);
@@ -262,8 +262,7 @@ public final class EscrowNode implements RunningServer {
       log.info("store closed: {}", settings.storage().directory());
     } else {
       log.error(
-          "the store did not close in time; acknowledged messages are safe, the next start"
-              + " recovers");
+          "the store did not close in time; acknowledged messages are safe, and the next" + " start runs recovery");
     }
   }
 

@@ -55,7 +55,9 @@ public record InstalledProtocols(List<ProtocolProvider> providers) {
     return all;
   }
 
-  /** The options of {@link NodeSettings#protocols} for one listener of each protocol. */
+  /**
+   * Returns the options, in the form of {@link NodeSettings#protocols}, for each protocol's listener at the given place.
+   */
   public Map<String, Map<String, String>> optionsAt(ListenerPlace place, ServerPlan plan) {
     Map<String, Map<String, String>> all = new HashMap<>();
     for (ProtocolProvider provider : providers) {

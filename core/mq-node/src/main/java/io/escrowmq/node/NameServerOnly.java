@@ -31,14 +31,14 @@ record NameServerOnly(
             .filter(ShardState::isServed)
             .map(ShardState::address)
             .collect(Collectors.joining(", "));
-    return addresses.isEmpty() ? "none of them is there now" : addresses;
+    return addresses.isEmpty() ? "no address (no shard is currently served)" : addresses;
   }
 
   BrokerException rejection() {
     return new BrokerException(
         ErrorCode.ILLEGAL_OPERATION,
         "this listener is the name server of a cluster; the brokers are at " + brokerAddresses(),
-        "Ask the broker that has the queue: its address is in the route of the topic.");
+        "Send the request to the broker that has the queue: its address is in the topic's" + " route.");
   }
 
   /** Returns a service that refuses every call. */

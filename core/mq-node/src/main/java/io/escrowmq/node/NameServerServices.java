@@ -107,16 +107,15 @@ final class NameServerServices implements BrokerServices, TopicServices {
   public void createOrUpdate(TopicConfig topic) {
     throw new BrokerException(
         ErrorCode.ILLEGAL_OPERATION,
-        "topics are created on brokers, one by one: " + nameServer.brokerAddresses(),
-        "Send to the topic where auto-creation is on, or create it on each broker (mqadmin"
-            + " updateTopic -c does that).");
+        "topics must be created on each broker, not on the name server; the brokers are at " + nameServer.brokerAddresses(),
+        "If auto-creation is enabled, send a message to the topic; otherwise create it on" + " each broker (mqadmin updateTopic -c does that).");
   }
 
   @Override
   public void delete(String topic) {
     throw new BrokerException(
         ErrorCode.ILLEGAL_OPERATION,
-        "topics are deleted on brokers, one by one: " + nameServer.brokerAddresses(),
+        "topics must be deleted on each broker, not on the name server; the brokers are at " + nameServer.brokerAddresses(),
         "Delete it on each broker (mqadmin deleteTopic -c does that).");
   }
 }

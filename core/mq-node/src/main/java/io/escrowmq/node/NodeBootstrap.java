@@ -114,7 +114,7 @@ final class NodeBootstrap {
           "An engine or protocol on the class path is broken",
           "META-INF/services",
           String.valueOf(e.getMessage()),
-          "Remove its jar, or replace it by a complete one.",
+          "Remove its jar, or replace it with an intact one.",
           e);
     } finally {
       if (!complete) {
@@ -155,7 +155,7 @@ final class NodeBootstrap {
           || !settings.isOptional(id)) {
         throw e;
       }
-      log.warn("serving without the protocol {}: {}. {}", id, cause.getMessage(), cause.remedy());
+      log.warn("starting without the protocol {}: {}. {}", id, cause.getMessage(), cause.remedy());
       return Optional.empty();
     }
   }
@@ -214,7 +214,7 @@ final class NodeBootstrap {
       throw new NodeStartException(
           "The store is the target of a copy that did not finish",
           settings.storageType() + " in " + settings.storage().directory(),
-          "it holds a part of " + unfinished.get(),
+          "it contains only part of " + unfinished.get(),
           CopyMark.remedy(storage).orElse(StorageCopy.REMEDY),
           null);
     }
@@ -231,7 +231,7 @@ final class NodeBootstrap {
       throw new NodeStartException("The store cannot be opened", where, text(e), e.remedy(), e);
     } catch (IllegalArgumentException e) {
       throw new NodeStartException(
-          "The store's settings are wrong",
+          "The store's settings are invalid",
           where,
           text(e),
           "Correct the setting and start again.",
@@ -291,11 +291,11 @@ final class NodeBootstrap {
       String summary =
           e.code() == ErrorCode.ADDRESS_IN_USE
               ? "A port is taken"
-              : "The protocol " + provider.id() + " does not start";
+              : "The protocol " + provider.id() + " failed to start";
       throw new NodeStartException(summary, where, text(e), e.remedy(), e);
     } catch (IllegalArgumentException e) {
       throw new NodeStartException(
-          "The protocol's settings are wrong",
+          "The protocol's settings are invalid",
           where,
           text(e),
           "Correct the setting and start again.",

@@ -24,7 +24,9 @@ public record NodeEnvironment(
     return of(StorageContext.system());
   }
 
-  /** Returns an environment with another disk, or with another clock that does not jump. */
+  /**
+   * Returns an environment with the given disk and clock. The clock must not jump, because timers run in real time.
+   */
   public static NodeEnvironment of(StorageContext storage) {
     return new NodeEnvironment(storage, ThreadScheduler::new, broker -> broker);
   }

@@ -37,7 +37,7 @@ final class NodeIntakes {
                 "The intake cannot be used", where, e.getMessage() + "", e.remedy(), e);
           } catch (IllegalArgumentException e) {
             throw new NodeStartException(
-                "The intake's settings are wrong",
+                "The intake's settings are invalid",
                 where,
                 e.getMessage() + "",
                 "Correct the setting and start again.",
@@ -55,9 +55,9 @@ final class NodeIntakes {
             .intake(scope)
             .orElseThrow(() ->
                 new IllegalArgumentException(
-                    "the store cannot take rows of applications in its own commits ("
+                    "the store cannot read an intake table within its own commits ("
                         + settings.storageType()
-                        + "): name their database in escrowmq.intake."
+                        + "): set the application's database in escrowmq.intake."
                         + name
                         + ".url")),
         intake.topics());
@@ -72,6 +72,6 @@ final class NodeIntakes {
       }
     }
     throw new IllegalArgumentException(
-        "no module knows the database of this URL (not shown, it may have a password)");
+        "no installed intake provider supports the database URL (not shown, because it may" + " contain a password)");
   }
 }

@@ -124,8 +124,8 @@ public final class OfflineStore {
     if (location.shard() == StoreLocation.ONLY_SHARD && present.size() != 1) {
       throw new StorageCopyException(
           Reason.NOT_USABLE,
-          location.name() + " has the shards " + present + ", and one of them goes into a store",
-          "Name it with --from-shard, and copy each into a store of its own.",
+          location.name() + " has the shards " + present + ", but a copy reads only one shard",
+          "Select a shard with --from-shard, and copy each shard into its own store.",
           null);
     }
     return location.shard() == StoreLocation.ONLY_SHARD ? present.getFirst() : location.shard();
@@ -170,8 +170,8 @@ public final class OfflineStore {
     if (location.shard() != StoreLocation.ONLY_SHARD && engine.shardFiles().isEmpty()) {
       throw new StorageCopyException(
           Reason.NOT_USABLE,
-          "a store of the engine " + location.type() + " is one by itself, without numbered shards",
-          "Leave the shard's number out.",
+          "a store of the engine " + location.type() + " has no numbered shards",
+          "Omit the shard number.",
           null);
     }
     return engine;

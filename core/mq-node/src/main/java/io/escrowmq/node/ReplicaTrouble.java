@@ -18,15 +18,17 @@ public record ReplicaTrouble(String text, String remedy) {
     remedy = OwnCommand.in(remedy);
   }
 
-  /** Tolerates the brief lag of a replica on a busy machine. */
+  /**
+   * The lag above which a follower is reported. Tolerates brief lag on a busy machine.
+   */
   private static final long MAX_LAG_MS = Duration.ofSeconds(10).toMillis();
 
-  private static final String STOP_NO_OTHER = " Stop no other server until it is up to date.";
+  private static final String STOP_NO_OTHER = " Do not stop any other server until this one is up to date.";
 
   private static final ReplicaTrouble TWO_MEMBERS =
       new ReplicaTrouble(
           "the store has two members and needs both",
-          "Stop neither. './mq cluster member add HOST:PORT' adds a third one.");
+          "Do not stop either one. './mq cluster member add HOST:PORT' adds a third member.");
 
   /** One member's replica of one shard. */
   private record ShardReplica(int shard, Replica replica) {}
@@ -61,17 +63,17 @@ public record ReplicaTrouble(String text, String remedy) {
 
   private static ReplicaTrouble refusing(String member, String reason) {
     return new ReplicaTrouble(
-        "member %s takes no messages: %s".formatted(member, reason),
-        "Make room there. The others lead until then, and it may fall behind." + STOP_NO_OTHER);
+        "member %s rejects messages: %s".formatted(member, reason),
+        "Free disk space on that server. Until then other members lead, and it may fall" + " behind." + STOP_NO_OTHER);
   }
 
   private static ReplicaTrouble leaderless(ShardReplicas shard) {
     long connected = shard.replicas().stream().filter(Replica::connected).count();
     int members = shard.replicas().size();
     return new ReplicaTrouble(
-        "shard %s has no leader; %s of its %s members are there"
+        "shard %s has no leader; %s of its %s members are connected"
             .formatted(shard.shard(), connected, members),
-        "It needs %s of them: start the others. If they run, their logs say what they wait for."
+        ("An election needs %s of them: start the others. If they are running, check their" + " logs.")
             .formatted(members / 2 + 1));
   }
 
@@ -96,7 +98,7 @@ public record ReplicaTrouble(String text, String remedy) {
     if (!joining.isEmpty()) {
       all.add(
           new ReplicaTrouble(
-              "%s fetches %s and has no vote until it has all of it"
+              "%s is copying %s and cannot vote until the copy is complete"
                   .formatted(member, names(joining)),
               "Wait." + STOP_NO_OTHER));
     }
@@ -104,8 +106,7 @@ public record ReplicaTrouble(String text, String remedy) {
       all.add(
           new ReplicaTrouble(
               "%s is %s s behind in %s".formatted(member, seconds(lagging), names(lagging)),
-              "If that grows, its disk or its network is too slow: './mq doctor' there measures the"
-                  + " disk."
+              "If the lag grows, its disk or its network is too slow: run './mq doctor' on" + " that server to measure the disk."
                   + STOP_NO_OTHER));
     }
   }

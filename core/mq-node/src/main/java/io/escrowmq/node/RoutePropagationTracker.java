@@ -14,7 +14,9 @@ import java.util.Map;
  */
 final class RoutePropagationTracker {
 
-  /** Official clients refresh their routes every 30 s. */
+  /**
+   * The time after which all clients have refreshed their routes: the 30 s interval of official clients, plus a margin.
+   */
   static final Duration CLIENT_ROUTE_REFRESH = Duration.ofSeconds(35);
 
   private final TimeSource time;

@@ -15,7 +15,7 @@ public final class ServiceUnit {
   public static String writeAccessRemedy(@Nullable Path folder) {
     return "If systemd runs the server, add the lines '[Service]' and 'ReadWritePaths="
         + folder
-        + "' by 'systemctl edit escrowmq', then 'systemctl restart escrowmq'. Else mount "
+        + "' with 'systemctl edit escrowmq', then run 'systemctl restart escrowmq'. Otherwise" + " mount "
         + folder
         + " writable.";
   }

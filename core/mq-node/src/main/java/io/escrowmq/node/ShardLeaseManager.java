@@ -34,7 +34,7 @@ final class ShardLeaseManager {
   private static final int MAX_DOUBLINGS = 6;
 
   /**
-   * If the store places the shards, no other server may be able to serve the shard, so retry soon.
+   * The backoff limit if the store decides shard placement. It is low because no other server may be able to serve the shard.
    */
   private static final int MAX_DOUBLINGS_IF_PLACED = 1;
 
@@ -63,7 +63,7 @@ final class ShardLeaseManager {
   private final Map<Integer, Failure> failures = new ConcurrentHashMap<>();
   private final Semaphore wakeUp = new Semaphore(0);
   private final CountDownLatch ended = new CountDownLatch(1);
-  private volatile ClusterView view = new ClusterView(List.of(), List.of(), "not asked yet");
+  private volatile ClusterView view = new ClusterView(List.of(), List.of(), "the store has not been queried yet");
   private volatile ServerState self;
   private volatile Phase phase = Phase.KEEPING;
 
@@ -203,7 +203,7 @@ final class ShardLeaseManager {
       List<Thread> _ = runRound();
     } catch (StorageException e) {
       if (view.trouble().isEmpty()) {
-        log.warn("the shared store does not answer, leases cannot be extended: {}", e.getMessage());
+        log.warn("the shared store is not responding, so leases cannot be renewed: {}", e.getMessage());
       }
       view = new ClusterView(view.shards(), view.servers(), String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
@@ -227,7 +227,7 @@ final class ShardLeaseManager {
     owned().forEach(shard -> renewLease(shard, requestedNanos));
     ClusterView now = new ClusterView(store.leases().shards(), store.register().servers(), "");
     if (!view.trouble().isEmpty() && !view.shards().isEmpty()) {
-      log.info("the shared store answers again");
+      log.info("the shared store is responding again");
     }
     view = now;
     placement.update(now.shards());
@@ -250,9 +250,9 @@ final class ShardLeaseManager {
       shard.extendUntil(askedNanos + trustedNanos());
     } else {
       log.warn(
-          "shard {} is not this server's any more{}; its node here closes",
+          "this server lost the lease of shard {}{}; closing the shard's node",
           shard.shard(),
-          store.placesShards() ? "" : ": this one was silent for too long");
+          store.placesShards() ? "" : " because it did not renew the lease in time");
       handleLostLease(shard);
     }
   }
@@ -314,7 +314,7 @@ final class ShardLeaseManager {
         .ifPresent(shard -> {
           Thread _ =
               closeAndRelease(
-                  shard, isDrained() ? "this server is drained" : "it belongs on another one");
+                  shard, isDrained() ? "this server is drained" : "another server should serve it");
         });
   }
 
@@ -358,22 +358,21 @@ final class ShardLeaseManager {
       owned().stream()
           .reduce((a, b) -> b)
           .ifPresent(last -> {
-            Thread _ = closeAndRelease(last, "another server has fewer");
+            Thread _ = closeAndRelease(last, "another server has fewer shards");
           });
     }
   }
 
   private Thread open(OwnedShard shard) {
     OwnedShard before = owned.put(shard.shard(), shard);
-    log.info("shard {} is ours, lease {}", shard.shard(), shard.lease().epoch());
+    log.info("acquired shard {} with lease epoch {}", shard.shard(), shard.lease().epoch());
     return startThread(
         shard,
         "open",
         () -> {
           if (before != null && !before.awaitListenersClosed(PREVIOUS_NODE_TIMEOUT)) {
             log.warn(
-                "the previous node of shard {} hangs and may keep its port: clients may"
-                    + " have to look up another port",
+                "the previous node of shard {} has not stopped and may keep its port, so" + " clients may have to look up a new port",
                 shard.shard());
           }
           try {
@@ -435,7 +434,7 @@ final class ShardLeaseManager {
   }
 
   private Thread closeAndRelease(OwnedShard shard, String why) {
-    log.info("giving shard {} back: {}", shard.shard(), why);
+    log.info("releasing shard {}: {}", shard.shard(), why);
     boolean first = shard.beginClosing();
     return startThread(
         shard,

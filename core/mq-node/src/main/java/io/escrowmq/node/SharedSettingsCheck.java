@@ -85,12 +85,11 @@ final class SharedSettingsCheck {
           "Servers of one store have different settings",
           "shard " + shard,
           mismatch,
-          "Set the same on all servers. To change it, stop all of them first.",
+          "Use the same value on all servers. To change it, stop all of them first.",
           null);
     }
     log.warn(
-        "{}, which served shard {} before. This server's value applies from now on: set the"
-            + " same on all servers",
+        "{}, which served shard {} before. This server's value applies from now on; use the" + " same value on all servers",
         mismatch,
         shard);
   }

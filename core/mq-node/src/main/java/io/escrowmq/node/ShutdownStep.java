@@ -50,7 +50,7 @@ final class ShutdownStep {
       return false;
     }
     log.warn(
-        "{} has not ended within {} ms; continuing without it. It is blocked in {}",
+        "{} did not finish within {} ms; continuing the shutdown. It is blocked in {}",
         name,
         timeout.toMillis(),
         Arrays.stream(thread.getStackTrace())

@@ -25,8 +25,7 @@ public final class StorageCopy {
 
   /** The remedy for an incomplete target. */
   static final String REMEDY =
-      "Delete what is in it (the files of that directory; for jdbc the mq_ tables of its schema)"
-          + " and run the command again ('./mq storage copy' or './mq restore'); the source is whole.";
+      "Delete the target's contents (the files in its directory; for jdbc, the mq_ tables" + " in its schema) and run the command again ('./mq storage copy' or './mq restore');" + " the source is intact.";
 
   private final StoreLocation from;
   private final StoreLocation to;
@@ -79,13 +78,13 @@ public final class StorageCopy {
         && from.name().equals(to.name())
         && from.shard() == to.shard()) {
       throw new StorageCopyException(
-          Reason.NOT_USABLE, "both sides are " + from.name(), "Name two different stores.", null);
+          Reason.NOT_USABLE, "the source and the target are both " + from.name(), "Specify two different stores.", null);
     }
     if (!OfflineStore.exists(from)) {
       throw new StorageCopyException(
           Reason.NO_SOURCE,
           "there is no store: " + from.name(),
-          "Name the engine and the data directory as the server had them.",
+          "Specify the engine and the data directory that the server used.",
           null);
     }
     try (Storage source = OfflineStore.read(from, context)) {
@@ -125,9 +124,9 @@ public final class StorageCopy {
       throw new StorageCopyException(
           Reason.NOT_USABLE,
           from.name()
-              + " is itself the target of a copy that did not finish, of "
+              + " is itself the target of a copy that did not finish, from "
               + unfinished.get(),
-          "Copy from the store that it was copied from.",
+          "Copy from the original store instead.",
           null);
     }
     StorageHealth health = source.maintenance().health();
@@ -153,7 +152,7 @@ public final class StorageCopy {
     if (unfinished.isPresent()) {
       throw new StorageCopyException(
           Reason.NOT_USABLE,
-          to.name() + " holds a part of " + unfinished.get() + ", from a copy that did not finish",
+          to.name() + " contains only part of " + unfinished.get() + ", from a copy that did not finish",
           CopyMark.remedy(target).orElse(REMEDY),
           null);
     }
@@ -181,7 +180,7 @@ public final class StorageCopy {
       throw new StorageCopyException(Reason.FAILED, String.valueOf(e.getMessage()), e.remedy(), e);
     } catch (StorageException e) {
       throw new StorageCopyException(
-          Reason.FAILED, "the copy broke off: " + e.getMessage(), e.remedy() + " " + REMEDY, e);
+          Reason.FAILED, "the copy was aborted: " + e.getMessage(), e.remedy() + " " + REMEDY, e);
     }
   }
 }

@@ -102,7 +102,7 @@ final class BackupsTest {
   void aBackupThatIsNotWholeIsNotRestored() throws Exception {
     Path backup = backup(side("commitlog", "data"), "backup");
     StoreLocation to = side("commitlog", "to");
-    refused(directory.resolve("none"), to, Reason.NO_SOURCE, "is no backup");
+    refused(directory.resolve("none"), to, Reason.NO_SOURCE, "is not a backup");
 
     Path manifest = backup.resolve("manifest");
     String whole = Files.readString(manifest);
@@ -119,7 +119,7 @@ final class BackupsTest {
     Files.write(mark, new byte[right.length]);
     refused(backup, to, Reason.NOT_USABLE, mark + " does not match its checksum");
     Files.write(mark, right, StandardOpenOption.APPEND);
-    refused(backup, to, Reason.NOT_USABLE, mark + " has another length");
+    refused(backup, to, Reason.NOT_USABLE, mark + " does not have the expected size");
     Files.delete(mark);
     refused(backup, to, Reason.NOT_USABLE, mark + " is missing");
     Files.write(mark, right);

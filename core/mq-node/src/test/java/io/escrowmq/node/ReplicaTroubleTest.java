@@ -37,14 +37,14 @@ final class ReplicaTroubleTest {
         .singleElement()
         .satisfies(it -> {
           assertThat(it.text()).isEqualTo("member c:1 is 42 s behind in shards 0, 1");
-          assertThat(it.remedy()).contains("disk", "Stop no other server");
+          assertThat(it.remedy()).contains("disk", "Do not stop any other server");
         });
     assertThat(troubles(third(Role.FOLLOWER, false, 7_000)))
         .singleElement()
         .satisfies(it -> assertThat(it.text()).isEqualTo("member c:1 has been silent for 7 s"));
     assertThat(troubles(third(Role.JOINING, true, 7_000)))
         .singleElement()
-        .satisfies(it -> assertThat(it.text()).contains("fetches shards 0, 1", "no vote"));
+        .satisfies(it -> assertThat(it.text()).contains("is copying shards 0, 1", "cannot vote"));
   }
 
   /** Each server says so, not only the one whose disk it is. */
@@ -59,8 +59,8 @@ final class ReplicaTroubleTest {
                     new ShardReplicas(1, replicas, refusals))))
         .singleElement()
         .satisfies(it -> {
-          assertThat(it.text()).isEqualTo("member c:1 takes no messages: it is 97 % full");
-          assertThat(it.remedy()).contains("Make room", "Stop no other server");
+          assertThat(it.text()).isEqualTo("member c:1 rejects messages: it is 97 % full");
+          assertThat(it.remedy()).contains("Free disk space", "Do not stop any other server");
         });
   }
 
@@ -76,7 +76,7 @@ final class ReplicaTroubleTest {
   void noneOfTwoMayBeStopped() {
     assertThat(ReplicaTrouble.of(List.of(new ShardReplicas(0, List.of(LEADER, CURRENT)))))
         .singleElement()
-        .satisfies(it -> assertThat(it.remedy()).contains("Stop neither", "member add"));
+        .satisfies(it -> assertThat(it.remedy()).contains("Do not stop either", "member add"));
     assertThat(ReplicaTrouble.of(List.of(new ShardReplicas(0, List.of(LEADER))))).isEmpty();
   }
 
@@ -87,8 +87,8 @@ final class ReplicaTroubleTest {
     assertThat(ReplicaTrouble.of(List.of(new ShardReplicas(3, List.of(here, gone, gone)))))
         .singleElement()
         .satisfies(it -> {
-          assertThat(it.text()).isEqualTo("shard 3 has no leader; 1 of its 3 members are there");
-          assertThat(it.remedy()).startsWith("It needs 2 of them");
+          assertThat(it.text()).isEqualTo("shard 3 has no leader; 1 of its 3 members are connected");
+          assertThat(it.remedy()).startsWith("An election needs 2 of them");
         });
   }
 }

@@ -19,7 +19,7 @@ public record CertificateState(
 
   /** The remedy for every warning. */
   public static final String REMEDY =
-      "Replace the certificate and its key with new ones: they are in use within seconds.";
+      "Replace the certificate and its key with new ones; the server reloads them within" + " seconds.";
 
   /** The warning period before expiry. Automatic renewal has normally happened by then. */
   private static final Duration WARNING_PERIOD = Duration.ofDays(14);
@@ -42,15 +42,14 @@ public record CertificateState(
     String subject = "the certificate of " + port + " (" + file + ")";
     Optional<String> warning = Optional.empty();
     if (!ends.isAfter(now)) {
-      warning = Optional.of(subject + " ended on " + ends);
+      warning = Optional.of(subject + " expired on " + ends);
     } else if (problem.isPresent()) {
       warning =
           Optional.of(
-              ("%s was changed and cannot be used (%s); the old one is shown until it ends"
-                      + " on %s")
+              ("%s was changed and cannot be used (%s); the previous certificate stays in" + " use until it expires on %s")
                   .formatted(subject, problem.get(), ends));
     } else if (Duration.between(now, ends).compareTo(warningPeriod(certificate)) < 0) {
-      warning = Optional.of(subject + " ends on " + ends);
+      warning = Optional.of(subject + " expires on " + ends);
     }
     return new CertificateState(port, file, ends, problem, warning);
   }

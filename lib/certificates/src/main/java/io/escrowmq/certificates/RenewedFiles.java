@@ -105,13 +105,13 @@ public final class RenewedFiles<T> {
     for (Path file : files) {
       try {
         if (Files.size(file) > MAX_FILE_BYTES) {
-          throw new IOException(file + " is longer than a certificate or key can be");
+          throw new IOException(file + " is too large to be a certificate or key");
         }
         contents.add(Files.readAllBytes(file));
       } catch (NoSuchFileException e) {
         throw new IOException(file + " does not exist", e);
       } catch (AccessDeniedException e) {
-        throw new IOException("this account may not read " + file, e);
+        throw new IOException("this account has no permission to read " + file, e);
       }
     }
     return contents;

@@ -143,7 +143,7 @@ public record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
           .checkServerTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
     } catch (CertificateException e) {
       throw new GeneralSecurityException(
-          "the authority's file does not vouch for the certificate: " + e.getMessage(), e);
+          "the certificate is not trusted by the authority's file: " + e.getMessage(), e);
     }
   }
 

@@ -34,15 +34,15 @@ final class CertificateStateTest {
   void itsEndIsToldBeforehand() throws Exception {
     assertThat(warning(90, 70, "")).isEmpty();
     assertThat(warning(90, 77, ""))
-        .isEqualTo("the certificate of a port (tls.crt) ends on 2027-03-01T00:00:00Z");
-    assertThat(warning(90, 90, "")).contains("ended on 2027-03-01");
+        .isEqualTo("the certificate of a port (tls.crt) expires on 2027-03-01T00:00:00Z");
+    assertThat(warning(90, 90, "")).contains("expired on 2027-03-01");
     assertThat(warning(8, 5, "")).as("of a short life, the last quarter").isEmpty();
-    assertThat(warning(8, 7, "")).contains("ends on");
+    assertThat(warning(8, 7, "")).contains("expires on");
   }
 
   @Test
   void aChangedOneThatCannotBeUsedIsToldAtOnce() throws Exception {
     assertThat(warning(90, 1, "no key"))
-        .contains("cannot be used (no key)", "the old one is shown");
+        .contains("cannot be used (no key)", "the previous certificate stays in use");
   }
 }

@@ -92,14 +92,14 @@ public final class ByteReader {
         return value;
       }
     }
-    throw malformed("a number has no end");
+    throw malformed("a varint is truncated or too long");
   }
 
   /** Reads a number within the given inclusive bounds. */
   public int between(int min, int max) {
     long value = number();
     if (value < min || value > max) {
-      throw malformed("a number is " + value + ", and has to be " + min + " to " + max);
+      throw malformed("a number is " + value + ", but must be from " + min + " to " + max);
     }
     return (int) value;
   }
@@ -223,7 +223,7 @@ public final class ByteReader {
   public ByteReader version(int known) {
     long version = number();
     if (version != known) {
-      throw malformed("it has the format " + version + ", and this release knows " + known);
+      throw malformed("the format version is " + version + ", but this release supports " + known);
     }
     return this;
   }
@@ -242,7 +242,7 @@ public final class ByteReader {
 
   private int checkLength(int length) {
     if (length < 0 || length > remaining()) {
-      throw malformed(length + " bytes are announced, and " + remaining() + " follow");
+      throw malformed(length + " bytes are declared, but only " + remaining() + " follow");
     }
     return length;
   }

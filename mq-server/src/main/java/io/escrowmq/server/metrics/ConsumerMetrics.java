@@ -17,8 +17,7 @@ final class ConsumerMetrics {
   private static final String GROUP = "consumer_group";
 
   /**
-   * The maximum number of lags, largest first, that are checked for abandonment. The check has to
-   * read messages.
+   * The maximum number of group and topic pairs, largest lag first, that are checked for abandonment. The limit exists because the check reads messages.
    */
   private static final int MAX_ABANDONMENT_CHECKS = 200;
 

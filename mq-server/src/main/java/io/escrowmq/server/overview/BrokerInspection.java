@@ -121,7 +121,7 @@ public final class BrokerInspection {
       add(
           Code.DECISIONS_PROPOSED,
           new FindingSubject((long) proposals.size(), null, since),
-          "A second operator is needed for " + countOf(proposals.size(), "decision") + " by hand",
+          "A second operator must confirm " + countOf(proposals.size(), "decision") + " made manually",
           new DetailsLink(TRANSACTIONS, "tx proposals"));
     }
     UndecidedGroup.of(desk, TransactionEntry.State.HELD, nowMs).stream()
@@ -266,7 +266,7 @@ public final class BrokerInspection {
           add(
               Code.GROUP_SLOW,
               new FindingSubject(it.messages(), group, since),
-              group + " does not keep up: it is " + countOf(it.messages(), "message") + " behind",
+              group + " is not keeping up: it is " + countOf(it.messages(), "message") + " behind",
               DetailsLink.group(group));
     }
   }
@@ -299,7 +299,7 @@ public final class BrokerInspection {
           new FindingSubject((long) ids, group, null),
           "Several clients of "
               + group
-              + " share a client id, and each receives the messages of all",
+              + " share a client id, so they all receive the same messages",
           DetailsLink.group(group));
     }
   }
@@ -315,7 +315,7 @@ public final class BrokerInspection {
                 Code.DEAD_LETTERS,
                 new FindingSubject(it.lately(), it.group(), it.sinceMs()),
                 it.group()
-                    + " gave up "
+                    + " dead-lettered "
                     + countOf(it.lately(), "message")
                     + " in the last 24 hours",
                 new DetailsLink(
@@ -351,16 +351,16 @@ public final class BrokerInspection {
           add(
               Code.DEVICE_MISSED_MESSAGES,
               findingSubject,
-              "Device %s missed up to %s: deleted before its session had read them"
+              "Device %s missed up to %s, deleted before its session had read them"
                   .formatted(subject, countOf(it.count(), "message")),
               DetailsLink.device(it));
       case TOPIC_ELSEWHERE ->
           add(
               Code.DEVICE_TOPIC_ELSEWHERE,
               new FindingSubject(null, subject, null),
-              "Devices get only a part of topic "
+              "Devices receive only part of topic "
                   + subject
-                  + ": delete it on all brokers but the first",
+                  + ": delete the topic on all brokers except the first",
               DetailsLink.topic(subject));
     }
   }
@@ -374,10 +374,9 @@ public final class BrokerInspection {
       add(
           Code.TIME_UNSEEN,
           new FindingSubject(null, null, null),
-          "The clock went ahead by "
+          "The clock jumped ahead by "
               + formatDuration(unseen)
-              + " that this server did not observe. Correct the clock if it is wrong;"
-              + " otherwise no action is needed: old messages are deleted that much later",
+              + ", which this server did not observe passing. Correct the clock if it is" + " wrong; otherwise no action is needed: old messages are deleted that much" + " later",
           new DetailsLink("cluster", "cluster info"));
     }
   }
@@ -397,8 +396,8 @@ public final class BrokerInspection {
         Code.UNREAD_DELETED,
         new FindingSubject(it.messages(), group.isEmpty() ? it.topic() : group, it.sinceMs()),
         group.isEmpty()
-            ? what + " were deleted by the retention, and no consumer group had read them"
-            : group + " lost " + what + ": deleted by the retention before the group had read them",
+            ? what + " were deleted by retention before any consumer group had read them"
+            : group + " lost " + what + ": deleted by retention before the group had read them",
         group.isEmpty() ? DetailsLink.topic(it.topic()) : DetailsLink.group(group));
   }
 
@@ -406,8 +405,7 @@ public final class BrokerInspection {
     add(
         Code.UNREAD_EXPIRING,
         new FindingSubject(it.messages(), it.consumerGroup(), null),
-        ("%s has not read %s of %s that the retention deletes soon: start its consumers, or "
-                + "keep messages for longer")
+        ("%s has not read %s of %s that retention will delete soon: start its consumers, or" + " increase the retention")
             .formatted(it.consumerGroup(), countOf(it.messages(), "message"), it.topic()),
         DetailsLink.group(it.consumerGroup()));
   }

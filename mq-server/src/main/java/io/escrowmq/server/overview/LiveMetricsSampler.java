@@ -50,7 +50,9 @@ public final class LiveMetricsSampler implements SmartLifecycle {
     this.lifecycle = lifecycle;
   }
 
-  /** The sampling state of one broker. The mutable fields belong to the timer thread. */
+  /**
+   * The sampling state of one broker. Only the timer thread accesses the mutable fields.
+   */
   private static final class BrokerSamples {
     private final LivePointHistory livePointHistory = new LivePointHistory();
     private Flow.@Nullable Totals before;
@@ -122,7 +124,7 @@ public final class LiveMetricsSampler implements SmartLifecycle {
         }
       });
     } catch (RuntimeException e) { // top of the thread: the next sample may succeed
-      log.warn("a sample of the live metrics failed", e);
+      log.warn("failed to sample the live metrics", e);
     }
   }
 

@@ -31,7 +31,7 @@ record StreamProblem(Code code, @Nullable Long count, @Nullable Long sinceMs, St
               Code.STREAM_HALF_RESET,
               null,
               null,
-              name + " is half reset, and cannot start: wait for the reset, or repeat it"));
+              name + " is only partly reset and cannot start: wait for the reset to finish, or" + " repeat it"));
     }
     List<StreamProblem> found = new ArrayList<>();
     if (it.parkedTasks() > 0) {
@@ -46,7 +46,7 @@ record StreamProblem(Code code, @Nullable Long count, @Nullable Long sinceMs, St
     String refusal = part.share().refusal();
     if (refusal != null) {
       found.add(
-          new StreamProblem(Code.STREAM_REFUSED, null, null, name + " is refused: " + refusal));
+          new StreamProblem(Code.STREAM_REFUSED, null, null, name + " had its last commit rejected: " + refusal));
     }
     Long lagMs = it.lagMs();
     if (lagMs != null) {
@@ -73,7 +73,7 @@ record StreamProblem(Code code, @Nullable Long count, @Nullable Long sinceMs, St
     if (it.state() == StreamState.BEHIND) {
       found.add(
           new StreamProblem(
-              Code.STREAM_BEHIND, it.lag(), sinceMs, fact + ", and does not keep up"));
+              Code.STREAM_BEHIND, it.lag(), sinceMs, fact + ", and is not keeping up"));
     }
   }
 }

@@ -24,7 +24,9 @@ public record UndecidedGroup(String name, State state, long count, long overdue,
 
   private static final int PAGE_SIZE = 1_000;
 
-  /** A connected producer receives a due check-back within seconds. */
+  /**
+   * The delay after which a due check-back counts as overdue. A connected producer would have received it within seconds.
+   */
   private static final long OVERDUE_MS = 10_000;
 
   /** Summarizes the first 10,000 transactions in the state by group. Blocks. */

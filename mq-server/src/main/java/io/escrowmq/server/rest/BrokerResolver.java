@@ -30,7 +30,9 @@ public record BrokerResolver(
     return broker().as(caller.current());
   }
 
-  /** The transaction and check routes of the current request's broker and caller. */
+  /**
+   * Returns the transaction and check-back handlers for the current request's broker and caller.
+   */
   TransactionHandlers transactions() {
     InetSocketAddress address = new InetSocketAddress(caller.address(), request.getRemotePort());
     return new TransactionHandlers(current(), caller.identity(), caller.current().user(), address);
@@ -70,8 +72,7 @@ public record BrokerResolver(
   }
 
   /**
-   * Whether a consumer group belongs to a stream application. Any caller that may see the group may
-   * know this.
+   * Whether a consumer group belongs to a stream application. Needs no permission beyond that to view the group.
    */
   boolean isStreamApplication(String group) {
     return !broker().streams().inputs(group).isEmpty();
@@ -92,7 +93,7 @@ public record BrokerResolver(
             new ApiException(
                 HttpStatus.SERVICE_UNAVAILABLE,
                 "NOT_SERVING",
-                "Broker " + name + " has just left this server",
+                "Broker " + name + " is no longer running on this server",
                 "Retry the request."));
   }
 }

@@ -20,7 +20,7 @@ public record BrokerResponse(int status, String type, String body) {
   }
 
   /**
-   * A successful response that keeps the {@link OmissionNotice} notice of the first part with one.
+   * Returns a successful response with the merged body. Keeps the first {@link OmissionNotice} found among the successful parts.
    */
   public static BrokerResponse merged(Record sum, Collection<BrokerResponse> parts) {
     ObjectNode json = JSON.valueToTree(sum);
@@ -43,7 +43,9 @@ public record BrokerResponse(int status, String type, String body) {
     return JSON.readValue(body, bodyType);
   }
 
-  /** The same error with another description, and with a sentence added to the hint. */
+  /**
+   * Returns the same error with a different detail, and with a sentence appended to the hint.
+   */
   BrokerResponse explained(String detail, String moreHint) {
     return of(
         new ApiException(

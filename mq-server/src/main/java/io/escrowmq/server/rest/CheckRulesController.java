@@ -89,7 +89,7 @@ record CheckRulesController(BrokerResolver doors, RestCaller caller) {
       try {
         return OnGiveUp.valueOf(text.toUpperCase(Locale.ROOT));
       } catch (IllegalArgumentException e) {
-        throw invalid("'onGiveUp' is park or rollback, not " + text);
+        throw invalid("'onGiveUp' must be park or rollback, not " + text);
       }
     }
   }

@@ -241,7 +241,7 @@ final class ClusterForwarding extends OncePerRequestFilter {
       throw new ApiException(
           HttpStatus.BAD_GATEWAY,
           "NOT_SERVING",
-          "Server " + server.name() + " at " + server.http() + " does not answer: " + e,
+          "Server " + server.name() + " at " + server.http() + " did not respond: " + e,
           "Retry in a few seconds: if the server is down, another server takes over its"
               + " brokers.");
     } catch (InterruptedException e) {

@@ -36,7 +36,7 @@ final class ExpectedLoss {
     if (expected != null && lost > expected) {
       throw ApiException.conflict(
           "MORE_THAN_EXPECTED",
-          "Nothing was changed: it would lose %s %s, and %s were expected"
+          "Nothing was changed: the request would lose %s %s, but only %s were expected"
               .formatted(lost, what, expected),
           "Run the preview again, and confirm the new number.");
     }

@@ -70,7 +70,7 @@ record GroupWriteController(BrokerResolver doors, RestCaller caller) {
   Moved reset(@PathVariable String name, @RequestBody Reset request) {
     String topic = request.topic();
     if (topic == null) {
-      throw invalid("The request names no topic");
+      throw invalid("'topic' is required");
     }
     ToLongBiFunction<QueueId, QueueBounds> target = target(request);
     requireGroup(name);
@@ -107,12 +107,12 @@ record GroupWriteController(BrokerResolver doors, RestCaller caller) {
       case "LATEST" -> (_, bounds) -> bounds.max();
       case "TIME" -> {
         if (request.at() == null || request.at().isBlank()) {
-          throw invalid("'to' is TIME, and 'at' is missing");
+          throw invalid("'at' is required when 'to' is TIME");
         }
         long atMs = TimeParameters.ms("at", request.at(), 0);
         yield (queue, _) -> doors.current().offsets().offsetAt(queue, atMs, false);
       }
-      default -> throw invalid("'to' is EARLIEST, LATEST or TIME, not " + request.to());
+      default -> throw invalid("'to' must be EARLIEST, LATEST or TIME, not " + request.to());
     };
   }
 
@@ -161,7 +161,7 @@ record GroupWriteController(BrokerResolver doors, RestCaller caller) {
           "GROUP_IN_USE",
           "Group "
               + name
-              + " has members, which would create it again: "
+              + " has members, which would recreate it: "
               + String.join(", ", members),
           "Stop them first.");
     }
@@ -180,15 +180,14 @@ record GroupWriteController(BrokerResolver doors, RestCaller caller) {
   }
 
   /**
-   * Also runs for a preview, so that no operator is asked to confirm a change that the broker would
-   * reject.
+   * Checks that the group exists and does not belong to a stream application. Also runs for a preview, so that no operator is asked to confirm a change that the broker would reject.
    */
   private void requireGroup(String name) {
     if (doors.isStreamApplication(name)) {
       throw ApiException.conflict(
           "GROUP_OF_STREAM",
-          "Group " + name + " is a stream application, whose positions belong to its state",
-          "To delete both: './mq streams reset " + name + "'.");
+          "Group " + name + " belongs to a stream application, and its offsets are part of that application's" + " state",
+          "To delete both the offsets and the state, run './mq streams reset " + name + "'.");
     }
     if (doors.current().topics().configured(TopicNames.retryOf(name)).isEmpty()) {
       throw NotFoundErrors.group(name);

@@ -20,7 +20,9 @@ import org.springframework.web.bind.annotation.RestController;
 @RequestMapping("/api/v1/live")
 final class LiveController {
 
-  /** Each watcher holds a connection. */
+  /**
+   * The maximum number of concurrent clients, each of which holds a connection.
+   */
   private static final int MAX_WATCHERS = 500;
 
   /**
@@ -29,7 +31,9 @@ final class LiveController {
    */
   private static final Duration MAX_STREAM_DURATION = Duration.ofMinutes(10);
 
-  /** Proxies close a connection that is idle for a minute. */
+  /**
+   * The keep-alive interval. Proxies close a connection that is idle for a minute.
+   */
   private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(15);
 
   /**
@@ -48,8 +52,7 @@ final class LiveController {
   }
 
   /**
-   * Streams an event {@code livePointHistory} with the points of the last ten minutes, then an
-   * event {@code point} every two seconds.
+   * Streams an event {@code history} with the points of the last ten minutes, then an event {@code point} every two seconds.
    */
   @GetMapping
   void live(HttpServletResponse response) throws IOException {

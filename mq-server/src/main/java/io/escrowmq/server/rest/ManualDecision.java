@@ -41,7 +41,7 @@ public record ManualDecision(TransactionDesk desk, String operator, String reaso
       case "commit" -> Decision.COMMIT;
       case "rollback" -> Decision.ROLLBACK;
       default ->
-          throw TransactionController.invalid("'decision' is commit or rollback, not " + text);
+          throw TransactionController.invalid("'decision' must be commit or rollback, not " + text);
     };
   }
 
@@ -61,7 +61,7 @@ public record ManualDecision(TransactionDesk desk, String operator, String reaso
           throw ApiException.conflict(
               "TRANSACTION_DECIDED",
               "Transaction " + handle + " was decided " + it.recorded() + " before",
-              "A decision is never reversed. Its record: './mq tx show " + handle + "'.");
+              "A decision is never reversed. Show its audit record with './mq tx show " + handle + "'.");
       case Verdict.SecondOperatorNeeded it ->
           throw ApiException.conflict(
               "SECOND_OPERATOR_NEEDED",
@@ -74,7 +74,7 @@ public record ManualDecision(TransactionDesk desk, String operator, String reaso
           throw ApiException.conflict(
               "OTHER_DECISION_PROPOSED",
               it.proposal().operator() + " proposed " + it.proposal().decision() + " instead",
-              "Withdraw that first: './mq tx withdraw " + handle + "'.");
+              "Withdraw that proposal first: './mq tx withdraw " + handle + "'.");
     };
   }
 
@@ -87,7 +87,7 @@ public record ManualDecision(TransactionDesk desk, String operator, String reaso
       throw ApiException.conflict(
           "NOT_PARKED",
           "Transaction " + handle + " is not parked",
-          "Only parked transactions are re-armed. Its state: './mq tx show " + handle + "'.");
+          "Only parked transactions can be re-armed. Show the transaction's state with" + " './mq tx show " + handle + "'.");
     }
     return new TransactionOutcome("rearmed", null, null);
   }

@@ -14,15 +14,16 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Answers one request with the responses of several brokers. A route selects its function with
- * {@link MergedBy}. The nested classes are the functions that several routes share.
+ * Builds the response to one request from the responses of several brokers. A route selects its function with {@link MergedBy}. The nested classes are the functions that several routes share.
  */
 public interface MergeFunction {
 
   /** Sends the request to the brokers that are needed, and combines their responses. */
   BrokerResponse merge(ScatterGather request);
 
-  /** For an object that exactly one broker has. Other brokers answer 404 and change nothing. */
+  /**
+   * Returns the response of the one broker that has the object. The other brokers respond with 404 and change nothing.
+   */
   final class FirstMatch implements MergeFunction {
     @Override
     public BrokerResponse merge(ScatterGather request) {
@@ -41,8 +42,7 @@ public interface MergeFunction {
   }
 
   /**
-   * For a paged list. Each page comes from one broker, the cursor names that broker, and each
-   * listed object gets the member {@code broker}.
+   * Concatenates the brokers' paged lists. Each page comes from one broker, the cursor names that broker, and each listed object gets the member {@code broker}.
    */
   final class ConcatenatedPages implements MergeFunction {
     /** Separates a broker's name from its cursor. Broker names do not contain this character. */
@@ -73,7 +73,7 @@ public interface MergeFunction {
       int number = brokers.indexOf(broker);
       if (number < 0) {
         return BrokerResponse.of(
-            ApiException.invalid("'cursor' was not issued by this API", "Start again without it."));
+            ApiException.invalid("'cursor' was not issued by this API", "Restart the listing without 'cursor'."));
       }
       BrokerResponse response = fetch.apply(broker, text.substring(end + 1));
       if (!response.ok()) {
@@ -93,7 +93,9 @@ public interface MergeFunction {
     }
   }
 
-  /** For a change that every broker applies. */
+  /**
+   * Applies a change on every broker.
+   */
   final class ReplicatedChange implements MergeFunction {
     /**
      * Merges the brokers' responses. A rejection takes precedence over a success, and a success
@@ -120,7 +122,7 @@ public interface MergeFunction {
               .map(it -> "broker " + it.getKey() + " refused: " + it.getValue().text("detail"))
               .collect(Collectors.joining("; "));
       return worst.explained(
-          (done.isEmpty() ? "Done nowhere: " : "Done by " + String.join(", ", done) + " only: ")
+          (done.isEmpty() ? "Not applied on any broker: " : "Applied on " + String.join(", ", done) + " only: ")
               + detail,
           " Then repeat the request: brokers that have already applied it do not apply it"
               + " again.");

@@ -14,6 +14,8 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface MergedBy {
-  /** A class with a constructor without parameters. */
+  /**
+   * The merge function's class, which must have a no-argument constructor.
+   */
   Class<? extends MergeFunction> value();
 }

@@ -16,15 +16,14 @@ public final class NotFoundErrors {
     return ApiException.notFound(
         "GROUP_NOT_FOUND",
         "Group " + name + " does not exist",
-        "List groups with './mq group list'; a group exists once a consumer of it connected.");
+        "List groups with './mq group list'. A group is created when its first consumer" + " connects.");
   }
 
   public static ApiException transaction(String handle) {
     return ApiException.notFound(
         "TRANSACTION_NOT_FOUND",
         "There is no transaction " + handle,
-        "It may have been decided longer ago than decisions are kept. List open ones with './mq tx"
-            + " list', look for a message's key with './mq tx list --key KEY'.");
+        "Its decision may be older than the decision retention. List open transactions with" + " './mq tx list', or search by message key with './mq tx list --key KEY'.");
   }
 
   public static ApiException message(String what) {

@@ -53,7 +53,7 @@ public record RestCaller(HttpServletRequest request) {
     response.setCharacterEncoding(StandardCharsets.UTF_8);
     if (isDeniedTopics()) {
       response.setHeader(
-          OmissionNotice.HEADER, "data of topics that an entry denies " + identity());
+          OmissionNotice.HEADER, "data of topics that an ACL entry denies to " + identity());
     }
     return new BufferedWriter(
         new OutputStreamWriter(response.getOutputStream(), StandardCharsets.UTF_8));
@@ -83,7 +83,7 @@ public record RestCaller(HttpServletRequest request) {
       if (named != null && !named.equals(user.name())) {
         throw ApiException.invalid(
             "You are " + user.name() + ", and cannot decide as " + named,
-            "Leave 'operator' out: the authenticated user is the operator.");
+            "Omit 'operator': the authenticated user is the operator.");
       }
       return user.name();
     }

@@ -33,7 +33,7 @@ record ResultPage<T>(List<T> entries, int total, @Nullable String nextCursor) {
     /** Validates and parses the parameters of a request. */
     static PageRequest of(int limit, @Nullable String cursor, @Nullable String search) {
       if (limit < 1 || limit > MAX_LIMIT) {
-        throw invalid("'limit' is 1 to " + MAX_LIMIT + ", not " + limit);
+        throw invalid("'limit' must be from 1 to " + MAX_LIMIT + ", not " + limit);
       }
       return new PageRequest(limit, cursor == null ? "" : key(cursor), lower(search));
     }

@@ -29,9 +29,8 @@ record RouteResolver(ObjectProvider<RequestMappingHandlerMapping> mappings) {
 
   /**
    * A route of the REST API.
-   *
-   * @param answeredBy who answers it
-   * @param streamed whether the answer is written bit by bit, and can have any length
+   * @param answeredBy the server or broker that handles the route
+   * @param streamed whether the response is streamed and can have any length
    * @param merge the function that the route declares with {@link MergedBy}
    */
   record Route(

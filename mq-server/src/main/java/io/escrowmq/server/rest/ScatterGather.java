@@ -38,7 +38,9 @@ public record ScatterGather(
     BrokerResponse send(String broker, Map<String, String> parameters, byte[] body);
   }
 
-  /** Runs a merge function. If the function refuses the request, the refusal is the response. */
+  /**
+   * Runs a merge function. If the function throws an HTTP problem, returns that problem as the response.
+   */
   BrokerResponse run(Class<? extends MergeFunction> function) {
     try {
       return BeanUtils.instantiateClass(function).merge(this);
@@ -48,12 +50,16 @@ public record ScatterGather(
     }
   }
 
-  /** The request's body, read by the same rules as in a controller. */
+  /**
+   * Parses the request's body by the same rules as a controller.
+   */
   public <T> T body(Class<T> type) {
     return JsonRequests.read(bodyBytes(), type);
   }
 
-  /** The same request with another body. */
+  /**
+   * Returns a copy of this request with a different body.
+   */
   public ScatterGather withBody(Record changed) {
     return new ScatterGather(
         brokers, method, parameters, ByteBuffer.wrap(JSON.writeValueAsBytes(changed)), transport);
@@ -68,7 +74,9 @@ public record ScatterGather(
     return transport.send(broker, changedParameters, bodyBytes());
   }
 
-  /** Sends the request to one broker after the other, and returns the responses by broker. */
+  /**
+   * Sends the request to each broker in turn, and returns the responses by broker name.
+   */
   Map<String, BrokerResponse> sendToAll(Map<String, String> changedParameters) {
     Map<String, BrokerResponse> responses = new LinkedHashMap<>();
     brokers.forEach(broker -> responses.put(broker, send(broker, changedParameters)));

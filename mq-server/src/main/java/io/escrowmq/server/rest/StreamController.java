@@ -23,8 +23,7 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Stream applications, and what operators do about them. Each broker answers for its own part;
- * {@link StreamResponses} merges the parts.
+ * Lists stream applications, resumes their tasks and resets them. Each broker responds with its own part; {@link StreamResponses} merges the parts.
  */
 @RestController
 @RequiresRole(Role.LOOK)
@@ -111,8 +110,7 @@ record StreamController(BrokerResolver doors, RestCaller caller) {
   }
 
   /**
-   * Resumes parked tasks. Without {@code broker}, applies to all brokers. To skip an event of a
-   * task whose name is parked on several brokers, name one broker.
+   * Resumes parked tasks. Without {@code broker}, applies to all brokers. To skip an event when tasks of the same name are parked on several brokers, name one broker.
    */
   @RequiresRole(Role.OPERATE)
   @PostMapping("/{name}/resume")
@@ -182,7 +180,7 @@ record StreamController(BrokerResolver doors, RestCaller caller) {
     if (!part.instances().isEmpty()) {
       throw ApiException.conflict(
           "STREAM_RUNS",
-          "Stream application " + name + " runs: " + String.join(", ", part.instances()),
+          "Stream application " + name + " is still running: " + String.join(", ", part.instances()),
           "Stop its instances first.");
     }
     boolean applied = !Boolean.TRUE.equals(request.preview());
@@ -202,7 +200,7 @@ record StreamController(BrokerResolver doors, RestCaller caller) {
     return ApiException.notFound(
         StreamResponses.NOT_FOUND,
         "There is no stream application " + name,
-        "List them with './mq streams list'; one exists from its first start until it is reset.");
+        "List them with './mq streams list'. An application exists from its first start" + " until it is reset.");
   }
 
   private StreamDesk desk() {

@@ -78,7 +78,9 @@ record StreamResponses(Map<String, BrokerResponse> answers) {
         .toList();
   }
 
-  /** The failure if there is one, otherwise the given sum as a response. */
+  /**
+   * Returns the failure if there is one, otherwise a response with the given merged body.
+   */
   private BrokerResponse merged(Supplier<Record> sum) {
     return failure().orElseGet(() -> BrokerResponse.merged(sum.get(), answers.values()));
   }
@@ -126,7 +128,8 @@ record StreamResponses(Map<String, BrokerResponse> answers) {
         return preview.failure().get();
       }
       String task = Objects.requireNonNullElse(resume.task(), "");
-      // Each broker has a task of this name, with different events.
+      // A task that reads a queue can exist under the same name on each broker, with different
+      // events.
       if (Boolean.TRUE.equals(resume.skip()) && task.indexOf('@') > 0) {
         List<String> meant = new ArrayList<>(preview.freed().stream().map(Freed::broker).toList());
         preview.silent().forEach(it -> meant.add(it.broker()));
@@ -134,9 +137,9 @@ record StreamResponses(Map<String, BrokerResponse> answers) {
           return BrokerResponse.of(
               ApiException.conflict(
                   "BROKER_NEEDED",
-                  "Nothing was skipped: a task %s is parked, or may be, on each of %s"
+                  "Nothing was skipped: task %s is or may be parked on several brokers: %s"
                       .formatted(task, String.join(", ", meant)),
-                  "Name one with ?broker= (command line: --broker)."));
+                  "Name one broker with ?broker= (command line: --broker)."));
         }
       }
       boolean applied = !Boolean.TRUE.equals(resume.preview());
@@ -165,7 +168,7 @@ record StreamResponses(Map<String, BrokerResponse> answers) {
                 "NOT_SERVING",
                 "Nothing was reset, because broker "
                     + silent.broker()
-                    + " does not answer: "
+                    + " did not respond: "
                     + silent.detail(),
                 "Retry when all brokers are served; './mq cluster status' shows which"
                     + " server serves each broker."));

@@ -24,7 +24,7 @@ public final class TimeParameters {
     } catch (NumberFormatException | DateTimeException | ArithmeticException e) {
       throw ApiException.invalid(
           "'" + name + "' is not a time: " + text,
-          "Write it like 2026-11-23T08:30:00Z, or in milliseconds since 1970.");
+          "Use ISO-8601, for example 2026-11-23T08:30:00Z, or milliseconds since the epoch.");
     }
   }
 }

@@ -252,13 +252,13 @@ final class TopicController {
     String name = request.name();
     if (name == null || name.isBlank()) {
       throw ApiException.invalid(
-          "The request names no topic",
+          "'name' is required",
           "Send a JSON object with 'name', for example {\"name\":\"orders\",\"queues\":4}.");
     }
     if (find(name).isPresent()) {
       throw ApiException.conflict(
           "TOPIC_EXISTS",
-          "Topic " + name + " exists already",
+          "Topic " + name + " already exists",
           "Change it with PUT /api/v1/topics/" + name + ".");
     }
     TopicConfig created = merged(TopicConfig.of(name, defaultQueues), request);
@@ -268,10 +268,8 @@ final class TopicController {
 
   /**
    * The options of a change that may lose messages.
-   *
    * @param preview true to report the loss without changing anything
-   * @param expected the maximum number of unread messages that may be lost, as in {@code
-   *     topicBacklog} of the preview
+   * @param expected the maximum number of unread messages that may be lost, as in {@code unread} of the preview
    * @param reason the reason, which is kept in the audit log
    */
   record ChangeOptions(
@@ -324,7 +322,7 @@ final class TopicController {
                 + " have unread messages: they accept no new messages and stay readable."
                 + " Repeat the request when they have been read.";
       } else {
-        note = queues + " have unread messages, which " + unread + " read queues bring back.";
+        note = queues + " have unread messages; raising the read queues to " + unread + " makes those messages readable again.";
       }
     }
     if (options.isPreview() || options.expected() != null) {

@@ -272,7 +272,7 @@ record TransactionController(BrokerResolver doors, RestCaller caller) {
     if (!manual.desk().withdraw(handle, manual.operator(), manual.reason())) {
       throw ApiException.notFound(
           "PROPOSAL_NOT_FOUND",
-          "Nothing is proposed about transaction " + handle,
+          "No decision has been proposed for transaction " + handle,
           "List proposals with './mq tx proposals'.");
     }
     return new TransactionOutcome("withdrawn", null, null);
@@ -281,8 +281,7 @@ record TransactionController(BrokerResolver doors, RestCaller caller) {
   static ApiException invalid(String text) {
     return ApiException.invalid(
         text,
-        "Times are like 2026-11-23T00:00:00Z, ages like 5m, states held, parked, committed,"
-            + " rolled-back, decisions commit and rollback.");
+        "Write times like 2026-11-23T00:00:00Z and ages like 5m. The states are held," + " parked, committed and rolled-back; the decisions are commit and rollback.");
   }
 
   private ManualDecision manualDecision(Wish request) {

@@ -107,7 +107,7 @@ record TransactionExport(BrokerResolver doors, RestCaller caller) {
     Span span = span(query);
     String format = query.format() == null ? "csv" : query.format();
     if (!format.equals("csv") && !format.equals("json")) {
-      throw TransactionController.invalid("'format' is csv or json, not " + format);
+      throw TransactionController.invalid("'format' must be csv or json, not " + format);
     }
     TransactionDesk desk = doors.current().operations().transactionDesk();
     TransactionDesk.Trail first = desk.trail(span.query(Optional.empty()));
@@ -198,14 +198,14 @@ record TransactionExport(BrokerResolver doors, RestCaller caller) {
   private static Span span(ExportQuery query) {
     if (query.day() == null) {
       if (query.from() == null || query.from().isBlank()) {
-        throw TransactionController.invalid("'day' or 'from' is needed");
+        throw TransactionController.invalid("'day' or 'from' is required");
       }
       return new Span(
           TimeParameters.ms("from", query.from(), 0),
           TimeParameters.ms("to", query.to(), Long.MAX_VALUE));
     }
     if (query.from() != null || query.to() != null) {
-      throw TransactionController.invalid("either 'day' or 'from' and 'to'");
+      throw TransactionController.invalid("'day' cannot be combined with 'from' or 'to'");
     }
     try {
       ZoneId zone = ZoneId.of(query.zone() == null ? "UTC" : query.zone());
@@ -215,7 +215,7 @@ record TransactionExport(BrokerResolver doors, RestCaller caller) {
           day.plusDays(1).atStartOfDay(zone).toInstant().toEpochMilli());
     } catch (DateTimeException e) {
       throw TransactionController.invalid(
-          "'day' is like 2026-11-23 and 'zone' like Europe/Berlin: " + e.getMessage());
+          "'day' must be a date such as 2026-11-23, and 'zone' a time zone such as" + " Europe/Berlin: " + e.getMessage());
     }
   }
 

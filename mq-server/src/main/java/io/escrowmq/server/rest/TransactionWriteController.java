@@ -21,16 +21,16 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Transactions of several messages for applications without a client library: open, add, decide.
- * Every request may be repeated until it is answered. Where users are asked for, it takes the
- * rights that the same requests need on the remoting port.
+ * Opens, adds to and decides multi-message transactions, for applications without a client library. Every request may be retried until it gets a response. If authentication is enabled, a request needs the same permissions as on the remoting port.
  */
 @RestController
 @ForApplications
 @RequestMapping("/api/v1/transactions")
 record TransactionWriteController(BrokerResolver doors) {
 
-  /** Shorter than the timeout of a server that forwards the request. */
+  /**
+   * The timeout for the store's response. It is shorter than the timeout of a server that forwards the request.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(12);
 
   /** Names the producer group. The handler refuses a request without the parameter. */
@@ -92,8 +92,8 @@ record TransactionWriteController(BrokerResolver doors) {
         throw new ApiException(
             HttpStatus.SERVICE_UNAVAILABLE,
             "OUTCOME_UNKNOWN",
-            "The store did not answer within " + timeout.toSeconds() + " s",
-            "Repeat the request: it gets the same response as the first one would have.");
+            "The store did not respond within " + timeout.toSeconds() + " s",
+            "Repeat the request: it is idempotent, and returns the same response as the" + " first one would have.");
       }
       throw e;
     }

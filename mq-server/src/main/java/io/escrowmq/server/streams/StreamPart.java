@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A snapshot of one broker's part of a stream application. */
 public final class StreamPart {
-  /** The same threshold as for consumer groups. */
+  /**
+   * The age of the oldest pending event above which an application counts as behind. Consumer groups use the same threshold.
+   */
   private static final long BEHIND_AFTER_MS = Duration.ofMinutes(1).toMillis();
 
   private final BrokerServices broker;
@@ -143,7 +145,9 @@ public final class StreamPart {
         it.step(), it.origin(), it.cause(), Instant.ofEpochMilli(it.atMs()));
   }
 
-  /** Whether this broker is the home of the task. */
+  /**
+   * Whether this broker stores the task's state.
+   */
   public boolean has(String task) {
     return application.tasks().stream().anyMatch(it -> it.row().name().toString().equals(task));
   }

@@ -47,6 +47,6 @@ final class PlannedFailures {
   private BrokerException fail(Request request) {
     left.merge(request, -1, Integer::sum);
     return new BrokerException(
-        request.code, "the test wants this request to fail", "See failNext in the test.");
+        request.code, "the test injected a failure into this request", "See failNext in the test.");
   }
 }

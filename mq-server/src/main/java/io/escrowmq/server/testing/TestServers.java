@@ -90,7 +90,7 @@ public final class TestServers {
 
   private TestedServer running() {
     if (server == null) {
-      throw new IllegalStateException("no server runs");
+      throw new IllegalStateException("no server is running");
     }
     return server;
   }
@@ -98,7 +98,7 @@ public final class TestServers {
   private void start(List<String> arguments, Function<List<String>, TestedServer> starting)
       throws IOException {
     if (server != null) {
-      throw new IllegalStateException("a server runs already");
+      throw new IllegalStateException("a server is already running");
     }
     PrintStream out =
         new PrintStream(new FileOutputStream(arguments.getFirst(), true), true, UTF_8);

@@ -24,7 +24,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 record TestedServer(ConfigurableApplicationContext context, TestEnvironment environment)
     implements AutoCloseable {
 
-  /** Shorter than the timeout after which the server considers a client without heartbeats dead. */
+  /**
+   * The maximum step by which the clock advances. It is shorter than the timeout after which the server considers a client without heartbeats dead.
+   */
   private static final Duration STEP = Duration.ofSeconds(20);
 
   private static final int MAX_MESSAGES = 10_000;

@@ -203,7 +203,7 @@ public final class CertificateWatch implements AutoCloseable {
           "The certificate of " + port + " cannot be used",
           file,
           String.valueOf(e.getMessage()),
-          "Correct the settings below " + prefix + ".",
+          "Correct the settings under " + prefix + ".",
           e);
     }
   }
@@ -226,11 +226,11 @@ public final class CertificateWatch implements AutoCloseable {
     for (WatchedCertificate<?> one : watchedCertificate) {
       try {
         if (one.refresh()) {
-          log.info("{} shows the renewed certificate {}", one.port(), one.file());
+          log.info("{} is presenting the renewed certificate {}", one.port(), one.file());
         }
         logWarning(one.state(now()));
       } catch (RuntimeException e) { // the next check may succeed
-        log.warn("{}: the certificate {} was not renewed", one.port(), one.file(), e);
+        log.warn("{}: failed to reload the certificate {}", one.port(), one.file(), e);
       }
     }
   }

@@ -85,7 +85,7 @@ final class HttpCheckTest {
   @ValueSource(strings = {"", "commit", "{}", "[]", "{\"decision\":\"maybe\"}", "{\"decision\":1}"})
   void whatIsUnclearDecidesNothing(String unclear) {
     answer = unclear;
-    assertThatThrownBy(this::ask).hasStackTraceContaining(" answers ");
+    assertThatThrownBy(this::ask).hasStackTraceContaining(" responded with ");
   }
 
   @Test

@@ -60,7 +60,7 @@ final class BindPolicyTest {
     refused(values, "127.0.0.1", "clients may connect without TLS");
     values.put("escrowmq.remoting.tls", "enforced");
     values.put("escrowmq.security.enabled", "false");
-    refused(values, "127.0.0.1", "clients are not asked who they are");
+    refused(values, "127.0.0.1", "clients are not authenticated");
   }
 
   private static void refused(Map<String, String> values, String httpAddress, String why) {
@@ -102,7 +102,7 @@ final class BindPolicyTest {
             e -> {
               assertThat(e.where()).isEqualTo("management.server.address=192.0.2.1");
               assertThat(e.why())
-                  .contains("not asked who they are", "health and metrics has no TLS");
+                  .contains("not authenticated", "health and metrics port has no TLS");
             });
     values.put("escrowmq.security.enabled", "true");
     HttpListener safe = new HttpListener(open.setting(), open.address(), true);

@@ -38,7 +38,7 @@ final class HostNameDiagnosticsTest {
     assertThat(troubles(CLUSTER))
         .singleElement()
         .asString()
-        .contains("advertised-address=a.bank", "127.0.1.1", "In /etc/hosts, put 10.0.0.5");
+        .contains("advertised-address=a.bank", "127.0.1.1", "In /etc/hosts, map 10.0.0.5");
     assertThat(troubles(Map.of("escrowmq.bind-address", "a.bank")))
         .first()
         .asString()
@@ -48,9 +48,9 @@ final class HostNameDiagnosticsTest {
   @Test
   void aNameOfAnotherMachineAndOneWithoutAnAddress() {
     names.put("a.bank", "10.0.0.9");
-    assertThat(troubles(CLUSTER)).singleElement().asString().contains("no address of this machine");
+    assertThat(troubles(CLUSTER)).singleElement().asString().contains("not an address of this machine");
     names.remove("a.bank");
-    assertThat(troubles(CLUSTER)).first().asString().contains("a.bank has no address here");
+    assertThat(troubles(CLUSTER)).first().asString().contains("a.bank cannot be resolved on this machine");
   }
 
   @Test
@@ -59,7 +59,7 @@ final class HostNameDiagnosticsTest {
     assertThat(troubles(CLUSTER))
         .singleElement()
         .asString()
-        .contains("b.bank:9870 and c.bank:9870 are both 10.0.0.6:9870");
+        .contains("b.bank:9870 and c.bank:9870 both resolve to 10.0.0.6:9870");
   }
 
   @Test
@@ -69,7 +69,7 @@ final class HostNameDiagnosticsTest {
     assertThat(troubles(local))
         .singleElement()
         .asString()
-        .contains("advertised-address=127.0.0.1", "on their own");
+        .contains("advertised-address=127.0.0.1", "connect to their own machine");
   }
 
   private List<String> troubles(Map<String, Object> settings) {

@@ -64,9 +64,9 @@ final class ProtocolSettingsTest {
       value = {
         "port            | 70000 | escrowmq.remoting.port is 0 to 65535, not 70000",
         "frame-timeout   | 0     | escrowmq.remoting.frame-timeout must be positive, not PT0S",
-        "tls             | maybe | it is none of off, permissive, enforced",
-        "vip-port        | maybe | it is neither true nor false",
-        "max-connections | 3e9   | it is no whole number that fits here"
+        "tls             | maybe | the value must be one of off, permissive, enforced",
+        "vip-port        | maybe | the value is neither true nor false",
+        "max-connections | 3e9   | the value is not a whole number, or is out of range"
       })
   void whatCannotBeUsedIsRefused(String key, String value, String why) {
     assertThatExceptionOfType(NodeStartException.class)

@@ -68,7 +68,7 @@ final class UnknownKeyCheckTest {
   void aVariableInAFileIsNoSetting() {
     assertThatThrownBy(
             () -> check(new MapPropertySource("a file", Map.of("ESCROWMQ_DATA_DIR", "x"))))
-        .hasMessageContaining("only environment variables")
+        .hasMessageContaining("only for environment variables")
         .isInstanceOfSatisfying(
             NodeStartException.class,
             e -> assertThat(e.remedy()).isEqualTo("Did you mean 'escrowmq.data-dir'?"));

@@ -72,7 +72,7 @@ public final class AdvertisedAddress {
     try {
       return new InetSocketAddress(InetAddress.getByAddress(host, reachable.getAddress()), port);
     } catch (UnknownHostException e) {
-      throw new UncheckedIOException("an address of an impossible length: " + reachable, e);
+      throw new UncheckedIOException("the IP address has an invalid length: " + reachable, e);
     }
   }
 
@@ -113,7 +113,7 @@ public final class AdvertisedAddress {
           .sorted(Comparator.comparingInt(it -> it.getAddress().length))
           .toList();
     } catch (SocketException e) {
-      return List.of(); // treated as having no addresses
+      return List.of(); // Treat the machine as having no addresses.
     }
   }
 

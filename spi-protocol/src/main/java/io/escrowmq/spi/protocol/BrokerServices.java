@@ -42,8 +42,8 @@ public interface BrokerServices {
   default StreamServices streams() {
     throw new BrokerException(
         ErrorCode.ILLEGAL_OPERATION,
-        "no stream application can run here",
-        "Ask a broker that a route names.");
+        "this server does not support stream applications",
+        "Send the request to a broker listed in the topic's route.");
   }
 
   /** Monitoring and administration. */

@@ -57,7 +57,9 @@ public interface DeviceServices {
    */
   boolean isReadable(String topic);
 
-  /** The protocol's own state. */
+  /**
+   * Returns the tables in which the protocol stores its own state.
+   */
   DeviceRows rows();
 
   /** The last retained message of each path. */

@@ -17,7 +17,9 @@ public interface Operations {
   /** Consumer and producer groups. */
   GroupDirectory groups();
 
-  /** The values that tools store here. */
+  /**
+   * Returns the key-value store for admin tools.
+   */
   NamedValues values();
 
   /**
@@ -45,17 +47,17 @@ public interface Operations {
 
   /** Saga administration. */
   default SagaDesk sagaDesk() {
-    throw new UnsupportedOperationException("this server runs no sagas");
+    throw new UnsupportedOperationException("this server does not support sagas");
   }
 
   /** Stream application administration. */
   default StreamDesk streamDesk() {
-    throw new UnsupportedOperationException("this server runs no streams");
+    throw new UnsupportedOperationException("this server does not support stream applications");
   }
 
   /** Device session administration. */
   default DeviceDesk deviceDesk() {
-    throw new UnsupportedOperationException("this server has no sessions of devices");
+    throw new UnsupportedOperationException("this server does not support device sessions");
   }
 
   /** The record of changes made by operators. */

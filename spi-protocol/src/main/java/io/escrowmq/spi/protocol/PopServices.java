@@ -57,7 +57,7 @@ public interface PopServices {
 
   /** Further operations on popped messages. */
   default PopLeases leases() {
-    throw new UnsupportedOperationException("this server does not hold messages for consumers");
+    throw new UnsupportedOperationException("this server does not support lease operations on popped messages");
   }
 
   /**

@@ -75,12 +75,8 @@ public final class ProducerRights {
   public static BrokerException refusal(Principal user) {
     return new BrokerException(
         ErrorCode.NO_PERMISSION,
-        ("user %s%s, and with the four-eyes rule on (escrowmq.transactions.four-eyes) such"
-                + " users neither begin nor decide transactions as their producer: one of them could"
-                + " decide alone")
-            .formatted(user.name(), user.superUser() ? " is a super user" : " may decide by hand"),
-        "Let the application use a normal user with Pub on the topic, for several messages also on"
-            + " the producer group, and without roles; or decide by hand, which a second operator"
-            + " confirms: ./mq tx commit HANDLE --reason TEXT");
+        ("user %s%s, so the four-eyes rule (escrowmq.transactions.four-eyes) forbids the" + " user to begin or decide transactions as a producer, which would bypass the second" + " operator")
+            .formatted(user.name(), user.superUser() ? " is a super user" : " may decide transactions manually"),
+        "Run the application as a normal user with Pub permission on the topic (for" + " multi-message transactions, also on the producer group) and no roles." + " Alternatively, decide manually and have a second operator confirm: ./mq tx commit" + " HANDLE --reason TEXT");
   }
 }

@@ -13,7 +13,7 @@ public record QueueStride(int first, int step) {
 
   public QueueStride {
     if (step < 1 || first < 0 || first >= step) {
-      throw new IllegalArgumentException("no stride: " + first + " of " + step);
+      throw new IllegalArgumentException("invalid queue stride: queue " + first + " of " + step);
     }
   }
 

@@ -32,7 +32,7 @@ public interface SendServices {
         new BrokerException(
             ErrorCode.ILLEGAL_OPERATION,
             "this listener does not support idempotency keys; nothing was stored",
-            "Send in a transaction of several messages, whose requests can be repeated."));
+            "Use a multi-message transaction, whose requests are idempotent."));
   }
 
   /** Deduplicated sends for producers that mark their retries. */
@@ -97,7 +97,7 @@ public interface SendServices {
       if (text.isEmpty() || text.length() > MAX_LENGTH) {
         throw new BrokerException(
             ErrorCode.INVALID_PARAMETER,
-            "the key has " + text.length() + " characters",
+            "the idempotency key has " + text.length() + " characters",
             "Use 1 to " + MAX_LENGTH + " characters, for example a UUID.");
       }
     }
@@ -133,16 +133,14 @@ public interface SendServices {
         case OtherMessage other ->
             throw new BrokerException(
                 ErrorCode.ILLEGAL_OPERATION,
-                "another message has this key, with the unique id %s; this one was not stored"
+                ("another message has this key (its unique id is %s); this message was not" + " stored")
                     .formatted(other.uniqueKey()),
-                "Send a new message with a new key, and an earlier one exactly as before.");
+                "Use a new idempotency key for a new message. To retry a send, repeat the" + " message unchanged.");
         case Deleted _ ->
             throw new BrokerException(
                 ErrorCode.ILLEGAL_OPERATION,
-                "a message with this key was stored, and has been deleted since. The server"
-                    + " cannot tell whether it was the same; nothing was stored",
-                "If this is a retry, the original request succeeded. Send a new message"
-                    + " with a new key.");
+                "a message with this idempotency key was stored but has since been deleted," + " so the server cannot check whether this message is a duplicate; nothing" + " was stored",
+                "If this is a retry, the original request succeeded. For a new message, use" + " a new key.");
       };
     }
 

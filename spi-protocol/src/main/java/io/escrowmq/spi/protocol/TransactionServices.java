@@ -24,7 +24,7 @@ public interface TransactionServices {
         new BrokerException(
             ErrorCode.ILLEGAL_OPERATION,
             "this server cannot determine the topic and group of the transaction",
-            "Decide it at the broker that holds it."));
+            "Send the decision to the broker that holds the transaction."));
   }
 
   /**
@@ -36,9 +36,7 @@ public interface TransactionServices {
   }
 
   /**
-   * Returns the half message of a parked transaction, for operators. The message's offset is not
-   * the handle's, so the message is not sufficient to end the transaction. Blocks.
-   *
+   * Returns the half message of a parked transaction, for operators. The message's offset differs from the offset in the transaction's handle, so the message is not sufficient to end the transaction. Blocks.
    * @param position the number contained in the half message's id
    */
   Optional<Message> parked(long position);

@@ -63,7 +63,7 @@ public final class BatchLimits {
   private static long message(QueueId queue, Message message) {
     if (message.queue() != queue.queue() || !message.topic().equals(queue.topic())) {
       throw new IllegalArgumentException(
-          "the message is addressed to " + message.queueId() + ", the mutation to " + queue);
+          "the message belongs to queue " + message.queueId() + ", but the mutation targets queue " + queue);
     }
     return message.size();
   }
@@ -76,10 +76,10 @@ public final class BatchLimits {
   private static long key(String table, Bytes key) {
     if (!isTableName(table)) {
       throw new IllegalArgumentException(
-          "a table name has 1 to 64 characters of [a-z0-9-]: " + table);
+          "a table name must consist of 1 to 64 characters from [a-z0-9-]: " + table);
     }
     if (key.size() == 0) {
-      throw new IllegalArgumentException("a key of table " + table + " has at least one byte");
+      throw new IllegalArgumentException("a key of table " + table + " must not be empty");
     }
     size("the key", key.size(), Tables.MAX_KEY_BYTES);
     return key.size();

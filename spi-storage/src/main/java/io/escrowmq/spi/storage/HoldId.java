@@ -27,7 +27,7 @@ public record HoldId(long high, long low) implements Comparable<HoldId> {
   /** Parses the output of {@link #toString()}. */
   public static HoldId parse(String text) {
     if (text.length() != 2 * BYTES) {
-      throw new IllegalArgumentException("a hold id has 32 hexadecimal digits: " + text);
+      throw new IllegalArgumentException("a hold id must have 32 hexadecimal digits: " + text);
     }
     return new HoldId(
         HexFormat.fromHexDigitsToLong(text, 0, BYTES),

@@ -35,6 +35,6 @@ public enum HoldKind {
         return kind;
       }
     }
-    throw new IllegalArgumentException("no hold kind has code " + code);
+    throw new IllegalArgumentException("unknown hold kind code " + code);
   }
 }

@@ -12,7 +12,7 @@ public record IntakeScope(String schema, int part, int parts) {
 
   public IntakeScope {
     if (parts < 1 || part < 0 || part >= parts) {
-      throw new IllegalArgumentException("there is no part " + part + " of " + parts);
+      throw new IllegalArgumentException("invalid intake scope: part " + part + " of " + parts);
     }
   }
 

@@ -17,7 +17,9 @@ public record MovedRows(List<Long> ids, long newestMs) {
     ids = List.copyOf(ids);
   }
 
-  /** Returns the identification of these rows. */
+  /**
+   * Creates an instance that identifies the given rows.
+   */
   public static MovedRows of(List<IntakeRow> rows) {
     return new MovedRows(
         rows.stream().map(IntakeRow::id).toList(),

@@ -8,8 +8,7 @@ package io.escrowmq.spi.storage;
 public sealed interface Mutation {
 
   /**
-   * The message becomes visible at the queue's next dense offset.
-   *
+   * Appends the message, which becomes visible at the queue's next offset.
    * @param message its topic and queue number must equal the queue's
    */
   record Append(QueueId queue, Message message) implements Mutation {}
@@ -130,7 +129,7 @@ public sealed interface Mutation {
       public Decided {
         if (status.state() != HoldStatus.State.RELEASED
             && status.state() != HoldStatus.State.DISCARDED) {
-          throw new IllegalArgumentException("no decision about " + id + ": " + status);
+          throw new IllegalArgumentException("the status must be released or discarded for hold " + id + ": " + status);
         }
       }
     }

@@ -14,7 +14,7 @@ public record QueueId(String topic, int queue) implements Comparable<QueueId> {
   public QueueId {
     if (topic.isEmpty() || topic.length() > MAX_TOPIC_LENGTH) {
       throw new IllegalArgumentException(
-          "a topic name has 1 to " + MAX_TOPIC_LENGTH + " characters, got " + topic.length());
+          "a topic name must have 1 to " + MAX_TOPIC_LENGTH + " characters, got " + topic.length());
     }
     if (queue < 0) {
       throw new IllegalArgumentException("queue number must not be negative: " + queue);

@@ -116,9 +116,7 @@ public final class RetentionClock {
     Duration unseen = Duration.ofMillis(now.storeMs - last.storeMs - (now.seenMs - last.seenMs));
     if (unseen.compareTo(SKEW_WARNING_THRESHOLD) > 0) {
       LOG.warn(
-          "the clock is {} further than the time that this store has seen pass. Correct the"
-              + " clock if it is wrong. No messages are deleted early: they are kept that much"
-              + " longer",
+          "the system clock is {} ahead of the elapsed time measured by this store. Correct" + " the clock if it is wrong. No messages are deleted early: retention is extended" + " by that amount",
           unseen.truncatedTo(ChronoUnit.MINUTES));
     }
   }
@@ -143,7 +141,8 @@ public final class RetentionClock {
     long wantedMs = now.seenMs - age.toMillis();
     TimeMark before = timeMarks.getFirst();
     if (wantedMs < before.seenMs) {
-      // Before the first mark, only the timestamps are available.
+      // Before the first mark, no elapsed time was measured, so the age is derived from the
+      // timestamps.
       return before.storeMs - (before.seenMs - wantedMs);
     }
     TimeMark after = now;
@@ -200,7 +199,8 @@ public final class RetentionClock {
 
   private void add(TimeMark timeMark) {
     List<TimeMark> kept = new ArrayList<>(timeMarks);
-    // Drop marks from a clock that was set back before anything was written.
+    // The wall clock was set back: drop the marks whose store time is later than that of the new
+    // mark.
     kept.removeIf(earlier -> earlier.storeMs > timeMark.storeMs);
     while (kept.size() > 1 && isRedundant(kept.get(kept.size() - 2), kept.getLast(), timeMark)) {
       kept.removeLast();

@@ -3,8 +3,7 @@ package io.escrowmq.spi.storage;
 import java.util.List;
 
 /**
- * Offline access for commands to the files of an engine whose stores are opened by several servers
- * together. Works on one shard at a time, while no server is running. Stateless and blocking.
+ * Gives command-line tools offline access to the files of a replicated engine, whose stores are normally opened by several servers together. Works on one shard at a time, while no server is running. Stateless and blocking.
  */
 public interface ShardFiles {
 

@@ -6,7 +6,9 @@ import java.util.Optional;
 @FunctionalInterface
 public interface SharedSnapshots {
 
-  /** The value for a store that has its own backup mechanism, such as a database. */
+  /**
+   * No snapshots, for a store that has its own backup mechanism, such as a database.
+   */
   SharedSnapshots NONE = Optional::empty;
 
   /**

@@ -58,17 +58,19 @@ public abstract sealed class StorageException extends RuntimeException {
   public static final class Fenced extends StorageException {
     private static final long serialVersionUID = 1L;
     private static final String REMEDY =
-        "Another server owns this scope; this one must stop writing to it and acquire it again.";
+        "Another server owns this scope. This server must stop writing until it has" + " acquired the lease again.";
 
     public Fenced(String scope, long expectedEpoch, long actualEpoch) {
       super(
           Kind.FATAL,
-          "lease of %s has epoch %s, the write was made for %s"
+          "the lease of %s has epoch %s, but the write requires epoch %s"
               .formatted(scope, actualEpoch, expectedEpoch),
           REMEDY);
     }
 
-    /** Creates the error for a writer that does not know its successor. */
+    /**
+     * Creates the error for a writer that does not know the new owner's epoch.
+     */
     public Fenced(String message) {
       super(Kind.FATAL, message, REMEDY);
     }
@@ -81,7 +83,7 @@ public abstract sealed class StorageException extends RuntimeException {
     private final Duration retryAfter;
 
     public Overloaded(String message, Duration retryAfter) {
-      super(Kind.RETRIABLE, message, "Send again after " + retryAfter.toMillis() + " ms.");
+      super(Kind.RETRIABLE, message, "Retry after " + retryAfter.toMillis() + " ms.");
       this.retryAfter = retryAfter;
     }
 
@@ -101,7 +103,7 @@ public abstract sealed class StorageException extends RuntimeException {
       super(
           Kind.RETRIABLE,
           message,
-          "Free disk space or shorten the retention; writing resumes by itself.",
+          "Free disk space or shorten the retention; writes resume automatically.",
           cause);
     }
   }
@@ -139,7 +141,7 @@ public abstract sealed class StorageException extends RuntimeException {
       super(
           Kind.USER,
           what + " has size " + size + ", the limit is " + limit,
-          "Split it, or keep the payload elsewhere and send a reference.");
+          "Split the data, or store the payload elsewhere and send a reference.");
     }
   }
 

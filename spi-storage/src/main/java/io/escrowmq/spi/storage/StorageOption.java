@@ -48,7 +48,9 @@ public record StorageOption(
     SWITCH,
     /** The name of a constant, in lower case. */
     CHOICE,
-    /** Creates an option for a file or directory. */
+    /**
+     * The path of a file or directory.
+     */
     PATH,
     /** A string without surrounding whitespace. */
     TEXT,
@@ -97,7 +99,9 @@ public record StorageOption(
     return new StorageOption(name, name, Kind.CHOICE, "", "", meaning, constants);
   }
 
-  /** Creates an option for a file or directory. */
+  /**
+   * The path of a file or directory.
+   */
   public static StorageOption path(String name, String meaning) {
     return of(name, Kind.PATH, "", meaning);
   }

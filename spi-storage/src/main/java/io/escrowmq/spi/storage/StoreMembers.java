@@ -9,7 +9,9 @@ import java.util.Optional;
  */
 public interface StoreMembers {
 
-  /** The value for a store without members, whose servers share a database. */
+  /**
+   * An empty membership, for a store whose servers share a database. Rejects membership changes.
+   */
   StoreMembers NONE =
       new StoreMembers() {
 
@@ -35,8 +37,8 @@ public interface StoreMembers {
 
         private static StorageException refusal() {
           return StorageException.refused(
-              "this store has no list of members: its servers find each other in the database",
-              "Start another server on the same database, or stop one.");
+              "this store has no configurable membership: its servers discover each other" + " through the database",
+              "To add a server, start it on the same database. To remove a server, stop it.");
         }
       };
 

@@ -31,7 +31,7 @@ public record WriteBatch(
   public WriteBatch {
     mutations = List.copyOf(mutations);
     if (mutations.isEmpty()) {
-      throw new IllegalArgumentException("a batch has at least one mutation");
+      throw new IllegalArgumentException("a batch must contain at least one mutation");
     }
   }
 

@@ -141,8 +141,7 @@ final class BatchCommitter {
   }
 
   /**
-   * If the views fail, the batches are put back, so that they are failed with all other pending
-   * batches.
+   * Applies and completes the batches. If updating the views fails, the batches are put back, so that they are failed with all other pending batches.
    */
   private void apply(List<PendingBatch> ready) {
     boolean done = false;
@@ -174,9 +173,7 @@ final class BatchCommitter {
   }
 
   /**
-   * A batch without effects was decided from the views alone, so it succeeds only if the views are
-   * known to have been current after the read. For all other batches, the successful log write
-   * proves that.
+   * Completes one batch. A batch without effects was decided from the views alone, so it succeeds only if the views are known not to have been stale. For all other batches, the successful log write proves that.
    */
   private void complete(PendingBatch pendingBatch) {
     if (pendingBatch.viewEffects().isEmpty()) {

@@ -29,8 +29,7 @@ final class BatchSequencer {
   private static final int MAX_BATCHES_PER_ROUND = 128;
 
   /**
-   * The segment size divided by this number is reserved for batches without messages while no next
-   * segment can be created.
+   * While the next segment cannot be created, 1/32 of the active segment is reserved for batches without messages.
    */
   private static final int RESERVE_DIVISOR = 32;
 
@@ -130,8 +129,7 @@ final class BatchSequencer {
   }
 
   /**
-   * Checks the segment supply, because a small batch that still fits does not prove that the log
-   * can grow again.
+   * Lifts the out-of-space state if the preallocator reports no failure. A small batch that still fits would not prove that the log can grow again.
    */
   private void noteRoom() {
     if (admission.isImpeded() && tail.failure().isEmpty()) {
@@ -171,8 +169,7 @@ final class BatchSequencer {
   }
 
   /**
-   * If no next segment can be created, the end of the active segment is reserved for decisions and
-   * offsets.
+   * Returns whether the batch may use the active segment. If the next segment cannot be created, the end of the active segment is reserved for batches without messages, such as decisions and offsets.
    */
   private boolean hasRoom(SubmittedBatch next) {
     long reserve = (tail.active().end() - tail.active().base()) / RESERVE_DIVISOR;
@@ -192,7 +189,7 @@ final class BatchSequencer {
               feed.submit(logSegment, position, frame, 0, frame.capacity(), true));
     } catch (IOException e) {
       throw StorageException.retriable(
-          "cannot replace a segment: " + e.getMessage(),
+          "cannot roll to the next segment: " + e.getMessage(),
           "Check the device that holds the data directory.",
           e);
     }

@@ -87,7 +87,7 @@ final class BatchSubmitter {
     }
     Durability level = batch.durability().orElse(durability);
     if (level == Durability.REPLICATED && durability != Durability.REPLICATED) {
-      throw new IllegalArgumentException("the commitlog engine has no replicas");
+      throw new IllegalArgumentException("durability REPLICATED is not available, because the commitlog engine has no replicas");
     }
     boolean sync = level != Durability.WRITTEN;
     if (plan.frameBytes() > frameRingBuffer.maxClaimBytes()) {
@@ -182,7 +182,7 @@ final class BatchSubmitter {
   private long claim(int bytes) {
     long claim = frameRingBuffer.claim(bytes);
     if (claim == FrameRingBuffer.NO_ROOM) {
-      throw overloaded("the write ring is full");
+      throw overloaded("the write ring buffer is full");
     }
     if (claim == FrameRingBuffer.CLOSED) {
       throw new StorageException.Closed();

@@ -42,7 +42,7 @@ record CommitLogEscrow(HoldsView holdsView, RecordReader records, WriteAdmission
       }
     }
     admission.checkOpen();
-    throw new StorageException.Corrupt("the log has no bytes for the held message " + id);
+    throw new StorageException.Corrupt("the log has no data for held message " + id);
   }
 
   @Override

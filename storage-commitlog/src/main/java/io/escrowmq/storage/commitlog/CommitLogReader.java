@@ -172,7 +172,7 @@ record CommitLogReader(
     }
     admission.checkOpen();
     throw new StorageException.Corrupt(
-        "the log has no bytes for offset %s of %s, which should be at log position %s"
+        "the log has no data for offset %s of %s, which should be at log position %s"
             .formatted(offset, queue.id(), entry.body().position()));
   }
 }

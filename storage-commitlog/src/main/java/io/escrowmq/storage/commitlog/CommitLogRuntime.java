@@ -83,10 +83,10 @@ final class CommitLogRuntime implements AutoCloseable {
       snapshots = new CommitLogSnapshots(files, thread, maintenance);
       thread.start();
       chores.repeat(
-          "watching the disk",
+          "checking the disk",
           DiskMonitor.POLL_INTERVAL_MS,
           new DiskMonitor(device, files.pressure(), files.logViews()));
-      chores.repeat("the retention", options.retentionIntervalMs(), maintenance::retainQuietly);
+      chores.repeat("the retention run", options.retentionIntervalMs(), maintenance::retainQuietly);
     } catch (IOException | RuntimeException | Error e) {
       opened.close();
       throw e;
@@ -99,7 +99,7 @@ final class CommitLogRuntime implements AutoCloseable {
     } catch (IOException e) {
       throw StorageException.fatal(
           "cannot open the store in " + settings.directory() + ": " + e,
-          "Check that the directory exists, is writable and has room.",
+          "Check that the directory exists, is writable and has free space.",
           e);
     }
   }

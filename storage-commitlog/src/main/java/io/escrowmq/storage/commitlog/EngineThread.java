@@ -33,8 +33,7 @@ final class EngineThread implements AutoCloseable {
   private static final long NANOS_PER_MS = 1_000_000;
 
   /**
-   * The first checkpoint after opening comes after the interval divided by this number. Otherwise a
-   * server that is killed repeatedly would have ever more to replay.
+   * The first checkpoint after opening is due after the checkpoint interval divided by this number. Otherwise a server that is killed repeatedly would have more log to replay at each start.
    */
   private static final int FIRST_CHECKPOINT_DIVISOR = 6;
 
@@ -131,7 +130,7 @@ final class EngineThread implements AutoCloseable {
       return false;
     }
     if (!hasRoom()) {
-      LOG.warn("no checkpoint at log position {}: the disk has no room for it", position);
+      LOG.warn("skipping the checkpoint at log position {}: the disk has no room for it", position);
       return false;
     }
     if (device.durable() < position) {
@@ -153,9 +152,7 @@ final class EngineThread implements AutoCloseable {
   }
 
   /**
-   * Starts a checkpoint once it can be done quickly, and leaves its files to be written in the
-   * background. Engine thread only.
-   *
+   * Starts a checkpoint if it can be done quickly, and leaves its files to be written in the background. Engine thread only.
    * @return false if the checkpoint cannot start yet; retry shortly
    * @throws StorageException if the log has failed or the disk lacks space
    */
@@ -212,7 +209,9 @@ final class EngineThread implements AutoCloseable {
     return batchSequencer.hasWork() || batchCommitter.hasWork() || !tasks.isEmpty() || isFinished();
   }
 
-  /** After a failure no batch is sequenced any more: fails all pending and future batches. */
+  /**
+   * Fails all pending and future batches after an engine failure, until the engine is closed.
+   */
   private void failAll() {
     while (!isFinished()) {
       boolean worked = batchSequencer.takeReady();
@@ -273,7 +272,7 @@ final class EngineThread implements AutoCloseable {
     } catch (TimeoutException e) {
       LOG.debug("waiting for the engine thread");
     } catch (ExecutionException e) {
-      throw new IllegalStateException("a handled future cannot fail", e);
+      throw new IllegalStateException("unexpected failure while awaiting the engine thread", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw interrupted();

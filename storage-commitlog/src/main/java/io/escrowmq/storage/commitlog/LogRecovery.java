@@ -92,7 +92,7 @@ final class LogRecovery {
     if (checkpoint.storeId() == 0) {
       if (logSegments.first().base() != 0) {
         throw new StorageException.Corrupt(
-            "the views are missing, and the log no longer begins at its start");
+            "the views are missing and cannot be rebuilt, because the oldest log segments" + " have been deleted");
       }
       return logSegments.first().firstFrame();
     }
@@ -101,7 +101,7 @@ final class LogRecovery {
     }
     if (checkpoint.position() > logSegments.last().end()) {
       throw new StorageException.Corrupt(
-          "the log ends at %s, the last checkpoint was at %s"
+          "the log ends at %s, before the last checkpoint at %s"
               .formatted(logSegments.last().end(), checkpoint.position()));
     }
     return checkpoint.position();

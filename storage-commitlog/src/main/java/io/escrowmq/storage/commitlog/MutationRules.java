@@ -68,7 +68,9 @@ final class MutationRules implements Preconditions.Known {
     logViews.queuesView().resetToApplied();
   }
 
-  /** Decides one record against the state that all earlier records have left. */
+  /**
+   * Decides one record against the state that results from all earlier records.
+   */
   Step decide(LogOp logOp) {
     return switch (logOp) {
       case LogOp.Append append -> append(append);
@@ -99,8 +101,7 @@ final class MutationRules implements Preconditions.Known {
   }
 
   /**
-   * Like {@link #decide}, but a recorded hold or decision applies even if an earlier decision for
-   * its id is still retained.
+   * Like {@link #decide}, but a recorded hold or restored decision always takes effect, and replaces any earlier decision that is still stored for its id.
    */
   Step replay(LogOp logOp) {
     return switch (logOp) {

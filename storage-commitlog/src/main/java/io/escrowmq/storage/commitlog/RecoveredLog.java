@@ -14,7 +14,9 @@ import io.escrowmq.storage.commitlog.views.LogViews;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The opened and recovered files of a store: all components that the threads work on. */
+/**
+ * The components of a store that has been opened and recovered: segments, views, durable mark and the recovered end of the log.
+ */
 record RecoveredLog(
     CommitLogOptions options,
     LogSegments logSegments,

@@ -29,7 +29,9 @@ import java.util.function.Supplier;
  */
 public final class ReplicaEngine implements AutoCloseable {
 
-  /** A background task normally syncs long before this limit is reached. */
+  /**
+   * The amount of unsynced data at which a write waits for a sync. A background task normally syncs long before this limit is reached.
+   */
   private static final long MAX_UNSYNCED_BYTES = 32L << 20;
 
   private static final long CHECKPOINT_POLL_NANOS = 2_000_000;

@@ -104,7 +104,7 @@ final class SegmentRetention {
     int deleted = logCleaner.deleteLogBefore(boundary, firstTimeMs);
     readers.forgotten(expired);
     LOG.info(
-        "deleted {} segments up to log position {}, copied {} live bodies forward",
+        "deleted {} segments up to log position {}, after copying {} live message bodies to" + " the end of the log",
         deleted,
         boundary,
         copied);
@@ -166,16 +166,14 @@ final class SegmentRetention {
     boolean shared = HardLinks.isShared(oldest.path());
     if (shared) {
       LOG.warn(
-          "the disk is nearly full, and {} is in a backup: delete old backups to free its"
-              + " space",
+          "the disk is nearly full, and {} is hard-linked into a backup: delete old backups" + " to free its space",
           oldest.path());
     }
     return !shared;
   }
 
   /**
-   * Returns whether all data before the segment is older than the time; no such data is newer than
-   * the segment's first frame.
+   * Returns whether all data before the segment is older than the given time, judging by the store time of the segment's first frame.
    */
   private boolean isBefore(long timeMs, LogSegment next) throws IOException {
     Optional<Long> firstMs = firstTime(Optional.of(next));
@@ -226,7 +224,7 @@ final class SegmentRetention {
             .map(Message::wrap)
             .orElseThrow(() ->
                 new StorageException.Corrupt(
-                    "the log has no bytes at position " + body.position() + " for " + logOp));
+                    "the log has no data at position " + body.position() + " for " + logOp));
     CompletableFuture<WriteReceipt> receipt = new CompletableFuture<>();
     batchSubmitter.submitMove(logOp, message, receipt);
     pending.add(receipt);

@@ -235,7 +235,7 @@ final class JdbcEngine implements AutoCloseable {
     try {
       maintenance.retain();
     } catch (StorageException e) {
-      LOG.info("the retention failed and will be retried at its next run: {}", e.getMessage());
+      LOG.info("the retention run failed and will be retried at the next interval: {}", e.getMessage());
     }
   }
 

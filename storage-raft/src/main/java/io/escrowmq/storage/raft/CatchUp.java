@@ -24,8 +24,7 @@ record CatchUp(MemberStore store, OtherMembers others) {
   private static final Logger log = LoggerFactory.getLogger(CatchUp.class);
 
   /**
-   * Below this lag, the group may be waiting for this member, so the leader is asked first because
-   * it is sure to respond.
+   * The threshold for a large gap. With a smaller gap, the group may be waiting for this member, so the leader, which is sure to respond, is asked first.
    */
   private static final long LARGE_GAP_BYTES = 64 << 20;
 
@@ -64,7 +63,7 @@ record CatchUp(MemberStore store, OtherMembers others) {
   private void fetch(ReplicaCheckpoint target, Endpoint member) throws IOException {
     long from = store.current().end();
     String group = others.settings().group();
-    log.info("{} fetches its log from {} on, from {}", group, from, member);
+    log.info("{} is fetching its log from position {}, from member {}", group, from, member);
     OtherMembers.PartSize size = new OtherMembers.PartSize();
     while (!has(target)) {
       ReplicaStore current = store.current();
@@ -75,12 +74,12 @@ record CatchUp(MemberStore store, OtherMembers others) {
         long room = store.usableBytes();
         store.replace(folder -> new StoreCopier(others).fetch(member, folder, room));
       } else if (piece.to() == current.end()) {
-        throw new IOException(member + " has no more log than up to " + piece.to());
+        throw new IOException(member + " has the log only up to position " + piece.to());
       } else {
         store.add(open -> open.load(piece));
       }
     }
-    log.info("{} has its log from {} to {}", group, from, store.current().end());
+    log.info("{} has fetched its log from position {} to {}", group, from, store.current().end());
     // Without a checkpoint, a restart before the next regular checkpoint would replay the whole
     // fetched log, however large.
     store.add(open -> {

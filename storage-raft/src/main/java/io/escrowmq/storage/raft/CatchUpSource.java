@@ -93,7 +93,7 @@ final class CatchUpSource {
     }
     Long size = made.files().get(call.file());
     if (size == null || call.bytes() < 0 || call.bytes() > MAX_RESPONSE_BYTES) {
-      throw new IOException("there is no such part of the copy: " + call);
+      throw new IOException("the requested part of the copy does not exist: " + call);
     }
     usedNanos = clock.nanos();
     ByteBuffer part = ByteBuffer.allocate(call.bytes());
@@ -103,7 +103,7 @@ final class CatchUpSource {
       }
     }
     if (part.hasRemaining()) {
-      throw new IOException("the copied file " + call.file() + " is shorter than it was");
+      throw new IOException("the copied file " + call.file() + " is shorter than the requested range");
     }
     return part.array();
   }
@@ -133,7 +133,7 @@ final class CatchUpSource {
         delete();
       } catch (IOException e) {
         usedNanos = clock.nanos();
-        log.warn("the copy in {} is not needed any more and cannot be deleted", folder, e);
+        log.warn("failed to delete the unused copy in {}", folder, e);
       }
     }
   }

@@ -56,14 +56,14 @@ record ClusterSnapshots(Path files, List<ShardGroup> groups) implements Snapshot
     Status status =
         newest
             .completeOnTimeout(
-                new Status(RaftError.ETIMEDOUT, "no answer"),
+                new Status(RaftError.ETIMEDOUT, "no response"),
                 READ_INDEX_TIMEOUT.toMillis(),
                 TimeUnit.MILLISECONDS)
             .join();
     if (!status.isOk()) {
       throw StorageException.retriable(
           group.settings().group() + " has no leader that confirms the commit index: " + status,
-          "Wait until './mq cluster status' says that all is well, and try again.");
+          "Wait until './mq cluster status' reports no problems, and try again.");
     }
   }
 
@@ -73,7 +73,7 @@ record ClusterSnapshots(Path files, List<ShardGroup> groups) implements Snapshot
         .filter(_ -> group.isVoter())
         .orElseThrow(() ->
             StorageException.retriable(
-                group.settings().group() + " is not complete on this server",
-                "Wait until './mq cluster status' says that all is well, or ask another server."));
+                group.settings().group() + " has no complete replica on this server",
+                "Wait until './mq cluster status' reports no problems, or use another server."));
   }
 }

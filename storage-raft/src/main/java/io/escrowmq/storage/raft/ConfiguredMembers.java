@@ -65,8 +65,7 @@ final class ConfiguredMembers {
         && now.members().contains(self)
         && !Set.copyOf(now.members()).equals(Set.copyOf(configured))) {
       log.warn(
-          "this server uses the agreed member list instead of the one in its settings."
-              + " Update them: escrowmq.storage.raft.members={}",
+          "this server uses the agreed member list, which differs from its settings. Update" + " the settings: escrowmq.storage.raft.members={}",
           now.names());
     }
   }

@@ -29,8 +29,7 @@ final class ElectionTimeoutTuner {
   private static final int HEARTBEATS = 5;
 
   /**
-   * The number of scheduling delays that a response is assumed to meet, each as long as this
-   * member's own.
+   * The number of scheduling delays that a response is assumed to incur, each as long as this member's own.
    */
   private static final int DELAYS = 4;
 

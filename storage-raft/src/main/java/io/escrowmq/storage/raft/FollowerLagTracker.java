@@ -13,13 +13,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the lag of the other members in the shards that this member leads. A follower counts as
- * caught up at one heartbeat if, at the next heartbeat, it has everything that the leader had at
- * the first. Thread-safe.
+ * Tracks the lag of the other members in the shards that this member leads. A follower counts as caught up at the time of a heartbeat if, by the next heartbeat, its log has reached the end that the leader's log had at that time. Thread-safe.
  */
 final class FollowerLagTracker {
 
-  /** Used only for reporting. JRaft detects failures independently. */
+  /**
+   * The time without a heartbeat after which a follower is reported as disconnected. JRaft detects failures independently.
+   */
   private static final Duration DISCONNECTED_AFTER = Duration.ofSeconds(6);
 
   private static final long UNKNOWN = -1;

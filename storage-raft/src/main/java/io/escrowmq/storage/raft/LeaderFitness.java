@@ -33,12 +33,16 @@ record LeaderFitness(String refusalReason, boolean steady, int syncMs) {
     return refusalReason.isEmpty();
   }
 
-  /** Returns false if no other member can be better. */
+  /**
+   * Whether another member could be a fitter leader, because this member rejects messages or has slow syncs.
+   */
   boolean mayBeWorse() {
     return !acceptsMessages() || syncMs > SLOW_MS;
   }
 
-  /** Whether the other member would serve senders that this member rejects or delays. */
+  /**
+   * Whether this member rejects messages while the other accepts them, or syncs much more slowly than the other.
+   */
   boolean isWorseThan(LeaderFitness other) {
     return other.acceptsMessages()
         && (!acceptsMessages()

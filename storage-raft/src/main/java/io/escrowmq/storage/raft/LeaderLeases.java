@@ -68,8 +68,7 @@ final class LeaderLeases implements ShardLeases {
   }
 
   /**
-   * Discards a stale lease if this server has since become the leader. A failed server's last
-   * report would otherwise be believed for a while.
+   * Discards a stale lease if this server has since become the leader. Otherwise a failed server's last report would stay in effect until it expires.
    */
   private ShardState unlessLedHereSince(ShardState state) {
     boolean since =

@@ -80,7 +80,7 @@ final class LeaderProposer implements LogConsensus {
   CompletionStage<?> propose(ByteBuffer entry) {
     Proposal proposal = new Proposal(clock.nanos(), new CompletableFuture<>());
     if (ended || !node.isLeader(false)) {
-      refuse(proposal, "this member does not lead");
+      refuse(proposal, "this member is not the leader");
       return proposal.stage();
     }
     pending.add(proposal);
@@ -149,7 +149,7 @@ final class LeaderProposer implements LogConsensus {
     for (Proposal proposal : pending) {
       if (now - proposal.sinceNanos() > PROPOSAL_TIMEOUT.toNanos()) {
         failWithUnknownOutcome(
-            proposal, "no majority answered within " + PROPOSAL_TIMEOUT.toSeconds() + " s");
+            proposal, "no majority responded within " + PROPOSAL_TIMEOUT.toSeconds() + " s");
       }
     }
   }
@@ -163,7 +163,7 @@ final class LeaderProposer implements LogConsensus {
         + (ended ? " (ended)" : "")
         + ", "
         + pending.size()
-        + " proposals open, the oldest for "
+        + " proposals pending, the oldest for "
         + Duration.ofNanos(oldest).toMillis()
         + " ms, lease "
         + (lease.isCurrent() ? "current" : "not current");

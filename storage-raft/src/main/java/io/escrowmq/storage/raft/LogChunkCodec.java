@@ -70,7 +70,7 @@ final class LogChunkCodec {
   static LogChunk decode(ByteBuffer bytes) {
     ByteBuffer in = bytes.slice();
     if (in.remaining() < HEADER_BYTES) {
-      throw damaged("it has " + in.remaining() + " bytes only");
+      throw damaged("it is too short, with " + in.remaining() + " bytes");
     }
     int magic = in.getInt();
     if (magic != MAGIC) {
@@ -84,7 +84,7 @@ final class LogChunkCodec {
     long from = in.getLong();
     long to = in.getLong();
     if (from < 0 || to < from) {
-      throw damaged("it leads from position " + from + " to " + to);
+      throw damaged("it has an invalid position range, from " + from + " to " + to);
     }
     List<Step> steps = new ArrayList<>();
     while (in.hasRemaining()) {
@@ -110,7 +110,7 @@ final class LogChunkCodec {
         return new Segment(base, capacity);
       }
     }
-    throw damaged("a step of kind " + kind + " is impossible");
+    throw damaged("a step of kind " + kind + " is malformed or unknown");
   }
 
   private static int checksum(ByteBuffer whole) {

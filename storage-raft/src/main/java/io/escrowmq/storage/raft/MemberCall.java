@@ -81,7 +81,9 @@ sealed interface MemberCall {
     return decode(bytes, MemberCall::read);
   }
 
-  /** Decodes a call or an answer. A malformed message fails like any other transport error. */
+  /**
+   * Decodes a request or a response. A malformed message fails like any other transport error.
+   */
   static <T> T decode(byte[] bytes, MessageDecoder<T> decoder) throws IOException {
     try {
       return decoder.read(new ByteReader(bytes));

@@ -75,13 +75,13 @@ final class MemberChanges implements StoreMembers {
       case NOT_ADDED ->
           new Outsider(
               "this server, " + self + ", is not a member of the store yet",
-              "On a server that is a member: './mq cluster member add " + self + "'.");
+              "Run this on a server that is a member: './mq cluster member add " + self + "'.");
       case REMOVED ->
           new Outsider(
               "this server, "
                   + self
-                  + ", was removed from the members and keeps nothing up to date",
-              "Stop it. To make it a member again, delete "
+                  + ", was removed from the members and no longer replicates any data",
+              "Stop this server. To make it a member again, delete "
                   + directory.toAbsolutePath()
                   + " first, start it, and add it.");
     };
@@ -103,11 +103,11 @@ final class MemberChanges implements StoreMembers {
     LeaderProposer leading = leading();
     if (before.members().contains(added)) {
       throw StorageException.refused(
-          member + " is a member already", "'./mq cluster status' says whether it has everything.");
+          member + " is already a member", "'./mq cluster status' shows whether it has caught up.");
     }
     requireSameVersions();
     if (votesEverywhere(member)) {
-      requireNoPendingChange(member); // the member was about to leave, and has lost nothing yet
+      requireNoPendingChange(member); // the member was being removed, but still has its votes and data
     } else {
       requireNoPendingChange("");
       MemberState state = probe.check(added, before, states.get().getFirst());
@@ -133,12 +133,12 @@ final class MemberChanges implements StoreMembers {
     if (members.isEmpty()) {
       throw StorageException.refused(
           member + " is the only member: no other server has the messages",
-          "Add another one first: './mq cluster member add HOST:PORT'.");
+          "Add another member first: './mq cluster member add HOST:PORT'.");
     }
     if (list.stores().equals(List.of(removed))) {
       throw StorageException.refused(
           member + " is the only member with a store: the witness has no messages",
-          "Add another one first: './mq cluster member add HOST:PORT'.");
+          "Add another member first: './mq cluster member add HOST:PORT'.");
     }
     requireNoPendingChange(removed.toString());
     requireMajority(removed.toString());
@@ -150,13 +150,12 @@ final class MemberChanges implements StoreMembers {
     list.witness()
         .ifPresent(other -> {
           throw StorageException.refused(
-              "member " + other + " is a witness already, and a store has one at most",
-              "Remove that one first: './mq cluster member remove " + other + "'.");
+              "member " + other + " is already a witness, and a store can have only one",
+              "Remove that witness first: './mq cluster member remove " + other + "'.");
         });
     if (list.stores().size() < 2) {
       throw StorageException.refused(
-          "a witness has no messages: next to a single member it would only be a second"
-              + " server to wait for",
+          "a witness needs two members with stores: it has no messages, so with a single" + " store it would only add a server to wait for",
           "Add the second machine with a store first, then the witness.");
     }
   }
@@ -177,8 +176,8 @@ final class MemberChanges implements StoreMembers {
         .leadership()
         .orElseThrow(() ->
             StorageException.retriable(
-                "shard 0 is led by another server, or by none: only its leader changes the members",
-                "Try again in some seconds; './mq cluster status' says who leads it."));
+                "this server is not the leader of shard 0, and only that leader can change" + " the members",
+                "Try again in a few seconds; './mq cluster status' shows the leader."));
   }
 
   /**
@@ -191,7 +190,7 @@ final class MemberChanges implements StoreMembers {
       if (shard.leader().isEmpty()) {
         throw StorageException.retriable(
             "shard " + shard.shard() + " has no leader now",
-            "'./mq cluster status' says what it lacks; try again when it has one.");
+            "'./mq cluster status' shows the cause; try again when the shard has a leader.");
       }
       for (Replica replica : shard.replicas()) {
         boolean leaving = !members.contains(replica.member());
@@ -205,8 +204,7 @@ final class MemberChanges implements StoreMembers {
               leaving
                   ? "Wait until './mq cluster status' no longer lists that member. If it"
                       + " stays listed, add it again."
-                  : "Wait until './mq cluster status' says that all is well. If that member"
-                      + " will never catch up, remove it first.");
+                  : "Wait until './mq cluster status' reports no problems. If that member" + " will never catch up, remove it first.");
         }
       }
     }
@@ -236,22 +234,24 @@ final class MemberChanges implements StoreMembers {
       int needed = staying.size() / 2 + 1;
       if (staying.size() - absent.size() < needed) {
         throw StorageException.refused(
-            "without %s, shard %s would need %s of the other %s members, and %s is silent or behind"
+            ("without %s, shard %s would need %s of the other %s members, and %s is" + " unreachable or lagging")
                 .formatted(
                     removed, shard.shard(), needed, staying.size(), String.join(", ", absent)),
-            "Start that one and wait until it is up to date, or remove it instead if it is lost.");
+            "Start that member and wait until it has caught up; if it is lost, remove it" + " instead.");
       }
     }
   }
 
-  /** An older version cannot read the log entry that contains the member list. */
+  /**
+   * Checks that no member runs an older version, which could not read the log entry with the member list.
+   */
   private void requireSameVersions() {
     states.get().stream()
         .filter(state -> state.members().version() < 0 && addresses().contains(state.member()))
         .findFirst()
         .ifPresent(old -> {
           throw StorageException.refused(
-              "member " + old.member() + " runs a version with which members cannot be changed",
+              "member " + old.member() + " runs an older version that does not support membership changes",
               "Update all servers first: docs/operating/cluster.md#update-without-interruption.");
         });
   }
@@ -281,7 +281,7 @@ final class MemberChanges implements StoreMembers {
 
   private static StorageException unknownOutcome(Exception cause) {
     return StorageException.retriable(
-        "it is not known whether the members agreed: " + cause.getMessage(),
+        "the outcome of the membership change is unknown: " + cause.getMessage(),
         "'./mq cluster member list' shows the outcome in a few seconds.",
         cause);
   }
@@ -301,12 +301,12 @@ final class MemberChanges implements StoreMembers {
       if (RaftOptions.isLoopback(added)
           != members.members().stream().allMatch(RaftOptions::isLoopback)) {
         throw StorageException.refused(
-            "members on several machines need addresses that all of them reach, unlike those of "
+            "loopback and non-loopback member addresses cannot be mixed: "
                 + members.names()
                 + " and "
                 + added
-                + " together",
-            "Name every member by its host's name from the first start on.");
+                + " could not all reach each other",
+            "Identify every member by its host name from the first start.");
       }
       try {
         MemberState state =
@@ -314,8 +314,8 @@ final class MemberChanges implements StoreMembers {
                 memberTransport.request(added, new MemberCall.Heartbeat(own), REQUEST_TIMEOUT));
         if (!state.member().equals(added.toString())) {
           throw StorageException.refused(
-              "the server at " + added + " calls itself " + state.member(),
-              "Type that address, or set escrowmq.storage.raft.members there.");
+              "the server at " + added + " identifies itself as " + state.member(),
+              "Use that address, or correct escrowmq.storage.raft.members on that server.");
         }
         if (state.members().version() < 0) {
           throw StorageException.refused(
@@ -328,20 +328,19 @@ final class MemberChanges implements StoreMembers {
         }
         if (hasStore(added)) {
           throw StorageException.refused(
-              added + " has a store of its own, of other members or of former ones",
+              added + " already has data, from another cluster or from an earlier membership",
               "If that data is not needed: stop that server, delete the folder raft in its"
                   + " data directory, and start it again.");
         }
         return state;
       } catch (IOException e) {
         throw StorageException.refused(
-            "there is no new member at " + added + ": " + e.getMessage(),
+            "cannot reach the new member at " + added + ": " + e.getMessage(),
             "Start its server first, with escrowmq.storage.raft.members="
                 + members.names()
                 + ","
                 + added
-                + "; its port must be open to the members, and certificates be signed by one"
-                + " authority.",
+                + "; its port must be open to the members, and all certificates must be" + " signed by the same authority.",
             e);
       }
     }

@@ -283,16 +283,13 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
         heardNanos = clock.nanos();
         if (missed) {
           missed = false;
-          log.info("member {} answers again", member);
+          log.info("member {} is responding again", member);
         }
       } catch (IOException e) {
         if (!missed && !stopped && clock.nanos() - heardNanos > WARN_AFTER.toNanos()) {
           missed = true;
           log.warn(
-              "{}; for {} s. Check that its server is up, that its port is open to this"
-                  + " server, and that both can authenticate each other: with certificates signed"
-                  + " by the authority in storage.raft.tls-authority, or without certificates by"
-                  + " running under one account on one machine",
+              "{} (for {} s). Check that its server is up, that its port is open to this" + " server, and that both can authenticate each other: with certificates signed" + " by the authority in storage.raft.tls-authority, or without certificates by" + " running under one account on one machine",
               e.getMessage(),
               WARN_AFTER.toSeconds());
         }

@@ -18,10 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The members that replicate the store, in the order in which they are preferred leaders of shards.
- * The configured list applies until a change is committed in shard 0's log. Members also send each
- * other the newest list, for those that lack that entry, and report whether they are a witness,
- * which only the witness's own settings say. Both facts are persisted in files. Thread-safe.
+ * The members that replicate the store, in the order in which they are preferred leaders of shards. The configured list applies until a change is committed in shard 0's log. Members also exchange the newest list, in case a member lacks that entry, and report whether they are a witness, because only the witness's own settings say so. The list and the witness are persisted in files. Thread-safe.
  */
 final class MemberList {
 
@@ -209,7 +206,7 @@ final class MemberList {
     try {
       SmallFile.write(path, next.text());
     } catch (IOException e) {
-      log.warn("{} cannot be written; the next start asks the other members", path, e);
+      log.warn("{} cannot be written; the next start will get the member list from the other members", path, e);
     }
   }
 }

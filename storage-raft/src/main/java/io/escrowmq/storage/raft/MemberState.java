@@ -168,7 +168,7 @@ record MemberState(
 
   private static int count(int reported, int max, String label) {
     if (reported > max) {
-      throw new IllegalArgumentException("a member has " + reported + " " + label);
+      throw new IllegalArgumentException("a member reported too many entries: " + reported + " " + label);
     }
     return reported;
   }

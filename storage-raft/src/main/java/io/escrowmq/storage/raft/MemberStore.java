@@ -167,7 +167,7 @@ final class MemberStore implements AutoCloseable {
   private void onDiskFull(StorageException.Full reason) {
     if (full == null) {
       log.warn(
-          "{} waits for disk space and falls behind the other members: {} {}",
+          "{} is waiting for disk space and falling behind the other members: {} {}",
           settings.group(),
           reason.getMessage(),
           reason.remedy());
@@ -178,7 +178,7 @@ final class MemberStore implements AutoCloseable {
   private void onSpaceAvailable() {
     if (full != null) {
       full = null;
-      log.info("{} has disk space again and catches up", settings.group());
+      log.info("{} has disk space again and is catching up", settings.group());
     }
   }
 

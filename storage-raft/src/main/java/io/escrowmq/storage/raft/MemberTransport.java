@@ -97,8 +97,8 @@ final class MemberTransport implements AutoCloseable {
       } catch (IllegalStateException e) {
         if (attempt == BIND_ATTEMPTS) {
           throw StorageException.fatal(
-              "members cannot reach this one: port " + self.getPort() + " is taken",
-              "Stop what listens there, or choose another port in storage.raft.members everywhere.",
+              "the listener for other members cannot start: port " + self.getPort() + " is taken",
+              "Stop the process that listens on this port, or choose another port in" + " storage.raft.members on all servers.",
               e);
         }
         LockSupport.parkNanos(BIND_RETRY_NANOS);
@@ -130,7 +130,7 @@ final class MemberTransport implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while waiting for " + member, e);
     } catch (RemotingException e) {
-      throw new IOException("member " + member + " does not answer: " + reason(e), e);
+      throw new IOException("member " + member + " does not respond: " + reason(e), e);
     }
     if (!(answer instanceof CallMessage(byte[] bytes)) || bytes.length == 0) {
       throw new IOException("member " + member + " sent an unexpected response: " + answer);

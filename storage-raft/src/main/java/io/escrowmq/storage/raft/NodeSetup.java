@@ -29,12 +29,13 @@ final class NodeSetup {
   private static final int SNAPSHOT_TIMEOUT_MS = 30 * 60 * 1000;
 
   /**
-   * Entries are up to a megabyte each, and a new member must be almost fully caught up before it
-   * may vote.
+   * The maximum lag, in entries, at which a new member gets its vote. It is small because an entry can be up to a megabyte.
    */
   private static final int CATCH_UP_MARGIN = 16;
 
-  /** Longer than JRaft needs to finish its work, unless a failing disk blocks it. */
+  /**
+   * The shutdown timeout, which JRaft exceeds only if a failing disk blocks it.
+   */
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(20);
 
   private NodeSetup() {}
@@ -73,7 +74,7 @@ final class NodeSetup {
       shutDown(node);
       Throwable cause = failure.get();
       throw new IOException(
-          node.getGroupId() + " cannot be opened here" + (cause == null ? "" : ": " + cause),
+          node.getGroupId() + " cannot be started on this server" + (cause == null ? "" : ": " + cause),
           cause);
     }
   }
@@ -122,7 +123,7 @@ final class NodeSetup {
         + node.getLeaderId()
         + ", last entry "
         + node.getLastLogIndex()
-        + ", agreed "
+        + ", committed "
         + node.getLastCommittedIndex()
         + ", applied "
         + node.getLastAppliedLogIndex();

@@ -20,11 +20,13 @@ record OtherMembers(
     TimeSource clock) {
 
   /**
-   * Another member may have the data too, and a member that has lost its network never responds.
+   * The timeout of a request. It is short because a disconnected member never responds, and another member may have the data too.
    */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Covers linking or copying all files of a store. */
+  /**
+   * The timeout for creating a copy, which links or copies all files of a store.
+   */
   private static final Duration COPY_TIMEOUT = Duration.ofSeconds(60);
 
   /** Returns all other members, with or without a store. */

@@ -23,7 +23,9 @@ import java.util.function.Supplier;
 record PeerSettingsCheck(
     MemberTransport memberTransport, MemberList list, Supplier<MemberState> own) {
 
-  /** Long enough for a running server. The other servers are checked when they start. */
+  /**
+   * The timeout of a query, which is long enough for a running server. Servers that are not running do this check when they start.
+   */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
   /** The response from a member's address, which may come from a different server than expected. */
@@ -78,11 +80,11 @@ record PeerSettingsCheck(
     }
     return Optional.of(
         new Warning(
-            "the server that answers at "
+            "the server at "
                 + answer.asked()
-                + " says that it is member "
+                + " identifies itself as member "
                 + name
-                + ", as this one does: two servers have one address",
+                + ", and so does this server: two servers have the same member address",
             "Set escrowmq.advertised-address (or escrowmq.storage.raft.address) of each server to"
                 + " its own host in escrowmq.storage.raft.members."));
   }
@@ -127,7 +129,7 @@ record PeerSettingsCheck(
                     + other.members().names()
                     + " on server "
                     + other.member(),
-                "Set the same text on all servers."))
+                "Set the same value on all servers."))
         : Optional.empty();
   }
 

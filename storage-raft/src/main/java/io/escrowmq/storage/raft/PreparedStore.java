@@ -74,22 +74,22 @@ record PreparedStore(OtherMembers others) {
       }
     }
     if (!unreachable.isEmpty()) {
-      return "members that must be there, without data, when this one brings its own: "
+      return "members that must be running, without data, before this member can bootstrap from" + " its own data: "
           + unreachable;
     }
-    return begun.isEmpty() ? "" : "members that begin without this one's data: " + begun;
+    return begun.isEmpty() ? "" : "members that are bootstrapping without this member's data: " + begun;
   }
 
   private StorageException twoStores(Endpoint member) {
     Path here = others.settings().store().directory().toAbsolutePath().getParent();
     return StorageException.refused(
         others.settings().group()
-            + " has data here that it did not get from the others, and member "
+            + " has data on this server that did not come from the other members, and member "
             + member
-            + " has data, too",
-        "Keep the data of one member. On every other one stop the server, move "
+            + " also has data",
+        "Keep the data of only one member. On every other member, stop the server, move "
             + here
-            + " away and start it again: it fetches everything.");
+            + " away and start the server again; it then fetches all data.");
   }
 
   /**
@@ -108,7 +108,7 @@ record PreparedStore(OtherMembers others) {
     }
     writeSnapshot(state);
     log.info(
-        "{} begins with the data in {}, up to log position {}",
+        "{} is bootstrapped from the data in {}, up to log position {}",
         settings.group(),
         settings.store().directory(),
         state.end());
@@ -119,12 +119,12 @@ record PreparedStore(OtherMembers others) {
         .ifPresent(source -> {
           throw StorageException.refused(
               others.settings().group()
-                  + " holds a part of "
+                  + " holds only part of "
                   + source
-                  + ": it was not copied whole",
+                  + ": the copy did not complete",
               "Stop the server, delete "
                   + others.settings().store().directory()
-                  + " and copy again; the source is whole.");
+                  + " and copy again; the source is intact.");
         });
   }
 

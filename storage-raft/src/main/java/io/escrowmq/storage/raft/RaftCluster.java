@@ -93,7 +93,7 @@ final class RaftCluster implements SharedStore {
   static RaftCluster open(StorageSettings settings, StorageContext context, int shards) {
     if (Files.exists(directory(settings, shards))) {
       throw StorageException.refused(
-          "escrowmq.cluster.shards is " + shards + ", and this server has more in its store",
+          "escrowmq.cluster.shards is " + shards + ", but this server's store has more shards",
           "Restore the previous value: the number of shards may grow, but never shrink.");
     }
     RaftCluster cluster =
@@ -176,7 +176,7 @@ final class RaftCluster implements SharedStore {
     }
     int shard = call.shard();
     if (shard < 0 || shard >= groups.size()) {
-      throw new IOException("there is no shard " + shard + " here; is cluster.shards the same?");
+      throw new IOException("this server has no shard " + shard + "; check that cluster.shards is the same on all servers");
     }
     return groups.get(shard).handle(call);
   }
@@ -232,7 +232,7 @@ final class RaftCluster implements SharedStore {
         .map(open -> open.store().reads().tables())
         .orElseThrow(() ->
             StorageException.retriable(
-                "shard " + shard + " is being opened here", "Try again in some seconds."));
+                "shard " + shard + " is still being opened on this server", "Try again in a few seconds."));
   }
 
   @Override
@@ -263,7 +263,7 @@ final class RaftCluster implements SharedStore {
   private static Set<Path> refuseSnapshot(Path directory) {
     throw StorageException.refused(
         "this server is a witness: it has no messages to put into " + directory,
-        "Ask a server that has a store; './mq cluster status' names them.");
+        "Use a server that has a store; './mq cluster status' lists them.");
   }
 
   @Override

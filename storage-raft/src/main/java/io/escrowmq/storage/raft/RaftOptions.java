@@ -75,9 +75,7 @@ record RaftOptions(
       StorageOption.text(
           "witness",
           "false",
-          "`true` for the third, small server beside two machines with stores: it votes, keeps the"
-              + " last part of the log, has no store and serves no messages. Of all members one can be a"
-              + " witness; the others' settings do not name it.");
+          "`true` for a small third server next to two servers with stores: it votes and" + " keeps the tail of the log, but has no store and serves no messages. At most one" + " member can be a witness, and only that member sets this option.");
   private static final StorageOption WITNESS_BYTES =
       StorageOption.size(
           "witness-log-bytes",
@@ -129,7 +127,7 @@ record RaftOptions(
     if (witness && members.size() == 1) {
       reader.refuse(
           WITNESS.key(),
-          "must be false for the only one of members: a witness has no store, two others need one");
+          "must be false if this server is the only member: a witness has no store, and" + " needs two members that have one");
     }
     return witness;
   }
@@ -146,7 +144,7 @@ record RaftOptions(
     for (String part : reader.text(MEMBERS).split(",", -1)) {
       Endpoint member = endpoint(part.strip());
       if (member == null || members.contains(member)) {
-        reader.refuse(MEMBERS.key(), "must be host:port,host:port,host:port, each once");
+        reader.refuse(MEMBERS.key(), "must be a list of distinct addresses: host:port,host:port,host:port");
         return List.of();
       }
       members.add(member);
@@ -156,7 +154,7 @@ record RaftOptions(
           MEMBERS.key(),
           "must name three or five servers: "
               + members.size()
-              + " survive no more losses than "
+              + " servers tolerate no more failures than "
               + (members.size() - 1));
     }
     return members;
@@ -177,11 +175,11 @@ record RaftOptions(
     if (!members.isEmpty()) {
       reader.refuse(
           SELF.key(),
-          "must be the one of "
+          "must identify this server among "
               + members
-              + " that this server is, and "
-              + (address.isEmpty() ? "nothing" : address)
-              + (fitting.isEmpty() ? " is none of them" : " is several of them"));
+              + ", but "
+              + (address.isEmpty() ? "an empty address" : address)
+              + (fitting.isEmpty() ? " matches none of them" : " matches several of them"));
     }
     return new Endpoint("none", 0);
   }
@@ -194,8 +192,7 @@ record RaftOptions(
       if (!members.stream().allMatch(RaftOptions::isLoopback)) {
         reader.refuse(
             CERTIFICATE.key(),
-            "is missing, with tls-key and tls-authority: members on several machines must"
-                + " authenticate each other");
+            "is missing, and so are tls-key and tls-authority: members on several machines" + " must authenticate each other");
       }
       return Optional.empty();
     }

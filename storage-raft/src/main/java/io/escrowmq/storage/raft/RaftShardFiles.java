@@ -51,8 +51,8 @@ final class RaftShardFiles implements ShardFiles {
     List<Integer> stores = shardsWith(STORE, settings);
     if (stores.isEmpty() && !shardsWith(AGREEMENT, settings).isEmpty()) {
       throw StorageException.refused(
-          "a witness was started there, which has no messages",
-          "Take the directory of a server with a store: './mq cluster status' names them.");
+          "the directory belongs to a witness, which has no messages",
+          "Use the directory of a server with a store; './mq cluster status' lists them.");
     }
     return stores;
   }
@@ -88,8 +88,7 @@ final class RaftShardFiles implements ShardFiles {
             PREFIX
                 + shard
                 + " was stopped before this member knew whether all its entries were committed",
-            "Start the servers, wait until './mq cluster status' says that all is well, and stop"
-                + " them; or have a running server make a backup, and restore that.");
+            "Start the servers, wait until './mq cluster status' reports no problems, and" + " stop them; or take a backup on a running server, and restore that.");
       }
     }
     return ReplicaStore.openToRead(store, context);
@@ -111,7 +110,7 @@ final class RaftShardFiles implements ShardFiles {
     Path store = directory.resolve(STORE);
     if (Files.exists(store)) {
       throw StorageException.refused(
-          store + " is there already", "Copy into a new directory, or move this one away.");
+          store + " already exists", "Copy into a new directory, or move this one away.");
     }
     Path incoming = directory.resolve(STORE + ".incoming");
     try {
@@ -134,7 +133,7 @@ final class RaftShardFiles implements ShardFiles {
   private static void requireNeverStarted(StorageSettings settings, int shard) {
     if (Files.isDirectory(agreement(settings, shard))) {
       throw StorageException.refused(
-          "a server was started on " + settings.directory() + " already, and has " + PREFIX + shard,
+          "a server has already run on " + settings.directory() + " and has created " + PREFIX + shard,
           "Data can be copied only to servers without data. Stop all servers, move their"
               + " directories away, copy again here, and start them.");
     }

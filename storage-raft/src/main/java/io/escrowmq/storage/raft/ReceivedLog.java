@@ -33,7 +33,7 @@ record ReceivedLog(Path directory) {
     if (!log.init(options)) {
       throw StorageException.fatal(
           "the Raft log in " + directory + " cannot be read",
-          "Stop the server that has it open; else take the data of another member.");
+          "Stop the server that has the log open, or use the data of another member.");
     }
     try {
       for (long index = log.getLastLogIndex(); index >= log.getFirstLogIndex(); index--) {

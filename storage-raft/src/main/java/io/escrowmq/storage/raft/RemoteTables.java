@@ -60,7 +60,7 @@ record RemoteTables(int shard, MemberList members, MemberTransport memberTranspo
       }
     }
     throw StorageException.retriable(
-        "this server is a witness, and no member with a store answers: " + reasons,
-        "Start the servers with stores, or ask one of them.");
+        "this server is a witness, and no member with a store responds: " + reasons,
+        "Start the servers with stores, or send the request to one of them.");
   }
 }

@@ -26,7 +26,9 @@ final class ShardGroup implements AutoCloseable {
   private static final Duration INITIAL_BACKOFF = Duration.ofMillis(500);
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
-  /** Longer than a node and its store need to stop, unless a failing disk blocks them. */
+  /**
+   * The shutdown timeout, which a node and its store exceed only if a failing disk blocks them.
+   */
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(60);
 
   /** The number of maintenance rounds per election timeout. */
@@ -163,7 +165,7 @@ final class ShardGroup implements AutoCloseable {
                     settings.group()
                         + (settings.isWitness()
                             ? " has no store here: this is a witness"
-                            : " is not open here")));
+                            : " is not running on this server")));
     return switch (call) {
       case MemberCall.Join join -> open.voterManager().admit(join).encode();
       case MemberCall.ReadLog read -> catchUpSource.read(open.store(), read);
@@ -176,7 +178,7 @@ final class ShardGroup implements AutoCloseable {
       case MemberCall.ReadRows read -> RowPage.of(open.store().reads().tables(), read).encode();
       case MemberCall.ListTables _ -> RowPage.ofNames(open.store().reads().tables()).encode();
       case MemberCall.Heartbeat _, MemberCall.AskHistory _ ->
-          throw new IOException("not a call to a store");
+          throw new IOException("this request type is not handled by a store");
     };
   }
 
@@ -191,7 +193,7 @@ final class ShardGroup implements AutoCloseable {
     }
     OpenMember open = phase.open();
     if (open == null) {
-      throw new IOException(settings.group() + " is not open here");
+      throw new IOException(settings.group() + " is not running on this server");
     }
     return new History(open.hasEntries(), true, witness);
   }
@@ -206,7 +208,7 @@ final class ShardGroup implements AutoCloseable {
       } catch (IOException | RuntimeException e) {
         failure = e;
         String remedy = e instanceof StorageException known ? known.remedy() : "";
-        log.error("{} is temporarily not open on this server. {}", settings.group(), remedy, e);
+        log.error("{} is temporarily not running on this server. {}", settings.group(), remedy, e);
       }
       boolean lasted = clock.nanos() - began > MAX_BACKOFF.toNanos();
       pause = lasted ? INITIAL_BACKOFF : pause;
@@ -272,7 +274,7 @@ final class ShardGroup implements AutoCloseable {
     }
     Throwable failed = opened.failure();
     if (!closing && failed != null) {
-      throw new IOException("it failed and has to be opened again: " + failed.getMessage(), failed);
+      throw new IOException("the member failed and must be reopened: " + failed.getMessage(), failed);
     }
   }
 
@@ -314,9 +316,7 @@ final class ShardGroup implements AutoCloseable {
   }
 
   /**
-   * Waits for one election timeout. A leader relies on a member that responded to it not voting for
-   * another candidate during that time. This member may have responded just before it was closed,
-   * and no longer knows.
+   * Waits for one election timeout. A leader's lease assumes that a member does not vote for another candidate within that time after responding. This member may have responded just before it was closed, and has no record of that.
    */
   private void awaitOldLeaseExpiry(long began) {
     if (settings.members().size() > 1) {

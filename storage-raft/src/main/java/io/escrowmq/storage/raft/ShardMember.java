@@ -182,7 +182,7 @@ final class ShardMember implements OpenMember {
   private void takeNewEpoch() {
     long epoch = machine.lastLeaderEpoch() + 1;
     if (node.isLeader(false)) {
-      log.info("{} gives up its leadership: epoch {} begins", settings.group(), epoch);
+      log.info("{} is stepping down as leader: epoch {} begins", settings.group(), epoch);
       long _ = injectVoteRequest(epoch);
     }
   }
@@ -231,12 +231,11 @@ final class ShardMember implements OpenMember {
     return NodeSetup.describe(node)
         + "; "
         + machine.describe()
-        + diskFull().map(full -> "; waits for room: " + full.getMessage()).orElse("");
+        + diskFull().map(full -> "; waiting for disk space: " + full.getMessage()).orElse("");
   }
 
   /**
-   * Notifies the listener when this member's store has everything that was acknowledged before the
-   * call.
+   * Notifies the listener when this member's store has all writes that were acknowledged before the call.
    */
   void readIndex(ReadIndexClosure listener) {
     node.readIndex(new byte[0], listener);

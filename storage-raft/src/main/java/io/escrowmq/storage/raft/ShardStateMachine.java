@@ -71,7 +71,7 @@ final class ShardStateMachine extends MemberStateMachine {
     while (entries.hasNext()) {
       ByteBuffer data = entries.getData();
       if (data != null && data.hasRemaining()) {
-        setActivity("applies entry " + entries.getIndex());
+        setActivity("applying entry " + entries.getIndex());
         apply(new EntryId(entries.getTerm(), entries.getIndex()), data);
         bytesApplied.addAndGet(data.remaining());
       }
@@ -107,7 +107,7 @@ final class ShardStateMachine extends MemberStateMachine {
       resign();
       return;
     }
-    setActivity("begins to lead");
+    setActivity("starting to lead");
     lastLeaderEpoch = epoch;
     MajorityLease lease = new MajorityLease(node, clock, settings.timing().election());
     LeaderProposer next =
@@ -127,7 +127,7 @@ final class ShardStateMachine extends MemberStateMachine {
 
   @Override
   public void onLeaderStop(Status status) {
-    setActivity("ceases to lead");
+    setActivity("stepping down");
     LeaderProposer last = leaderProposer;
     leaderProposer = null;
     if (last != null) {
@@ -209,7 +209,7 @@ final class ShardStateMachine extends MemberStateMachine {
    */
   @Override
   public boolean onSnapshotLoad(SnapshotReader reader) {
-    setActivity("fetches what it lacks");
+    setActivity("fetching missing data");
     try {
       catchUp.reach(SnapshotFile.load(reader, settings.list()), node.getLeaderId());
       setActivity("nothing");
@@ -228,13 +228,13 @@ final class ShardStateMachine extends MemberStateMachine {
   String describe() {
     Activity now = activity;
     LeaderProposer leading = leaderProposer;
-    return "the machine does "
+    return "state machine activity: "
         + now.description()
         + " for "
         + Duration.ofNanos(clock.nanos() - now.sinceNanos()).toMillis()
         + " ms; log end "
         + store.current().end()
-        + (leading == null ? "; follows" : "; leads " + leading.describe())
+        + (leading == null ? "; follower" : "; leader in " + leading.describe())
         + (failure() == null ? "" : "; failed: " + failure());
   }
 }

@@ -34,10 +34,10 @@ record StoreCopier(OtherMembers others) {
                 + settings.group()
                 + " needs "
                 + bytes
-                + " bytes of room, not "
+                + " bytes, but the free disk space is only "
                 + usableBytes);
       }
-      log.info("{} fetches all its {} bytes from {}", settings.group(), bytes, member);
+      log.info("{} is fetching a full copy of {} bytes from {}", settings.group(), bytes, member);
       for (Map.Entry<String, Long> file : list.files().entrySet()) {
         fetch(member, list.copy(), file.getKey(), file.getValue(), folder);
       }
@@ -50,7 +50,7 @@ record StoreCopier(OtherMembers others) {
       throws IOException {
     Path file = folder.resolve(name).normalize();
     if (!file.startsWith(folder)) {
-      throw new IOException(member + " names a file outside of its copy: " + name);
+      throw new IOException(member + " listed a file outside its copy: " + name);
     }
     Files.createDirectories(file.getParent());
     try (FileChannel out =
@@ -66,7 +66,7 @@ record StoreCopier(OtherMembers others) {
                     new MemberCall.ReadCopy(shard, copy, name, out.position(), length),
                     parts));
         if (part.remaining() != length) {
-          throw new IOException(member + " gave " + part.remaining() + " bytes of " + length);
+          throw new IOException(member + " sent " + part.remaining() + " bytes instead of " + length);
         }
         while (part.hasRemaining()) {
           int _ = out.write(part);

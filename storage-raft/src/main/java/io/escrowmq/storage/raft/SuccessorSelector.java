@@ -95,11 +95,11 @@ final class SuccessorSelector {
     if (transfer) {
       worseSince.remove(shard);
       log.warn(
-          "{} goes to {}: {}",
+          "{} is moving to {}: {}",
           group.settings().group(),
           better.get(),
           own.acceptsMessages()
-              ? "a sync takes " + own.syncMs() + " ms here, and much less there"
+              ? "a sync takes " + own.syncMs() + " ms on this server, and much less on that member"
               : own.refusalReason());
     }
     return transfer;
@@ -122,7 +122,7 @@ final class SuccessorSelector {
                 .anyMatch(other -> other.leaderFitness().isSteadilyAsGoodAs(group.leaderFitness()));
     if (transfer) {
       attempts.put(shard, now);
-      log.info("{} goes back to {}", group.settings().group(), preferred);
+      log.info("{} is moving back to its preferred leader {}", group.settings().group(), preferred);
     }
     return transfer;
   }

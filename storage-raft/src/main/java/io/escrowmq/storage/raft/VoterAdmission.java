@@ -123,8 +123,8 @@ final class VoterAdmission {
     String remedy = " Or remove escrowmq.storage.raft.witness from this server's settings.";
     if (PreparedStore.isIn(settings)) {
       throw StorageException.refused(
-          settings.group() + " has a store here, and a witness has none",
-          "If the other members have everything: stop this server, delete "
+          settings.group() + " has a store on this server, but a witness must not have one",
+          "If the other members have all data: stop this server, delete "
               + settings.store().directory().toAbsolutePath().getParent()
               + " and start it again."
               + remedy);
@@ -135,8 +135,8 @@ final class VoterAdmission {
         .filter(other -> !other.equals(memberTransport.self()))
         .ifPresent(other -> {
           throw StorageException.refused(
-              "member " + other + " is a witness already, and a store has one at most",
-              "Remove that member first, or make it one with a store." + remedy);
+              "member " + other + " is already a witness, and a store can have only one",
+              "Remove that member first, or give it a store." + remedy);
         });
   }
 
@@ -206,7 +206,7 @@ final class VoterAdmission {
         write(MemberStatus.VOTER);
         joining = false;
         waitsFor = "";
-        log.info("{} has this member as a voter", settings.group());
+        log.info("{} has added this member as a voter", settings.group());
       }
     }
   }
@@ -269,8 +269,7 @@ final class VoterAdmission {
     }
     admittedVersion = settings.list().current().version();
     log.warn(
-        "{} exists and this member has none of its data: it fetches everything from the"
-            + " other members",
+        "{} exists, but this member has none of its data: fetching everything from the" + " other members",
         settings.group());
     return Optional.of(MemberStatus.JOINING);
   }
@@ -283,8 +282,7 @@ final class VoterAdmission {
     if (isFirstTime) {
       log.warn(
           OwnCommand.in(
-              "this server waits to be added to the members: type './mq cluster member add {}' on"
-                  + " one of their servers"),
+              "this server is waiting to be added as a member: run './mq cluster member add" + " {}' on a server that is a member"),
           memberTransport.self());
     }
   }
@@ -302,7 +300,7 @@ final class VoterAdmission {
           return VoterManager.JoinAnswer.decode(
               memberTransport.request(member, call, REMOVAL_TIMEOUT));
         } catch (IOException e) {
-          log.debug("not the leader", e);
+          log.debug("a join request failed; the member is unreachable or not the leader", e);
         }
       }
     }

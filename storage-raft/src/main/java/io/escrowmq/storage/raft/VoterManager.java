@@ -88,7 +88,7 @@ final class VoterManager {
   JoinAnswer admit(MemberCall.Join call) throws IOException {
     PeerId peer = new PeerId();
     if (!node.isLeader(false) || !peer.parse(call.peer())) {
-      throw new IOException("this member does not lead " + settings.group());
+      throw new IOException("this member is not the leader of " + settings.group());
     }
     boolean present = current().contains(peer);
     if (call.empty() && present) {
@@ -121,7 +121,7 @@ final class VoterManager {
             !peer.equals(node.getNodeId().getPeerId())) // the leader transfers its leadership first
         .filter(this::isDispensable)
         .findFirst()
-        .ifPresent(peer -> change("take the vote of " + peer, done -> node.removePeer(peer, done)));
+        .ifPresent(peer -> change("remove the vote of " + peer, done -> node.removePeer(peer, done)));
   }
 
   /**
@@ -175,7 +175,7 @@ final class VoterManager {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
     } catch (ExecutionException | TimeoutException e) {
-      throw new IOException("the group did not agree: " + e.getMessage(), e);
+      throw new IOException("the group did not commit the configuration change: " + e.getMessage(), e);
     }
   }
 }

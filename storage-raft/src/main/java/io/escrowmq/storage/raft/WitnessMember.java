@@ -47,7 +47,9 @@ final class WitnessMember implements OpenMember {
   private volatile boolean snapshotting;
   private long snapshotNanos;
 
-  /** The last time at which the witness together with any one store had all data. */
+  /**
+   * The last time at which there was no gap between this witness's log and the log of any store.
+   */
   private long lastCompleteNanos;
 
   private WitnessMember(
@@ -139,8 +141,7 @@ final class WitnessMember implements OpenMember {
   }
 
   /**
-   * Detects a gap: a store that was absent for a long time may lack log that only the other store
-   * has, and this witness does not.
+   * Detects a gap: a store that was down for a long time may need log that this witness has already dropped, so that only the other store has it.
    */
   private void compareWithStores(long minStoreEnd) {
     long first = machine.kept().last().first();
@@ -151,14 +152,13 @@ final class WitnessMember implements OpenMember {
       lastCompleteNanos = clock.nanos();
       if (machine.hasGap()) {
         machine.setGap(false);
-        log.info("{}: every store has the log that this witness no longer has", settings.group());
+        log.info("{}: the gap is closed; every store has caught up with the start of this witness's" + " log", settings.group());
       }
     } else if (!machine.hasGap()
         && clock.nanos() - lastCompleteNanos > GAP_GRACE_PERIOD.toNanos()) {
       machine.setGap(true);
       log.warn(
-          "{}: one store has the log up to {} only, and this witness has it from {} on: until that"
-              + " store is up to date, the other one alone has everything",
+          "{}: one store has the log only up to position {}, and this witness's log starts" + " at {}: until that store has caught up, only the other store has all data",
           settings.group(),
           minStoreEnd,
           first);
@@ -201,7 +201,7 @@ final class WitnessMember implements OpenMember {
         + kept.last().first()
         + " to "
         + kept.last().end()
-        + (machine.hasGap() ? ", and a store lacks what was before" : "")
+        + (machine.hasGap() ? ", and a store lacks earlier log" : "")
         + (machine.failure() == null ? "" : "; failed: " + machine.failure());
   }
 

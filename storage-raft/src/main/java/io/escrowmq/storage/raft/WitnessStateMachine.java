@@ -93,7 +93,7 @@ final class WitnessStateMachine extends MemberStateMachine {
     LogChunk piece = LogChunkCodec.decode(data);
     ReplicaCheckpoint last = kept.last();
     if (entry.index() <= last.entry().index()) {
-      return; // a store's snapshot may contain more than JRaft knows of
+      return; // Already applied: a store's snapshot can be ahead of JRaft's index.
     }
     boolean counts = piece.epoch() == entry.epoch() && piece.from() == last.end();
     long end = counts ? piece.to() : last.end();
@@ -134,8 +134,7 @@ final class WitnessStateMachine extends MemberStateMachine {
   }
 
   /**
-   * Loads this member's own snapshot at startup, or another member's snapshot, after which the log
-   * then starts.
+   * Loads this member's own snapshot at startup, or another member's snapshot. In the second case, this witness's log starts at the end of that snapshot.
    */
   @Override
   public boolean onSnapshotLoad(SnapshotReader reader) {

@@ -25,12 +25,12 @@ record WitnessWarnings(MemberList list, List<MemberState> states) {
         ? Stream.empty()
         : Stream.of(
             new Warning(
-                "only one member has everything of shard "
+                "only one member has all data of shard "
                     + shards
-                    + ": another one lacks log that witness "
+                    + ": another member lacks a part of the log that witness "
                     + witness.member()
-                    + " does not have",
-                "Start the member that is away. Stop no other server until it is up to date."));
+                    + " does not have either",
+                "Start the member that is down. Do not stop any other server until it has" + " caught up."));
   }
 
   private Stream<Warning> second(MemberState state) {
@@ -38,8 +38,7 @@ record WitnessWarnings(MemberList list, List<MemberState> states) {
         .filter(first -> !first.toString().equals(state.member()))
         .map(first ->
             new Warning(
-                "member " + state.member() + " is to be a witness, as " + first + " is already",
-                "A store has one at most: set escrowmq.storage.raft.witness=false on one of them and"
-                    + " start it again."));
+                "member " + state.member() + " is configured as a witness, but " + first + " is already the witness",
+                "A store can have only one witness: set escrowmq.storage.raft.witness=false" + " on one of them and restart it."));
   }
 }

@@ -47,7 +47,7 @@ final class PeerSettingsCheckTest {
     assertThatThrownBy(this::check)
         .isInstanceOf(StorageException.Unavailable.class)
         .hasMessageContaining(other.toString())
-        .hasMessageContaining(self + ", as this one does");
+        .hasMessageContaining(self + ", and so does this server");
   }
 
   @Test

@@ -55,16 +55,16 @@ final class RaftOptionsTest {
 
   @Test
   void saysWhatIsWrong() {
-    refuses(Map.of(), "members", "must be host:port,host:port,host:port, each once");
-    refuses(Map.of("members", "a:1,b,c:1"), "members", "must be host:port");
-    refuses(Map.of("members", "a:1,a:1,c:1"), "members", "each once");
+    refuses(Map.of(), "members", "must be a list of distinct addresses: host:port,host:port,host:port");
+    refuses(Map.of("members", "a:1,b,c:1"), "members", "must be a list of distinct addresses: host:port");
+    refuses(Map.of("members", "a:1,a:1,c:1"), "members", "distinct addresses");
     refuses(
         Map.of("members", "127.0.0.1:1,127.0.0.1:2", "address", "127.0.0.1:1"),
         "members",
         "three or five");
-    refuses(Map.of("members", HERE, "address", "127.0.0.1"), "address", "is several of them");
-    refuses(Map.of("members", HERE, "address", "d.bank"), "address", "is none of them");
-    refuses(Map.of("members", HERE), "address", "nothing is none of them");
+    refuses(Map.of("members", HERE, "address", "127.0.0.1"), "address", "matches several of them");
+    refuses(Map.of("members", HERE, "address", "d.bank"), "address", "matches none of them");
+    refuses(Map.of("members", HERE), "address", "an empty address matches none of them");
   }
 
   @Test
@@ -79,7 +79,7 @@ final class RaftOptionsTest {
     refuses(
         Map.of("members", "127.0.0.1:9870", "witness", "true"),
         "witness",
-        "a witness has no store, two others need one");
+        "a witness has no store, and needs two members that have one");
   }
 
   @Test

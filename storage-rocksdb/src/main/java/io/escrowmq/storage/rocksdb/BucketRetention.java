@@ -147,8 +147,7 @@ final class BucketRetention {
         if (MessageBucket.ordinalOf(new String(file.columnFamilyName(), UTF_8)) == oldest.ordinal()
             && HardLinks.isShared(path)) {
           LOG.warn(
-              "the disk is nearly full, and {} is in a backup: delete old backups to free"
-                  + " its space",
+              "the disk is nearly full, and {} is hard-linked into a backup: delete old" + " backups to free its space",
               path);
           return false;
         }
@@ -157,7 +156,7 @@ final class BucketRetention {
     } catch (RocksDBException e) {
       throw RocksDbFailures.reading("inspecting the files", e);
     } catch (IOException e) {
-      throw new UncheckedIOException("inspecting the files", e);
+      throw new UncheckedIOException("cannot inspect the database files", e);
     }
   }
 

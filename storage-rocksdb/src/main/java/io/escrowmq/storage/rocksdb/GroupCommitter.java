@@ -138,7 +138,7 @@ final class GroupCommitter implements AutoCloseable {
         }
       }
     } catch (RuntimeException | Error e) {
-      LOG.error("the committer failed", e);
+      LOG.error("the group commit thread failed", e);
       admission.fail(RocksDbFailures.writing(e));
     } finally {
       stopped = true;
@@ -216,7 +216,7 @@ final class GroupCommitter implements AutoCloseable {
   private StorageException fail(Throwable e) {
     StorageException failure =
         e instanceof StorageException.Corrupt corrupt ? corrupt : RocksDbFailures.writing(e);
-    LOG.error("the store is read-only from now on", e);
+    LOG.error("a write failed; the store is read-only until it is reopened", e);
     admission.fail(failure);
     return failure;
   }

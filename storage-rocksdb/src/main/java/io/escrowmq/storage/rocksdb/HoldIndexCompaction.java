@@ -28,7 +28,7 @@ record HoldIndexCompaction(RocksDbDatabase rocksDbDatabase, HoldWriter holdWrite
         rocksDbDatabase.compact(storeFamily);
       }
     } catch (RocksDBException e) {
-      LOG.warn("compacting the indexes of holds failed and will be retried", e);
+      LOG.warn("compacting the hold indexes failed and will be retried", e);
     }
   }
 }

@@ -285,7 +285,7 @@ final class HoldWriter {
   private Message body(HoldId id) {
     byte[] body = rocksDbDatabase.get(StoreFamily.BODIES, RowKeys.id(id));
     if (body == null) {
-      throw new StorageException.Corrupt("hold " + id + " has no message");
+      throw new StorageException.Corrupt("hold " + id + " has no stored message body");
     }
     return Message.wrap(ByteBuffer.wrap(body));
   }

@@ -1,8 +1,7 @@
 package io.escrowmq.storage.rocksdb;
 
 /**
- * Encodes a message's address as its run and its index in the run. A run is an offset range of one
- * queue whose length fits into 31 bits; the run's row stores the queue and the first offset.
+ * Encodes a message's position as a run number and the message's index in that run. A run is a range of up to 2^31 consecutive offsets of one queue; the run's row stores the queue and the first offset.
  */
 final class MessagePositions {
 

@@ -121,7 +121,7 @@ final class MutationApplier implements Preconditions.Known {
     }
     if (released > maxReleasedBytes) {
       throw new StorageException.TooLarge(
-          "the total size that the batch releases", released, maxReleasedBytes);
+          "the total size of the messages that the batch releases", released, maxReleasedBytes);
     }
   }
 

@@ -202,7 +202,9 @@ final class QueueAppender {
     return loaded;
   }
 
-  /** No entry has unwritten changes here, so any entry may be evicted. */
+  /**
+   * Evicts the least recently used heads. Called only when no entry has unwritten changes, so any entry may be evicted.
+   */
   private void trimCache() {
     Iterator<QueueId> eldest = cache.keySet().iterator();
     while (cache.size() > MAX_CACHED) {

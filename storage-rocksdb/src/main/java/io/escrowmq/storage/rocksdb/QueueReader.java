@@ -26,8 +26,7 @@ record QueueReader(RocksDbDatabase rocksDbDatabase) {
   }
 
   /**
-   * Returns the queue's first offset after the bucket in which the queue starts at the given
-   * offset.
+   * Returns the queue's first offset in the next bucket, given its first offset in this bucket; {@code Long.MAX_VALUE} if no later bucket has messages of the queue.
    */
   long endInBucket(int uid, long firstInBucket) {
     long[] end = {Long.MAX_VALUE};

@@ -142,7 +142,7 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
       rows.status();
       return rows.isValid() ? Map.entry(rows.key(), rows.value()) : null;
     } catch (RocksDBException e) {
-      throw RocksDbFailures.reading("a look-up in " + storeFamily, e);
+      throw RocksDbFailures.reading("a lookup in " + storeFamily, e);
     }
   }
 
@@ -343,7 +343,7 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
     try {
       flushLocked();
     } catch (StorageException.Unavailable | StorageException.Corrupt e) {
-      RocksDbRuntime.LOG.warn("closing without a last flush; the next start replays the log", e);
+      RocksDbRuntime.LOG.warn("the final flush failed while closing; the next start replays the write-ahead log", e);
     }
   }
 

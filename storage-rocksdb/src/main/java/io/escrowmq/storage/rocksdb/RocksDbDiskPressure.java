@@ -57,7 +57,7 @@ final class RocksDbDiskPressure {
     long reserve = Math.min(limits.reserveBytes(), last.totalBytes() / RESERVE_SHARE);
     if (!percentOff && last.totalBytes() > 0 && last.usableBytes() < reserve) {
       return Optional.of(
-          last.full("has " + last.usableBytes() + " bytes left, " + reserve + " are kept free"));
+          last.full("has " + last.usableBytes() + " bytes left, but " + reserve + " bytes must be kept free"));
     }
     return Optional.empty();
   }

@@ -93,7 +93,9 @@ record RocksDbEscrow(RocksDbDatabase rocksDbDatabase, RocksDbClock clock) implem
     return HoldWriter.counts(rocksDbDatabase);
   }
 
-  /** Returns the holds whose ids end the keys of an index. */
+  /**
+   * Scans an index whose keys end with hold ids, and returns those holds.
+   */
   private List<HoldEntry> entries(
       StoreFamily index, byte[] from, int limit, java.util.function.Predicate<byte[]> wanted) {
     return rocksDbDatabase.withSnapshot(snapshotView -> {

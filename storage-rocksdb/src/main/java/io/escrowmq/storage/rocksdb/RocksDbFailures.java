@@ -26,9 +26,8 @@ final class RocksDbFailures {
   static StorageException writing(Throwable e) {
     String full = e instanceof RocksDBException failure && isNoSpace(failure) ? NO_SPACE : "";
     return StorageException.fatal(
-        "writing to RocksDB failed, the store is read-only: " + e.getMessage() + full,
-        "Check the device and its free space, then restart the server; it recovers everything"
-            + " acknowledged.",
+        "writing to RocksDB failed, so the store is read-only: " + e.getMessage() + full,
+        "Check the device and its free space, then restart the server, which recovers all" + " acknowledged data.",
         e);
   }
 
@@ -47,7 +46,7 @@ final class RocksDbFailures {
     if (is(e, Status.Code.IOError)) {
       return StorageException.fatal(
           "cannot open the store in " + directory + ": " + message,
-          "Check that the directory exists, is writable and has room.",
+          "Check that the directory exists, is writable and has free space.",
           e);
     }
     return new StorageException.Corrupt(

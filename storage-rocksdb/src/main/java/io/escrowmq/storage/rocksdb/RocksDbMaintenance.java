@@ -133,7 +133,7 @@ record RocksDbMaintenance(
         throw new StorageException.Corrupt(description + " does not match its checksum");
       }
     } catch (IllegalArgumentException e) {
-      throw new StorageException.Corrupt(description + " is not a message", e);
+      throw new StorageException.Corrupt(description + " is not a valid message", e);
     }
   }
 }

@@ -77,8 +77,7 @@ record RocksDbOptions(
   }
 
   /**
-   * Coarse enough to keep the number of column families low, and fine enough to stay close to the
-   * configured retention.
+   * Returns the default time span of a bucket: long enough to keep the number of column families low, and short enough to stay close to the configured retention.
    */
   private static long defaultBucketMs(RetentionPolicy retention) {
     return Math.clamp(

@@ -80,14 +80,14 @@ final class RocksDbRuntime implements AutoCloseable {
     HoldIndexCompaction holdIndexCompaction =
         new HoldIndexCompaction(rocksDbDatabase, mutationApplier.holdWriter());
     chores.repeat(
-        "watching the disk",
+        "checking the disk",
         POLL_INTERVAL_MS,
         () -> {
           opened.sink().syncWritten();
           pressure.sample();
         });
     chores.repeat("compacting", POLL_INTERVAL_MS, holdIndexCompaction::runIfDue);
-    chores.repeat("the retention", options.retentionIntervalMs(), maintenance::retainQuietly);
+    chores.repeat("the retention run", options.retentionIntervalMs(), maintenance::retainQuietly);
   }
 
   /**
@@ -130,7 +130,7 @@ final class RocksDbRuntime implements AutoCloseable {
     } catch (IOException e) {
       throw StorageException.fatal(
           "cannot open the store in " + directory + ": " + e,
-          "Check that the directory exists, is writable and has room.",
+          "Check that the directory exists, is writable and has free space.",
           e);
     }
   }
@@ -197,7 +197,7 @@ final class RocksDbRuntime implements AutoCloseable {
     try {
       opened.close();
     } catch (IOException e) {
-      LOG.warn("closing files of the store failed", e);
+      LOG.warn("closing the store's files failed", e);
     }
   }
 }

@@ -49,11 +49,11 @@ final class StoreFormat {
     String text = Files.size(file) > MAX_BYTES ? "" : Files.readString(file, US_ASCII).strip();
     int version = text.startsWith(PREFIX) ? version(text.substring(PREFIX.length())) : 0;
     if (version < 1) {
-      throw new StorageException.Corrupt(file + " does not name a format version");
+      throw new StorageException.Corrupt(file + " does not contain a valid format version");
     }
     if (version > VERSION) {
       throw StorageException.fatal(
-          "the store in %s has format version %s, this server reads version %s"
+          "the store in %s has format version %s, but this server reads only version %s"
               .formatted(directory, version, VERSION),
           "Start the newer server that wrote it; nothing was changed.");
     }

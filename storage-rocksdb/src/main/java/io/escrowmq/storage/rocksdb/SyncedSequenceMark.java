@@ -10,11 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /**
- * A file beside the database with a lower bound of the durable data: the sequence number of the
- * last synced group and its checksum, 16 bytes. RocksDB stops replaying its log at the first damage
- * and cannot distinguish a torn tail from lost data; with this number the engine can. The file is
- * written after the sync and is never synced itself, so any value read back was true. Confined to
- * one thread.
+ * A file beside the database with a lower bound of the durable data: the sequence number of the last synced group and its checksum, 16 bytes. RocksDB stops replaying its log at the first damage and cannot distinguish a torn tail from lost data; this number lets the engine distinguish them. The file is written after the sync and is never synced itself, so its value may be stale but is never too high. Confined to one thread.
  */
 final class SyncedSequenceMark implements AutoCloseable {
 
@@ -63,8 +59,7 @@ final class SyncedSequenceMark implements AutoCloseable {
     long marked = read();
     if (recoveredSequence < marked) {
       throw new StorageException.Corrupt(
-          ("%s was recovered up to change %s only, but change %s had been synced: the write-ahead"
-                  + " log is damaged")
+          ("%s was recovered only up to sequence number %s, but %s had been synced: the" + " write-ahead log is damaged")
               .formatted(file.getParent(), recoveredSequence, marked));
     }
   }
@@ -76,7 +71,7 @@ final class SyncedSequenceMark implements AutoCloseable {
     try {
       channel.write(buffer, 0);
     } catch (IOException e) {
-      throw new UncheckedIOException("writing " + file, e);
+      throw new UncheckedIOException("cannot write " + file, e);
     }
   }
 

@@ -59,7 +59,7 @@ final class MemberServersIT {
         RunningServer _ = start("two", second, members)) {
       CliRun added = member("one", "add", second, "--reason", "two are better");
       assertThat(added.err()).isEmpty();
-      assertThat(added.out()).contains(second + " is a member and has everything.");
+      assertThat(added.out()).contains(second + " is a member and has caught up.");
       // The other server hears it from the leader, twice a second.
       Awaitility.await("both servers to say the same")
           .atMost(Duration.ofMinutes(1))
@@ -70,10 +70,10 @@ final class MemberServersIT {
 
       CliRun refused = member("two", "add", members.getLast());
       assertThat(refused.code()).isEqualTo(2);
-      assertThat(refused.err()).contains("there is no new member at", "Start its server first");
+      assertThat(refused.err()).contains("cannot reach the new member at", "Start its server first");
 
       // Typed on the one that goes: it passes it on to who leads.
-      assertThat(member("two", "remove", second).out()).contains("is no member any more");
+      assertThat(member("two", "remove", second).out()).contains("is no longer a member");
       Awaitility.await("the one that goes to know it")
           .atMost(Duration.ofMinutes(1))
           .untilAsserted(() -> {

@@ -172,7 +172,7 @@ final class OutsideChecksIT {
               RunningServer.start(
                   directory.resolve("other"), "--escrowmq.transactions.checks-file=" + file))
           .as(wrong)
-          .hasStackTraceContaining("checks of transactions are not set up");
+          .hasStackTraceContaining("transaction checks are misconfigured");
     }
   }
 
@@ -194,7 +194,7 @@ final class OutsideChecksIT {
     assertThatThrownBy(() -> ChecksFile.read(file))
         .satisfies(e ->
             assertThat(StartFailure.text(e))
-                .contains("there is no 'b.smtp.url'", " 3:")
+                .contains("unknown key 'b.smtp.url'", " 3:")
                 .contains("underscore in its host name 'my_service:8080'", " 1:")
                 .contains("'3' has no unit", " 6:"));
   }

@@ -107,7 +107,7 @@ final class ReplicatedStoreServerIT {
     String backup = data.resolve("backups").resolve("monday").toString();
     Path next = directory.resolve("next");
     CliRun restored = run("restore", "--from", backup, "--to", "raft:" + next);
-    assertThat(restored.out()).contains("and the others without data");
+    assertThat(restored.out()).contains("and start the other servers without data");
     try (RunningServer server = startMember(next)) {
       assertThat(firstShard(server).offsets().bounds(QUEUE).max()).isEqualTo(2);
       send(firstShard(server), "goes on");

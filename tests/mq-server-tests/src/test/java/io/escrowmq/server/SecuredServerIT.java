@@ -303,7 +303,7 @@ final class SecuredServerIT {
     HttpResponse<String> alone =
         post("/api/v1/checks/settled/" + handle, settler, "{\"decision\":\"commit\"}");
     assertThat(alone.statusCode()).isEqualTo(403);
-    assertThat(alone.body()).contains("settler may decide by hand", "four-eyes");
+    assertThat(alone.body()).contains("settler may decide transactions manually", "four-eyes");
     assertThat(post(path, settler, wish).statusCode()).isEqualTo(202);
     assertThat(post(path, ADMIN, wish).body()).contains("decided");
     assertThat(send("DELETE", "/api/v1/topics/settling", settler, "").body())
@@ -316,7 +316,7 @@ final class SecuredServerIT {
     HttpResponse<String> refused =
         send("PUT", rules, ADMIN, "{\"onGiveUp\":\"rollback\",\"maxAge\":\"1s\"}");
     assertThat(refused.statusCode()).isEqualTo(400);
-    assertThat(refused.body()).contains("four-eyes", "Leave onGiveUp at park");
+    assertThat(refused.body()).contains("four-eyes", "Keep onGiveUp=park");
     assertThat(send("PUT", rules, ADMIN, "{\"maxAge\":\"96h\"}").statusCode()).isEqualTo(200);
   }
 

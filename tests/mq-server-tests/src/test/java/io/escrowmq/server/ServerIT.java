@@ -161,7 +161,7 @@ final class ServerIT {
     assertThat(server.json("/api/v1/topics/shrinks").path("messages").asLong()).isEqualTo(1);
     assertThat(server.request("PUT", "/api/v1/topics/shrinks", "{\"readQueues\":2}").body())
         .as("who insists gets it, and hears what it means")
-        .contains("\"readQueues\":2", "6 read queues bring back");
+        .contains("\"readQueues\":2", "read queues to 6 makes those messages readable again");
     server.request("PUT", "/api/v1/topics/shrinks", "{\"readQueues\":6}");
     broker.offsets().commit("reader", new QueueId("shrinks", 5), 1);
     assertThat(server.request("PUT", "/api/v1/topics/shrinks", fewer).body())
@@ -280,7 +280,7 @@ final class ServerIT {
     assertThat(CliRun.of("cluster", "info", data).out())
         .contains("DefaultCluster")
         .containsPattern("survives +nothing");
-    assertThat(CliRun.of("cluster", "status", data).out()).contains("has its store for itself");
+    assertThat(CliRun.of("cluster", "status", data).out()).contains("does not share its store");
     CliRun drained = CliRun.of("cluster", "drain", data);
     assertThat(drained.code()).isEqualTo(4);
     assertThat(drained.err()).contains("no other server can take over");

@@ -64,7 +64,7 @@ final class StartFailureIT {
             refusal(
                 "--server.ssl.certificate=/nowhere/crt",
                 "--server.ssl.certificate-private-key=/nowhere/key"))
-        .contains("The REST API does not start", "/nowhere/");
+        .contains("The REST API failed to start", "/nowhere/");
   }
 
   @Test
@@ -87,7 +87,7 @@ final class StartFailureIT {
   @Test
   void openAddress() {
     assertThat(refusal("--escrowmq.bind-address=0.0.0.0", "--escrowmq.advertised-address=host"))
-        .contains("what:    Refusing to be open to the network")
+        .contains("what:    Refusing to listen on the network without protection")
         .contains("escrowmq.allow-insecure-bind=true");
   }
 

@@ -133,7 +133,7 @@ final class TransactionWritesIT {
             "{\"sequence\":0,\"group\":\"g\",\"topic\":\"wrong\"}",
             "'body'",
             message(0, "wrong", "\"body\":\"x\",\"bodyBase64\":\"eA==\""),
-            "exclude each other",
+            "mutually exclusive",
             message(0, "wrong", "\"bodyBase64\":\"=\""),
             "not Base64",
             message(0, "wrong", "\"body\":\"x\",\"properties\":{\"a\":\"b\\u0001c\"}"),

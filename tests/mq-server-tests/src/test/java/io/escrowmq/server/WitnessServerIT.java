@@ -87,7 +87,7 @@ final class WitnessServerIT {
               "--to",
               "commitlog:" + directory.resolve("single"));
       assertThat(copy.code()).isNotZero();
-      assertThat(copy.err()).contains("a witness was started there, which has no messages");
+      assertThat(copy.err()).contains("the directory belongs to a witness, which has no messages");
     }
   }
 }

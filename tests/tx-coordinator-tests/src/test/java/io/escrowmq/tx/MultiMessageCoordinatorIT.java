@@ -467,7 +467,7 @@ final class MultiMessageCoordinatorIT {
     for (String bad : List.of("", "k".repeat(256), "a\u0001b")) {
       assertThatThrownBy(() -> joint.open(Scene.GROUP, bad))
           .isInstanceOf(BrokerException.class)
-          .hasMessageStartingWith("a transaction key has ");
+          .hasMessageStartingWith("a transaction key must ");
     }
     assertThat(joint.opened("ü".repeat(127))).isNotNull();
   }

@@ -108,8 +108,8 @@ final class AclCommand extends ParentCommand {
     if (left.size() == before.size()) {
       throw new CliException(
           ExitCode.NOT_FOUND,
-          "the list of " + user + " says nothing about " + resource,
-          "See what there is with './mq acl show " + user + "'.");
+          "user " + user + " has no ACL entry for " + resource,
+          "List the user's entries with './mq acl show " + user + "'.");
     }
     return put(adminApiClient, user, left, reasonOption);
   }

@@ -161,7 +161,7 @@ final class AdminApiClient {
   }
 
   private void warnOmitted(String reason) {
-    command.commandLine().getErr().println("mq: something is left out: " + reason);
+    command.commandLine().getErr().println("mq: the result is incomplete: " + reason);
   }
 
   /** Consumes a complete response body. */
@@ -175,8 +175,8 @@ final class AdminApiClient {
     } catch (IOException e) {
       throw new CliException(
           ExitCode.FAILED,
-          "the answer was not received and written to its end (" + e + ")",
-          "What there is of it is not the whole: ask again.");
+          "the response could not be received and written completely (" + e + ")",
+          "The output is incomplete: run the command again.");
     }
   }
 
@@ -190,10 +190,10 @@ final class AdminApiClient {
     } catch (IllegalArgumentException e) {
       throw new CliException(
           ExitCode.USAGE,
-          base + " is no address of a server (" + e.getMessage() + ")",
+          base + " is not a valid server address (" + e.getMessage() + ")",
           base.contains("_")
-              ? "No host name has an underscore: use another name of the host, or its address."
-              : "Write it like http://127.0.0.1:8080.");
+              ? "Host names must not contain an underscore: use another name of the host, or" + " its IP address."
+              : "Use a URL such as http://127.0.0.1:8080.");
     }
     authorization().ifPresent(user -> request.header("Authorization", user));
     return request;
@@ -216,8 +216,8 @@ final class AdminApiClient {
     } catch (IOException | GeneralSecurityException e) {
       throw new CliException(
           ExitCode.USAGE,
-          "no certificates can be read from " + certificates + " (" + e + ")",
-          "Name a PEM file with --ca.");
+          "cannot read certificates from " + certificates + " (" + e + ")",
+          "Pass a PEM file with --ca.");
     }
     return client.build();
   }
@@ -233,9 +233,8 @@ final class AdminApiClient {
         "no server answers at " + base() + " (" + e + ")",
         closed
             ? data
-                + " belongs to another account: run this as that one, or name the server with"
-                + " --server URL."
-            : "Start one with './mq server', or name another with --server URL.");
+                + " belongs to another account: run this command as that account, or specify" + " the server with --server URL."
+            : "Start a server with './mq server', or specify another one with --server URL.");
   }
 
   /**
@@ -283,7 +282,9 @@ final class AdminApiClient {
     return ExitCode.OK;
   }
 
-  /** Prints the whole answer as JSON. */
+  /**
+   * Prints the whole response as JSON.
+   */
   void print(Object answer) {
     out().println(JSON.writerWithDefaultPrettyPrinter().writeValueAsString(answer));
   }
@@ -296,7 +297,7 @@ final class AdminApiClient {
   }
 
   /**
-   * Whether the data directory contains a server's endpoint announcement that was never removed.
+   * Whether the data directory contains an endpoints file, which means that a server is running or did not shut down cleanly.
    */
   boolean isAnnounced() {
     return local().isPresent();
@@ -319,8 +320,8 @@ final class AdminApiClient {
     } catch (JacksonException e) {
       throw new CliException(
           ExitCode.FAILED,
-          "the answer (HTTP " + status + ") is not JSON",
-          "Is --server the address of an EscrowMQ server? With TLS it begins with https://.");
+          "the response (HTTP " + status + ") is not JSON",
+          "Check that --server is the address of an EscrowMQ server. With TLS, the address" + " begins with https://.");
     }
     if (!ok) {
       throw new CliException(

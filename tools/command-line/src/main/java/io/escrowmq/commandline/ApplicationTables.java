@@ -79,7 +79,7 @@ final class ApplicationTables {
   static String vendor(ParentCommand parentCommand, String name) {
     String vendor = name.strip().toLowerCase(Locale.ROOT);
     if (!VENDORS.contains(vendor)) {
-      throw parentCommand.usageError("--vendor is " + VENDOR + " Not: '" + name + "'.");
+      throw parentCommand.usageError("--vendor must be " + VENDOR + " Got: '" + name + "'.");
     }
     return vendor;
   }

@@ -69,7 +69,7 @@ final class BulkDecision {
       String decision) {
     if (all == (handles != null && !handles.isEmpty())) {
       throw new CliException(
-          ExitCode.USAGE, "which transactions?", "Name their handles, or say --all.");
+          ExitCode.USAGE, "specify either transaction handles or --all", "Pass one or more handles, or --all, but not both.");
     }
     if (preview) {
       ObjectNode found = findMatching(adminApiClient, decision);
@@ -140,7 +140,7 @@ final class BulkDecision {
       } catch (CliException e) {
         if (sum.path("count").asLong() > 0) {
           String text =
-              "%s are done and %s are left: repeat the command, what is decided stays so"
+              ("%s transactions are done and %s remain: run the command again; decisions" + " that were already made are kept")
                   .formatted(sum.path("count"), left.size());
           adminApiClient.out().println(text);
         }
@@ -166,15 +166,14 @@ final class BulkDecision {
           out.println(decision + ": " + transactions(sum));
           long repeated = sum.path("repeated").asLong();
           if (repeated > 0) {
-            out.println("  " + repeated + " of them had been decided so meanwhile");
+            out.println("  " + repeated + " of them had meanwhile received the same decision");
           }
           long proposed = sum.path("proposed").asLong();
           if (proposed > 0) {
             out.println(
                 "  "
                     + proposed
-                    + " of them are proposed: another operator has to ask for the same, for example"
-                    + " with --all --proposed");
+                    + " of them are proposed: another operator must request the same" + " decision, for example with --all --proposed");
           }
           if (!refused.isEmpty()) {
             printRefused(refused, out);
@@ -193,7 +192,7 @@ final class BulkDecision {
           out.println("  " + it.path("handle").asString() + "  " + detail);
         });
     if (refused.size() > MAX_REJECTIONS_SHOWN) {
-      out.println("  ... all of them: --json");
+      out.println("  ... use --json to see all of them");
     }
   }
 

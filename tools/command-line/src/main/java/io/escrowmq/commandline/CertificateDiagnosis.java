@@ -40,14 +40,13 @@ final class CertificateDiagnosis {
     String subject = "the certificate of " + server;
     if (presented != null && presented.getNotAfter().toInstant().isBefore(now)) {
       return failure(
-          subject + " ended on " + presented.getNotAfter().toInstant(),
-          "Give the server a new one in place of the old one (server.ssl.certificate): no"
-              + " restart.");
+          subject + " expired on " + presented.getNotAfter().toInstant(),
+          "Replace the server's certificate file (server.ssl.certificate); no restart is" + " needed.");
     }
     if (presented != null && presented.getNotBefore().toInstant().isAfter(now)) {
       return failure(
-          subject + " begins only on " + presented.getNotBefore().toInstant(),
-          "Is the clock of this machine right? Else wait, or give the server another one.");
+          subject + " is not valid until " + presented.getNotBefore().toInstant(),
+          "Check this machine's clock. If it is correct, wait, or give the server another" + " certificate.");
     }
     if (presented != null
         && String.valueOf(refusal.getMessage()).matches("(?s).*No (subject alt|name match).*")) {
@@ -57,7 +56,7 @@ final class CertificateDiagnosis {
     }
     return failure(
         subject + " is not trusted (" + refusal.getMessage() + ")",
-        "Name the file with it, or with the one that signed it: --ca FILE.");
+        "Pass the server's certificate, or its issuer's, with --ca FILE.");
   }
 
   private static CliException failure(String what, String hint) {

@@ -43,9 +43,9 @@ final class ClusterDrainCommand implements Callable<Integer> {
   private void printResult(JsonNode answer, boolean done, PrintWriter out) {
     String server = answer.path("server").asString();
     if (undo) {
-      out.println(server + " gets its shards again.");
+      out.println(server + " can take shards again.");
     } else if (done) {
-      out.println(server + " serves nothing any more and may be stopped.");
+      out.println(server + " no longer serves any shard and may be stopped.");
     } else {
       List<Integer> left = servedHere(answer);
       String why = left.isEmpty() ? "" : ": no other server takes shard " + left;

@@ -24,7 +24,7 @@ final class ClusterMemberCommand extends ParentCommand {
     JsonNode answer = adminApiClient.get(PATH);
     if (answer.path("members").isEmpty()) {
       return adminApiClient.print(
-          answer, "There are no members: this store does not replicate by itself.");
+          answer, "There are no members: this store is not replicated.");
     }
     return adminApiClient.print(
         answer,
@@ -57,8 +57,8 @@ final class ClusterMemberCommand extends ParentCommand {
         begun,
         member,
         "VOTES",
-        member + " is a member and has everything.",
-        member + " is a member and fetches what it lacks.");
+        member + " is a member and has caught up.",
+        member + " is a member and is still catching up.");
   }
 
   @Command(
@@ -77,8 +77,8 @@ final class ClusterMemberCommand extends ParentCommand {
         begun,
         member,
         "",
-        member + " is no member any more. If its server runs, stop it.",
-        member + " is no member any more, but the others still take over what it serves.");
+        member + " is no longer a member. If its server is running, stop it.",
+        member + " is no longer a member, but the other members are still taking over its shards.");
   }
 
   /** Waits until the member reaches the expected state, and reports the result. */
@@ -97,7 +97,7 @@ final class ClusterMemberCommand extends ParentCommand {
         done
             ? success
             : halfway
-                + OwnCommand.in(" That goes on; './mq cluster status' says when all is well."));
+                + OwnCommand.in(" This continues in the background; check the progress with './mq cluster" + " status'."));
     return done ? ExitCode.OK : ExitCode.FAILED;
   }
 

@@ -48,7 +48,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
     if (answer.path("drained").asBoolean()) {
       out.printf(
           OwnCommand.in(
-              "%s is drained: restart it, or end that with './mq cluster drain --undo'.%n"),
+              "%s is drained: restart it, or undo the drain with './mq cluster drain" + " --undo'.%n"),
           answer.path("server").asString());
     }
     printTroubles(answer, out);
@@ -64,7 +64,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
 
   private static String allIsWell(JsonNode shards) {
     if (shards.isEmpty()) {
-      return "All is well. This server has its store for itself.";
+      return "All is well. This server does not share its store.";
     }
     return shards.path(0).path("replicas").size() == 1
         ? "All is well. The store has one member, so it has no failover."

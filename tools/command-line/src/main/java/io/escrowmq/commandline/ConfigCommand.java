@@ -68,13 +68,13 @@ final class ConfigCommand extends ParentCommand {
           file + (Files.exists(file) ? " may not be read by this account" : " does not exist"),
           Files.exists(file)
               ? "Run this as root or as the server's account, for example with sudo."
-              : "Name the file with the server's settings.");
+              : "Specify the server's settings file.");
     }
     if (file != null && !file.toString().matches(".*\\.(ya?ml|properties)")) {
       throw new CliException(
           ExitCode.USAGE,
-          file + " has no name that tells what it is",
-          "Call it something.yaml, or something.properties.");
+          file + " has an unsupported file name extension",
+          "The file name must end in .yaml, .yml or .properties.");
     }
     return file;
   }
@@ -96,7 +96,7 @@ final class ConfigCommand extends ParentCommand {
     }
     consoleTable.print(out);
     if (!all) {
-      out.println(others + " others have their defaults (--all shows them)");
+      out.println(others + " other settings have their defaults (--all shows them)");
     }
     for (NodeStartException problem : report.problems()) {
       out.println();
@@ -112,7 +112,7 @@ final class ConfigCommand extends ParentCommand {
     int wrong = report.problems().size();
     out.println(
         wrong == 0
-            ? "Nothing is wrong with them."
+            ? "No problems found."
             : wrong + (wrong == 1 ? " problem: a" : " problems: a") + " server would not start.");
   }
 

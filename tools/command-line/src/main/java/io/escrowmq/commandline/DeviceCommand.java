@@ -96,10 +96,10 @@ final class DeviceCommand extends ParentCommand {
                   sessionOptions.id, state(device) + " since " + device.path("since").asString())
               .row("  user", device.path("user").asString("-"))
               .row("  address", device.path("address").asString())
-              .row("  outlives its connection by", device.path("expirySeconds").asLong() + " s")
+              .row("  session expiry", device.path("expirySeconds").asLong() + " s")
               .row("  unacknowledged", device.path("unacknowledged").asString())
               .row("  behind", device.path("behind").asString())
-              .row("  deleted before it read them", device.path("missed").asString())
+              .row("  deleted before delivery", device.path("missed").asString())
               .print(out);
           out.println();
           new ConsoleTable("FILTER", "QOS")
@@ -120,7 +120,7 @@ final class DeviceCommand extends ParentCommand {
       @Mixin SessionOptions sessionOptions) {
     JsonNode device = adminApiClient.get(SESSION, sessionOptions.query());
     String what =
-        "the session %s with %s filters and up to %s messages that wait for it"
+        "the session %s with %s filters and up to %s pending messages"
             .formatted(
                 sessionOptions.id,
                 device.path("filters").size(),

@@ -195,14 +195,13 @@ final class DoctorCommand implements Callable<Integer> {
     Duration behind = Duration.between(there.plusSeconds(1), before);
     Duration off = ahead.compareTo(behind) > 0 ? ahead : behind;
     String value =
-        "the server's and this machine's are " + Math.max(0, off.toSeconds()) + " s apart";
+        "the server's clock and this machine's are " + Math.max(0, off.toSeconds()) + " s apart";
     doctorFindings.add(
         DoctorFinding.of(
             "clock",
             off.compareTo(CLOCK_TOLERANCE) <= 0,
             value,
-            "Let both follow a time server (timedatectl set-ntp true): the ages of messages and"
-                + " transactions, and certificates, are judged by them."));
+            "Synchronize both clocks with a time server (timedatectl set-ntp true): the" + " ages of messages and transactions and the validity of certificates depend on" + " them."));
   }
 
   /**

@@ -44,11 +44,11 @@ final class GroupCommand extends ParentCommand {
           if (answer.path("streamApplication").asBoolean(false)) {
             out.println(
                 OwnCommand.in(
-                    "  it is a stream application: './mq streams show " + group + "' tells more"));
+                    "  it is a stream application: './mq streams show " + group + "' shows details"));
           }
           long waiting = answer.path("waitingForRetry").asLong();
           if (waiting > 0) {
-            out.println("  " + waiting + " of these failed and wait for another attempt");
+            out.println("  " + waiting + " of these failed and are waiting for a retry");
           }
           answer.path("members").forEach(member -> out.println("  " + member.asString()));
           answer
@@ -57,8 +57,7 @@ final class GroupCommand extends ParentCommand {
                   out.println(
                       "  "
                           + id.asString()
-                          + " is the id of several clients: each gets the messages of all. Give each"
-                          + " an instance name of its own."));
+                          + " is the id of several clients, which all receive the same" + " messages. Give each client its own instance name."));
           new ConsoleTable("TOPIC", "QUEUE", "OFFSET", "MAX OFFSET", "LAG")
               .rows(answer.path("queues"), "topic", "queue", "committed", "maxOffset", "lag")
               .print(out);
@@ -106,7 +105,7 @@ final class GroupCommand extends ParentCommand {
     }
     if (!changeOptions.yes) {
       String question =
-          "%s gets %s messages of %s again and skips %s unread ones: go on?"
+          "%s gets %s messages of %s again and skips %s unread ones: continue?"
               .formatted(group, preview.path("again"), topic, preview.path("skipped"));
       ConfirmationPrompt.require(question, group + " was not moved");
       body.put("expected", preview.path("skipped").asLong());

@@ -113,7 +113,7 @@ final class MessageCommand extends ParentCommand {
           table(answer.path("messages")).print(out);
           if (answer.has("backTo")) {
             out.println(
-                "Looked through %s messages; go on with --to %s"
+                "Searched %s messages; continue with --to %s"
                     .formatted(answer.path("scanned"), answer.path("backTo").asString()));
           } else {
             PagedQueries.printMoreHint(out, answer);
@@ -186,7 +186,9 @@ final class MessageCommand extends ParentCommand {
         description = "Earliest delivery time, for example 2026-11-23T08:30:00Z")
     @Nullable String deliverAt;
 
-    /** Includes the ordering key, which the server expects as a property. */
+    /**
+     * Returns the properties, including the ordering key, which the server expects as a property.
+     */
     private Map<String, String> allProperties() {
       Map<String, String> all = new LinkedHashMap<>(properties == null ? Map.of() : properties);
       if (orderingKey != null) {

@@ -231,7 +231,7 @@ final class SagaCommand extends ParentCommand {
     return adminApiClient.print(
         answer,
         answer.has("proposal")
-            ? "proposed: another operator has to ask for the same before "
+            ? "proposed: another operator must request the same action before "
                 + answer.path("proposal").path("until").asString()
             : "done; the status of "
                 + id

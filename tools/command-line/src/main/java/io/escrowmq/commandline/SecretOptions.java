@@ -36,14 +36,14 @@ final class SecretOptions {
     if (console == null || !console.isTerminal()) {
       throw new CliException(
           ExitCode.USAGE,
-          "there is no terminal to ask for the secret of " + user,
-          "Name a file with it: --secret-file FILE.");
+          "there is no terminal on which to prompt for the secret of " + user,
+          "Pass the secret in a file: --secret-file FILE.");
     }
     char[] first = console.readPassword("New secret of %s: ", user);
     char[] again = console.readPassword("Again: ");
     if (first == null || !Arrays.equals(first, again)) {
       throw new CliException(
-          ExitCode.USAGE, "these are two different secrets; nothing was changed", "Try again.");
+          ExitCode.USAGE, "the two secrets do not match; nothing was changed", "Try again.");
     }
     return new String(first);
   }
@@ -53,14 +53,14 @@ final class SecretOptions {
       String secret = PlainText.firstLine(file);
       if (secret.isEmpty()) {
         throw new CliException(
-            ExitCode.USAGE, file + " is empty", "Write the secret into its first line.");
+            ExitCode.USAGE, file + " is empty", "Put the secret on the first line of the file.");
       }
       return secret;
     } catch (IOException e) {
       throw new CliException(
           ExitCode.USAGE,
-          "no secret can be read from " + file + " (" + e + ")",
-          "Name a text file.");
+          "cannot read a secret from " + file + " (" + e + ")",
+          "Specify a readable text file.");
     }
   }
 }

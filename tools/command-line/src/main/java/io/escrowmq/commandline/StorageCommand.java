@@ -55,7 +55,7 @@ final class StorageCommand extends ParentCommand {
       return scriptPrinter.print(() -> {
         if (!SchemaManager.vendors().contains(vendor)) {
           throw new IllegalArgumentException(
-              "No tables for " + vendor + "; known are " + SchemaManager.vendors());
+              "No table definitions for vendor " + vendor + "; supported vendors: " + SchemaManager.vendors());
         }
         return shards > 0
             ? SchemaManager.sharedScript(vendor, schema, shards)
@@ -87,8 +87,8 @@ final class StorageCommand extends ParentCommand {
       Path jar = Path.of(System.getProperty("java.class.path")).resolveSibling("storage-check.jar");
       throw new CliException(
           ExitCode.USAGE,
-          "the storage check is a program of its own",
-          "Give the same options to: " + java + " -jar " + jar);
+          "the storage check is a separate program",
+          "Run it with the same options: " + java + " -jar " + jar);
     }
   }
 }

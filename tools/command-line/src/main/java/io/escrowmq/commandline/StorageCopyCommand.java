@@ -95,6 +95,6 @@ final class StorageCopyCommand implements Callable<Integer> {
             seconds);
     spec.commandLine()
         .getOut()
-        .println(StoreOption.advice(target, to) + "; keep the source until you are content");
+        .println(StoreOption.advice(target, to) + "; keep the source until you have checked the new server");
   }
 }

@@ -81,13 +81,13 @@ public final class StoreOption {
     String type = colon < 0 ? store : store.substring(0, colon);
     String directory = colon < 0 ? DEFAULT_DIRECTORY : store.substring(colon + 1);
     if (type.isBlank() || directory.isBlank()) {
-      throw new IllegalArgumentException(option + " wants TYPE or TYPE:DIR, not '" + store + "'");
+      throw new IllegalArgumentException(option + " expects TYPE or TYPE:DIR, not '" + store + "'");
     }
     Map<String, String> values = new LinkedHashMap<>();
     for (String setting : settings) {
       int equals = setting.indexOf('=');
       if (equals < 1) {
-        throw new IllegalArgumentException(option + "-set wants KEY=VALUE, not '" + setting + "'");
+        throw new IllegalArgumentException(option + "-set expects KEY=VALUE, not '" + setting + "'");
       }
       String key = setting.substring(0, equals);
       values.put(
@@ -116,14 +116,14 @@ public final class StoreOption {
       throw new CliException(
           ExitCode.FAILED,
           directory + " cannot be created (" + e + ")",
-          "Name a directory in which this account may write.");
+          "Specify a directory that this account may write to.");
     }
   }
 
   /** Returns the next step for the operator after a store was filled. */
   static String advice(StoreLocation target, TargetOptions store) {
     return OfflineStore.isSharded(target)
-        ? "start this server on " + store + ", and the others without data: they fetch everything"
+        ? "start this server on " + store + ", and start the other servers without data: they will replicate everything"
         : "start the server on " + store;
   }
 
@@ -132,9 +132,7 @@ public final class StoreOption {
       EscrowSettings settings = SettingsText.bind(values);
       if (settings.cluster().shards() > 0) {
         throw new IllegalArgumentException(
-            ("%s: cluster.shards=%s makes several stores of one database, and this command knows"
-                    + " one store only. Name a store without cluster.shards; to bring messages to"
-                    + " servers that share a database, send them there")
+            ("%s: cluster.shards=%s splits one database into several stores, but this" + " command supports only a single store. Specify a store without cluster.shards;" + " to get messages into servers that share a database, send them as a producer")
                 .formatted(option, settings.cluster().shards()));
       }
       NodeSettings node = NodeSettingsFactory.from(settings);

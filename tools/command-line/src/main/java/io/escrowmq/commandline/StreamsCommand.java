@@ -106,7 +106,9 @@ final class StreamsCommand extends ParentCommand {
     return reportSilentBrokers(adminApiClient, answer);
   }
 
-  /** Replaces control characters, because clients supply these texts. */
+  /**
+   * Prints lines with control characters replaced, because clients supply these texts.
+   */
   private static void printLines(PrintWriter out, JsonNode text, int skipped) {
     text.asString()
         .lines()
@@ -233,8 +235,8 @@ final class StreamsCommand extends ParentCommand {
     if (adminApiClient.broker != null) {
       throw new CliException(
           ExitCode.USAGE,
-          "an application is reset on all brokers: half of it could not start",
-          "Leave --broker out.");
+          "an application must be reset on all brokers, because a partly reset application" + " cannot start",
+          "Omit --broker.");
     }
     String path = path(name) + "/reset";
     JsonNode preview = adminApiClient.send("POST", path, RestFields.of("preview", true));
@@ -245,7 +247,7 @@ final class StreamsCommand extends ParentCommand {
       ConfirmationPrompt.require(
           "forget "
               + loss(name, preview)
-              + "? Its next start writes results again for all that its inputs still have.",
+              + "? At its next start it reprocesses all messages that its inputs still have," + " and writes the results again.",
           name + " was not reset");
     }
     JsonNode answer =

@@ -34,7 +34,7 @@ final class TransactionCommand extends ParentCommand {
     Map<String, Object> requestBody() {
       if (reason == null) {
         throw new CliException(
-            ExitCode.USAGE, "why?", "Say it with --reason TEXT: it becomes part of the record.");
+            ExitCode.USAGE, "why?", "Give a reason with --reason TEXT; it becomes part of the audit record.");
       }
       return RestFields.of("reason", reason, "operator", operatorOption.name().orElse(null));
     }
@@ -119,7 +119,7 @@ final class TransactionCommand extends ParentCommand {
           events(answer).print(out);
           if (!answer.path("eventsComplete").asBoolean(true)) {
             out.println(
-                "There are more events: these are the newest, and the decision. Others:"
+                "There are more events; only the newest and the decision are shown. To list" + " the others:"
                     + OwnCommand.in(
                         " './mq message get --topic EMQ_SYS_TX_AUDIT --limit 500 --key ")
                     + handle
@@ -204,7 +204,7 @@ final class TransactionCommand extends ParentCommand {
       @Mixin ManualActionOptions options,
       @Parameters(paramLabel = "HANDLE") String handle) {
     JsonNode answer = adminApiClient.send("POST", path(handle, "/withdraw"), options.requestBody());
-    return adminApiClient.print(answer, "nothing is proposed about " + handle + " any more");
+    return adminApiClient.print(answer, "the proposed decision about " + handle + " is withdrawn");
   }
 
   @Command(
@@ -302,10 +302,8 @@ final class TransactionCommand extends ParentCommand {
     if (!whole) {
       throw new CliException(
           ExitCode.INCOMPLETE,
-          "this is not every decision of that time: the records of the oldest ones were deleted"
-              + " by the store's retention",
-          "Export more often, every day for example, or let the server keep more:"
-              + " escrowmq.storage.retention.max-age, and max-bytes if it is set.");
+          "the export is incomplete: the store's retention has deleted the records of the" + " oldest decisions in that period",
+          "Export more often, for example daily, or increase" + " escrowmq.storage.retention.max-age, and max-bytes if it is set.");
     }
     return ExitCode.OK;
   }
@@ -325,7 +323,7 @@ final class TransactionCommand extends ParentCommand {
     String text =
         switch (answer.path("outcome").asString()) {
           case "proposed" ->
-              "%s of %s is proposed: another operator has to ask for the same before %s"
+              ("%s of %s is proposed: another operator must request the same decision before" + " %s")
                   .formatted(decision, handle, answer.path("proposal").path("until").asString());
           case "repeated" -> handle + " had this decision already: " + decision;
           default -> handle + " is decided: " + decision;

@@ -141,7 +141,7 @@ final class UserCommand extends ParentCommand {
       @Mixin ReasonOption reasonOption) {
     if (!yes) {
       ConfirmationPrompt.require(
-          "remove user " + name + " and its rights?", name + " was not removed");
+          "remove user " + name + " and the user's permissions?", name + " was not removed");
     }
     adminApiClient.send("DELETE", path(name) + reasonOption.query(), null);
     return adminApiClient.done("removed " + name);

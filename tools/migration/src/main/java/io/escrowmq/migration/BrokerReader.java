@@ -50,7 +50,7 @@ record BrokerReader(SourceCluster cluster) {
     Map<String, TopicConfig> topics = new TreeMap<>();
     cluster
         .call(
-            "asking for the topics",
+            "fetching the topics",
             broker.address(),
             () -> cluster.client().getAllTopicConfig(broker.address(), cluster.timeout()))
         .getTopicConfigTable()
@@ -74,7 +74,7 @@ record BrokerReader(SourceCluster cluster) {
     Map<String, GroupConfig> groups = new TreeMap<>();
     cluster
         .call(
-            "asking for the groups",
+            "fetching the groups",
             broker.address(),
             () -> cluster.client().getAllSubscriptionGroup(broker.address(), cluster.timeout()))
         .getSubscriptionGroupTable()
@@ -93,7 +93,8 @@ record BrokerReader(SourceCluster cluster) {
         group.getRetryQueueNums(),
         group.getRetryMaxTimes(),
         unsigned(group.getAttributes()),
-        // The values that an admin tool would have set here; see GroupConfig#others.
+        // The remaining fields, in the form in which an admin tool would set them on EscrowMQ; see
+        // GroupConfig#others.
         Map.of(
             "consumeFromMinEnable", Boolean.toString(group.isConsumeFromMinEnable()),
             "brokerId", Long.toString(group.getBrokerId()),
@@ -133,7 +134,7 @@ record BrokerReader(SourceCluster cluster) {
     RemotingCommand response =
         requireSuccess(
             cluster.invoke(
-                "asking for consumer offsets", broker, RequestCode.GET_ALL_CONSUMER_OFFSET),
+                "fetching consumer offsets", broker, RequestCode.GET_ALL_CONSUMER_OFFSET),
             broker);
     JSONObject table = object(object(response), "offsetTable");
     Map<Position, Long> offsets = new HashMap<>();
@@ -177,7 +178,7 @@ record BrokerReader(SourceCluster cluster) {
       return 0;
     }
     RemotingCommand response =
-        cluster.invoke("asking for delayed messages", broker, RequestCode.GET_ALL_DELAY_OFFSET);
+        cluster.invoke("fetching the progress of delayed messages", broker, RequestCode.GET_ALL_DELAY_OFFSET);
     JSONObject delivered = object(object(response), "offsetTable");
     long waiting = 0;
     for (int number = 0; number < topic.writeQueues(); number++) {
@@ -193,7 +194,7 @@ record BrokerReader(SourceCluster cluster) {
 
   private long timed(SourceBroker broker) {
     RemotingCommand response =
-        cluster.invoke("asking for timed messages", broker, RequestCode.GET_TIMER_METRICS);
+        cluster.invoke("fetching the counts of timed messages", broker, RequestCode.GET_TIMER_METRICS);
     JSONObject topics = object(object(response), "timingCount");
     long waiting = 0;
     for (String topic : topics.keySet()) {
@@ -229,10 +230,10 @@ record BrokerReader(SourceCluster cluster) {
     boolean permission = response.getCode() == ResponseCode.NO_PERMISSION;
     throw new MigrationException(
         permission ? MigrationException.Reason.NO_PERMISSION : MigrationException.Reason.FAILED,
-        "broker %s does not tell its consumer offsets: code %s: %s"
+        "broker %s did not return its consumer offsets: code %s: %s"
             .formatted(broker.address(), response.getCode(), response.getRemark()),
         permission
-            ? "Give --access-key and the secret of an administrator of the cluster."
+            ? "Pass --access-key and the secret of an administrator of the cluster."
             : "Look for the cause in the broker's log, then run again.");
   }
 }

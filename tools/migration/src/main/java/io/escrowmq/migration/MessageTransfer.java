@@ -147,7 +147,7 @@ final class MessageTransfer {
   private QueueProgress progressOf(QueueId queue) {
     QueueProgress found = progress.get(queue);
     if (found == null) {
-      throw new IllegalStateException(queue + " was not begun");
+      throw new IllegalStateException(queue + " has no progress record");
     }
     return found;
   }
@@ -180,8 +180,8 @@ final class MessageTransfer {
       if (!asWanted) {
         throw new MigrationException(
             Reason.FAILED,
-            "the target answered " + outcome + " to " + pendingBatch.mutations().get(i),
-            "Something else wrote to the target: migrate into a new store.");
+            "the target returned the unexpected outcome " + outcome + " to " + pendingBatch.mutations().get(i),
+            "Another process wrote to the target: migrate into a new store.");
       }
     }
     pendingBatch = null;

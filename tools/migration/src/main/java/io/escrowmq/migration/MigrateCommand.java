@@ -117,8 +117,8 @@ final class MigrateCommand implements Callable<Integer> {
     if (!result.differences().isEmpty()) {
       throw new CliException(
           ExitCode.FAILED,
-          "the target is not what was read from the cluster, see the table",
-          "Keep it for a report of this fault, and migrate into a new store.");
+          "the target differs from the data read from the cluster; see the table",
+          "Keep this store for a bug report, and migrate into a new store.");
     }
     out.printf(
         Locale.ROOT,
@@ -132,8 +132,7 @@ final class MigrateCommand implements Callable<Integer> {
     if (result.newMessages() + result.movedOffsets() > 0) {
       out.printf(
           Locale.ROOT,
-          "since this run began the cluster got %d messages and moved %d offsets: run again when"
-              + " its clients are stopped%n",
+          "since this run began the cluster received %d messages and %d offsets changed:" + " run again when its clients are stopped%n",
           result.newMessages(),
           result.movedOffsets());
     }

@@ -130,7 +130,7 @@ record MigrationJob(
       throw new MigrationException(
           Reason.NOT_POSSIBLE,
           "nothing was copied: " + obstacles.size() + " obstacles, listed above",
-          "Remove them, or leave those topics out.");
+          "Resolve them, or exclude the affected topics.");
     }
   }
 

@@ -88,8 +88,7 @@ record MigrationPrinter(PrintWriter out) {
     if (result.restamped() > 0) {
       out.printf(
           Locale.ROOT,
-          "%d messages got the store time of the message before them: clocks of the cluster had"
-              + " gone back, or they were copied by a later run%n",
+          "%d messages were given the store time of the preceding message, because the" + " cluster's clocks had gone back or a later run copied them%n",
           result.restamped());
     }
     out.flush();

@@ -80,7 +80,7 @@ record QueueProgress(
     byte version = value.get();
     if (version != VERSION) {
       throw new IllegalStateException(
-          "the progress of " + target + " has the format " + version + " of a newer migration");
+          "the progress of " + target + " has the format " + version + ", written by a newer version of the migration tool");
     }
     int number = value.getInt();
     long first = value.getLong();

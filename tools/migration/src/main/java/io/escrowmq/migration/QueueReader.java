@@ -86,14 +86,14 @@ final class QueueReader {
     for (Message message : page.messages()) {
       if (next < queue.end()) {
         if (message.queueOffset() != next) {
-          throw gap("the message after that has offset " + message.queueOffset());
+          throw gap("the next message returned has offset " + message.queueOffset());
         }
         loaded.add(message);
         next++;
       }
     }
     if (loaded.isEmpty()) {
-      throw gap("it has " + page.minOffset() + " to " + page.maxOffset() + " now");
+      throw gap("its offsets range from " + page.minOffset() + " to " + page.maxOffset() + " now");
     }
     if (next < queue.end()) {
       prefetched = pageFetcher.begin(queue, next);
@@ -111,10 +111,8 @@ final class QueueReader {
   private MigrationException gap(String what) {
     return new MigrationException(
         Reason.FAILED,
-        "queue " + queue.source() + " gave no message at offset " + next + ": " + what,
-        "If the source's retention removed it meanwhile, let the source keep messages longer"
-            + " (fileReservedTime) and run again; a queue of which messages were copied before the"
-            + " gap needs a new store. Else leave the topic out with --topics '!"
+        "queue " + queue.source() + " returned no message at offset " + next + ": " + what,
+        "If the source's retention has removed it, increase the retention" + " (fileReservedTime) and run again; if messages of this queue were copied before" + " the gap, use a new store. Otherwise exclude the topic with --topics '!"
             + queue.source().topic()
             + "'.");
   }

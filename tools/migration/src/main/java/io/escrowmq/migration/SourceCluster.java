@@ -85,7 +85,7 @@ final class SourceCluster implements AutoCloseable {
   SourceSnapshot snapshot() {
     ClusterInfo info =
         call(
-            "asking for the cluster",
+            "fetching the cluster information",
             ANY_NAME_SERVER,
             () -> client.getBrokerClusterInfo(timeout()));
     List<SourceBroker> brokers =
@@ -96,8 +96,8 @@ final class SourceCluster implements AutoCloseable {
     if (brokers.isEmpty()) {
       throw new MigrationException(
           Reason.NOT_POSSIBLE,
-          "the name server " + settings.nameServers() + " knows no broker",
-          "Start the cluster's brokers, or name the name server that they register with.");
+          "the name server " + settings.nameServers() + " has no registered broker",
+          "Start the cluster's brokers, or specify the name server that they register with.");
     }
     BrokerReader reader = new BrokerReader(this);
     return new SourceSnapshot(
@@ -112,7 +112,7 @@ final class SourceCluster implements AutoCloseable {
       throw new MigrationException(
           Reason.NOT_POSSIBLE,
           "broker " + broker.getBrokerName() + " has no master now, only " + addresses,
-          "Wait until it has one, or make one of these its master.");
+          "Wait until the broker has a master, or promote one of these replicas.");
     }
     return new SourceBroker(broker.getBrokerName(), address);
   }
@@ -120,7 +120,7 @@ final class SourceCluster implements AutoCloseable {
   /** First offset that can be pulled. */
   long minOffset(SourceBroker broker, SourceQueue queue) {
     return call(
-        "asking for the first offset of " + queue,
+        "fetching the first offset of " + queue,
         broker.address(),
         () -> client.getMinOffset(broker.address(), clientQueue(queue), timeout()));
   }
@@ -128,7 +128,7 @@ final class SourceCluster implements AutoCloseable {
   /** The offset that the next message will get. */
   long maxOffset(SourceBroker broker, SourceQueue queue) {
     return call(
-        "asking for the last offset of " + queue,
+        "fetching the last offset of " + queue,
         broker.address(),
         () -> client.getMaxOffset(broker.address(), clientQueue(queue), timeout()));
   }
@@ -173,8 +173,8 @@ final class SourceCluster implements AutoCloseable {
       if (size < Integer.BYTES || size > rest.remaining()) {
         throw new MigrationException(
             Reason.FAILED,
-            "a pull of " + queue + " gave a record of " + size + " bytes",
-            "Check the source's store; leave the topic out with --topics '!"
+            "a pull of " + queue + " returned a record with the invalid size of " + size + " bytes",
+            "Check the source's store, or exclude the topic with --topics '!"
                 + queue.topic()
                 + "'.");
       }
@@ -250,13 +250,12 @@ final class SourceCluster implements AutoCloseable {
         e.getResponseCode() == ResponseCode.NO_PERMISSION || text.contains("AclException");
     String peer = address.equals(ANY_NAME_SERVER) ? settings.nameServers() : address;
     String message =
-        "%s: %s refuses with code %s: %s".formatted(description, peer, e.getResponseCode(), text);
+        "%s: %s rejected the request with code %s: %s".formatted(description, peer, e.getResponseCode(), text);
     return permission
         ? new MigrationException(
             Reason.NO_PERMISSION,
             message,
-            "Give --access-key and the secret of a user who may read every topic and the brokers'"
-                + " configuration (an administrator of the cluster).",
+            "Pass --access-key and the secret of a user who may read every topic and the" + " brokers' configuration (an administrator of the cluster).",
             e)
         : new MigrationException(
             Reason.FAILED, message, "Look for the cause in the broker's log, then run again.", e);
@@ -271,16 +270,14 @@ final class SourceCluster implements AutoCloseable {
         nameServer
             ? "Check the address after --from and that the name server runs (its port is 9876 by"
                 + " default)."
-            : "Check that the broker runs and that this machine reaches the address, which is the"
-                + " one that the broker registered with its name server (brokerIP1). What was"
-                + " copied so far stays: run again to go on.",
+            : "Check that the broker is running and that this machine can reach the address," + " which is the one that the broker registered with its name server (brokerIP1)." + " The data copied so far is kept: run again to resume.",
         e);
   }
 
   private static MigrationException interrupted(String description, InterruptedException e) {
     Thread.currentThread().interrupt();
     return new MigrationException(
-        Reason.FAILED, description + " was interrupted", "Run again to go on.", e);
+        Reason.FAILED, description + " was interrupted", "Run again to resume.", e);
   }
 
   private static MessageQueue clientQueue(SourceQueue queue) {

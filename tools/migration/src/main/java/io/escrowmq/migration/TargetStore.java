@@ -75,7 +75,7 @@ record TargetStore(Storage storage, StoreLocation side) implements AutoCloseable
       if (!state.get().source().equals(source)) {
         throw notUsable(
             "was filled from the cluster " + state.get().source() + ", and this one is " + source,
-            "Name the same cluster, or migrate into a new store.");
+            "Specify the same cluster, or migrate into a new store.");
       }
       checkUntouched(state.get(), unfinished.isPresent());
     }
@@ -91,7 +91,7 @@ record TargetStore(Storage storage, StoreLocation side) implements AutoCloseable
     // While the mark exists, no server can open the store and the rows are incomplete.
     if (!same || !unfinished && !fingerprint().equals(state.fingerprint())) {
       throw notUsable(
-          "was used by a server since it was migrated: what it did would be mixed with this run",
+          "was used by a server since it was migrated: the server's changes would be mixed" + " with this run's data",
           "Leave this store to its server and move the rest by consuming it from the old cluster"
               + " (docs/operating/migration.md, 'Side by side'), or migrate into a new store.");
     }
@@ -189,7 +189,7 @@ record TargetStore(Storage storage, StoreLocation side) implements AutoCloseable
         throw new MigrationException(
             Reason.FAILED,
             side.name() + ": " + cause.getMessage(),
-            cause.remedy() + " Then run again; it goes on where it was.",
+            cause.remedy() + " Then run again; the migration resumes where it stopped.",
             cause);
       }
       throw e;

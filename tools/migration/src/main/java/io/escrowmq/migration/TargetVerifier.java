@@ -68,7 +68,7 @@ final class TargetVerifier {
     if (bounds.max() != queue.next() || bounds.min() != queue.first()) {
       differs(
           name,
-          "holds offsets " + bounds + ", copied were " + queue.first() + " to " + queue.next());
+          "holds offsets " + bounds + ", but the copied range is " + queue.first() + " to " + queue.next());
       return false;
     }
     Bytes found = queue.comparedChain();
@@ -91,7 +91,7 @@ final class TargetVerifier {
       }
     }
     if (!found.equals(queue.chain())) {
-      differs(name, "has other messages than were pulled");
+      differs(name, "has messages that differ from those pulled");
       return false;
     }
     return true;
@@ -108,7 +108,7 @@ final class TargetVerifier {
   private void compare(Mutation.Put row) {
     Optional<TableRow> found = target.storage().tables().get(row.table(), row.key());
     if (!found.map(TableRow::value).equals(Optional.of(row.value()))) {
-      differs("table " + row.table(), row.key().asUtf8() + " is not as written");
+      differs("table " + row.table(), row.key().asUtf8() + " differs from the value written");
     }
     listener.progress(CopyStep.COMPARISON, ++done, total);
   }

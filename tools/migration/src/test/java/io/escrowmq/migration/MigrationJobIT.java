@@ -257,7 +257,7 @@ final class MigrationJobIT {
     assertThat(after.exit()).isEqualTo(4);
     assertThat(after.err())
         .containsAnyOf(
-            "was used by a server since it was migrated", "a server was started on " + data);
+            "was used by a server since it was migrated", "a server has already run on " + data);
   }
 
   private static List<String> database(String engine, Path data) throws IOException {
@@ -351,6 +351,6 @@ final class MigrationJobIT {
             "--to-set",
             "cluster.shards=4");
     assertThat(shared.exit()).isEqualTo(2);
-    assertThat(shared.err()).contains("cluster.shards=4", "one store only");
+    assertThat(shared.err()).contains("cluster.shards=4", "only a single store");
   }
 }

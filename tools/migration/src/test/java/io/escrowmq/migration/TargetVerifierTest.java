@@ -64,19 +64,19 @@ final class TargetVerifierTest {
   void aMessageThatIsAnotherDiffers() {
     Bytes other = new ChainedDigest().next(chain, message("not stored", 8));
     assertThat(verify(progress(8, other), ROW).get("orders"))
-        .contains("has other messages than were pulled");
+        .contains("has messages that differ from those pulled");
   }
 
   @Test
   void aMissingMessageDiffers() {
-    assertThat(verify(progress(9, chain), ROW).get("orders")).contains("copied were 5 to 9");
+    assertThat(verify(progress(9, chain), ROW).get("orders")).contains("the copied range is 5 to 9");
   }
 
   @Test
   void aRowThatIsAnotherDiffers() {
     Mutation.Put other = InitialStateRows.topic(TopicConfig.of("orders", 2));
     assertThat(verify(progress(8, chain), other).get("table topics"))
-        .contains("orders is not as written");
+        .contains("orders differs from the value written");
     Mutation.Put missing = InitialStateRows.offset("group", QUEUE, 7);
     assertThat(verify(progress(8, chain), missing)).hasSize(1);
   }

@@ -101,7 +101,7 @@ record JavaRuntime(Path scratch) {
             lib.resolve("mq-server.jar").toString(),
             cache.toString());
     if (!Files.exists(cache)) {
-      throw new IOException("the server did not start for its cache: " + printed);
+      throw new IOException("the server failed to start while creating its AOT cache: " + printed);
     }
     return cache;
   }
@@ -115,8 +115,7 @@ record JavaRuntime(Path scratch) {
   Map<String, Path> systemLibraries(InstallationLayout installationLayout) throws IOException {
     if (!Files.exists(Path.of("/usr/bin/ldd"))) {
       throw new IOException(
-          "an image without a base gets the C library of this machine, which has no ldd: name an"
-              + " image with --base, or leave the image out with --no-image");
+          "an image without a base needs this machine's C library, which cannot be located" + " because ldd is missing: specify a base image with --base, or skip the image" + " with --no-image");
     }
     Path rocksdb = rocksdb(installationLayout.folder().resolve("lib/lib"));
     Path jvm = Path.of(System.getProperty("java.home"), "lib", "server", "libjvm.so");
@@ -172,7 +171,7 @@ record JavaRuntime(Path scratch) {
       String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       int code = process.waitFor();
       if (code != 0) {
-        throw new IOException(String.join(" ", command) + " ended with " + code + ": " + text);
+        throw new IOException(String.join(" ", command) + " exited with code " + code + ": " + text);
       }
       return text;
     } catch (InterruptedException e) {

@@ -44,7 +44,7 @@ record SourceTree(Path folder, String version, Instant time) {
   private static String find(Pattern pattern, String text, Path file) throws IOException {
     Matcher found = pattern.matcher(text);
     if (!found.find()) {
-      throw new IOException(file + " has nothing like " + pattern);
+      throw new IOException(file + " contains no match for " + pattern);
     }
     return found.group(1);
   }

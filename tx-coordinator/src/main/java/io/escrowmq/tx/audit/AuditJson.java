@@ -13,8 +13,7 @@ import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Reads the JSON of audit records: objects, arrays, texts, whole numbers, true, false and null (as
- * an empty text). Thread-safe.
+ * Parses the JSON of audit records: objects, arrays, strings, integers, booleans (as strings) and null (as an empty string). Thread-safe.
  */
 public final class AuditJson {
 
@@ -43,7 +42,7 @@ public final class AuditJson {
       }
       Map<String, Object> fields = object(parser);
       if (parser.nextToken() != null) {
-        throw new StreamReadException(parser, "expected the end");
+        throw new StreamReadException(parser, "expected the end of the input");
       }
       return fields;
     } catch (JacksonException e) {

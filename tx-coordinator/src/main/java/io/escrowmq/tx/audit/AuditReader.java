@@ -165,7 +165,7 @@ public record AuditReader(Storage storage) {
       records.add(AuditEvents.of(message));
     } catch (IllegalArgumentException e) {
       // A foreign message, or one from a newer version. The other records are still useful.
-      log.warn("Message {} of {} is skipped", message.queueOffset(), AuditTrail.QUEUE, e);
+      log.warn("Skipping message {} of {}, which is not a readable audit record", message.queueOffset(), AuditTrail.QUEUE, e);
     }
   }
 }

@@ -49,7 +49,7 @@ public record HalfMessage(
     if (producerGroup.length() > MAX_GROUP_BYTES / 3
         && producerGroup.getBytes(UTF_8).length > MAX_GROUP_BYTES) {
       throw new IllegalArgumentException(
-          "a producer group has at most " + MAX_GROUP_BYTES + " bytes: " + producerGroup);
+          "a producer group name must not exceed " + MAX_GROUP_BYTES + " bytes: " + producerGroup);
     }
     if (deliverAtMs < 0) {
       throw new IllegalArgumentException("deliverAtMs must not be negative: " + deliverAtMs);

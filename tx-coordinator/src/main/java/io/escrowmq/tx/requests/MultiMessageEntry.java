@@ -33,7 +33,7 @@ public record MultiMessageEntry(
   public MultiMessageEntry {
     if (sequence < 0 || sequence >= JointServices.MAX_MESSAGES) {
       throw new IllegalArgumentException(
-          "the number of a message in its transaction is 0 to %s: %s"
+          "the sequence number of a message in a transaction must be 0 to %s: %s"
               .formatted(JointServices.MAX_MESSAGES - 1, sequence));
     }
     if (deliverAtMs < 0) {

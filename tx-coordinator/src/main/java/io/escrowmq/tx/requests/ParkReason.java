@@ -29,6 +29,6 @@ public enum ParkReason {
         return reason;
       }
     }
-    throw new IllegalArgumentException("no park reason has code " + code);
+    throw new IllegalArgumentException("unknown park reason code " + code);
   }
 }

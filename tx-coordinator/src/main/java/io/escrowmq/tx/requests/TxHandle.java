@@ -16,7 +16,7 @@ public record TxHandle(long a, long b) {
 
   public TxHandle {
     if (a < 0 || b < 0) {
-      throw new IllegalArgumentException("a handle has no negative part: " + a + ", " + b);
+      throw new IllegalArgumentException("both numbers of a transaction handle must be non-negative: " + a + ", " + b);
     }
   }
 

@@ -132,7 +132,7 @@ public final class CheckRuleRegistry {
     Key key = new Key(scope, name);
     if (name.isBlank() || name.length() > MAX_NAME_LENGTH) {
       throw new IllegalArgumentException(
-          "a name has 1 to " + MAX_NAME_LENGTH + " characters: " + name);
+          "the name must have 1 to " + MAX_NAME_LENGTH + " characters: " + name);
     }
     if (scope == Scope.TOPIC && overrides.onGiveUp().isPresent()) {
       throw new IllegalArgumentException(
@@ -140,18 +140,16 @@ public final class CheckRuleRegistry {
     }
     if (parksOnly && wantsRollBacks(overrides)) {
       throw new IllegalArgumentException(
-          "with the four-eyes rule on (escrowmq.transactions.four-eyes) no rule rolls"
-              + " transactions back, because the operator who sets it would decide alone. Leave"
-              + " onGiveUp at park, and let two operators decide the parked transactions");
+          "rules cannot roll transactions back while the four-eyes rule" + " (escrowmq.transactions.four-eyes) is enabled, because the operator who sets" + " such a rule would decide alone. Keep onGiveUp=park, and have two operators" + " decide the parked transactions");
     }
     if (changes.size() >= MAX_ENTRIES && !changes.containsKey(key)) {
       throw new IllegalArgumentException(
-          "at most " + MAX_ENTRIES + " groups and topics have rules of their own");
+          "at most " + MAX_ENTRIES + " groups and topics can have their own rules");
     }
     CheckRules _ = cluster.changedBy(overrides);
     change(key, Optional.of(overrides), operator, extra);
     log.info(
-        "Check rules of {} {} are set by {}: {}",
+        "Check rules of {} {} were set by {}: {}",
         scope,
         name,
         operator,
@@ -167,7 +165,7 @@ public final class CheckRuleRegistry {
   public boolean remove(Scope scope, String name, String operator, ExtraMutations extra) {
     boolean removed = change(new Key(scope, name), Optional.empty(), operator, extra);
     if (removed) {
-      log.info("Check rules of {} {} are removed by {}", scope, name, operator);
+      log.info("Check rules of {} {} were removed by {}", scope, name, operator);
     }
     return removed;
   }
@@ -217,9 +215,7 @@ public final class CheckRuleRegistry {
   private void warnIfUnsafe(Key key, Rules changes) {
     if (parksOnly && wantsRollBacks(changes)) {
       log.warn(
-          "Producer group {} has the rule onGiveUp=rollback from before the four-eyes rule."
-              + " It is ignored while the four-eyes rule is on: the group's transactions are"
-              + " parked.",
+          "Producer group {} has the rule onGiveUp=rollback, which was set before the" + " four-eyes rule was enabled. It is ignored while the four-eyes rule is on: the" + " group's transactions are parked instead.",
           key.name());
     } else if (wantsRollBacks(changes)) {
       log.warn(

@@ -10,7 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Encodes the overrides of a group or topic as a row of the store. */
+/**
+ * Encodes and decodes the rule overrides of a group or topic as the JSON value of a row.
+ */
 public final class RuleRow {
 
   public static final Rules NONE =

@@ -125,10 +125,10 @@ final class KafkaContender implements Contender {
       lines.add(line("  " + part.name().toLowerCase(Locale.ROOT), KafkaSettings.of(part)));
     }
     if (!conditions.words("kafka-set").isEmpty()) {
-      lines.add(line("  above all these", conditions.words("kafka-set")));
+      lines.add(line("  overrides", conditions.words("kafka-set")));
     }
     lines.add(line("consumer", KafkaSettings.READER));
-    lines.add(line("producer, except of backlogs", KafkaSettings.PACED_SENDER));
+    lines.add(line("producer, except for backlogs", KafkaSettings.PACED_SENDER));
     return lines;
   }
 

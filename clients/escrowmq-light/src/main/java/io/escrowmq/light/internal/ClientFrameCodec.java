@@ -102,7 +102,7 @@ public final class ClientFrameCodec {
         || length < Integer.BYTES + headerBytes
         || (encoding != JSON && encoding != BINARY)) {
       throw new ProtocolException(
-          "the server does not speak the remoting protocol there, or only with TLS; check the port");
+          "the server does not speak the remoting protocol on this port, or requires TLS;" + " check the port and the TLS settings");
     }
     ByteBuffer all = read(in, length - Integer.BYTES);
     ByteBuffer header = all.slice(0, headerBytes);
@@ -170,7 +170,7 @@ public final class ClientFrameCodec {
   public static void skip(ByteBuffer from, int length) {
     if (length < 0 || length > from.remaining()) {
       throw new IllegalArgumentException(
-          "a length of " + length + " bytes where " + from.remaining() + " are left");
+          "invalid length of " + length + " bytes: " + from.remaining() + " bytes remain");
     }
     from.position(from.position() + length);
   }

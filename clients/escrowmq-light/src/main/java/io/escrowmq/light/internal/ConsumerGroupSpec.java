@@ -20,7 +20,9 @@ public record ConsumerGroupSpec(
   /** A placeholder for an absent offset. No offset is sent to the broker. */
   public static final long NO_OFFSET = -1;
 
-  /** A message larger than this limit is returned alone. */
+  /**
+   * The size limit of a pull response. A larger message is returned alone.
+   */
   private static final int MAX_PULL_BYTES = 512 << 10;
 
   private static final int FLAG_COMMIT_OFFSET = 1;

@@ -145,8 +145,7 @@ public final class PropertyCodec {
     if (!valid) {
       throw new IllegalArgumentException(
           description
-              + " is empty, or has a control character or an unpaired surrogate; put such"
-              + " text into the body");
+              + " is empty, or contains a control character or an unpaired surrogate; put" + " such text in the body");
     }
     return text;
   }

@@ -42,7 +42,9 @@ public final class QueueOffsetTracker {
     return unfinished.isEmpty() ? next : unfinished.first();
   }
 
-  /** Returns the number of messages that would be redelivered if the member crashed. */
+  /**
+   * Returns the distance from the committable offset to the next pull offset, which bounds the redeliveries after a crash.
+   */
   public synchronized long span() {
     return next - committableOffset();
   }

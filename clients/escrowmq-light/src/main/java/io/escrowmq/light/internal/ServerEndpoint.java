@@ -20,7 +20,7 @@ public record ServerEndpoint(String host, int port) {
     int port = parts.matches() ? Integer.parseInt(parts.group(2)) : 0;
     if (port < 1 || port > MAX_PORT) {
       throw new IllegalArgumentException(
-          "the address of a server is host:port, for example 127.0.0.1:9876, not '" + text + "'");
+          "a server address must be host:port, for example 127.0.0.1:9876, not '" + text + "'");
     }
     return new ServerEndpoint(parts.group(1), port);
   }

@@ -66,7 +66,7 @@ public record StoredMessage(
         all.add(of(ClientFrameCodec.take(in, in.duplicate().getInt())));
       }
     } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("message " + all.size() + " is cut off", e);
+      throw new IllegalArgumentException("message " + all.size() + " is truncated", e);
     }
     return all;
   }
@@ -162,12 +162,12 @@ public record StoredMessage(
               .getMethod("clientDecode", ByteBuffer.class, boolean.class)
               .invoke(null, bytes.duplicate(), true);
       if (decoded == null) {
-        throw new IllegalStateException("the body is marked as compressed, and is damaged");
+        throw new IllegalStateException("the body is marked as compressed, but its data is damaged");
       }
       return (byte[]) decoded.getClass().getMethod("getBody").invoke(decoded);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(
-          "the body is compressed with LZ4 or Zstandard. Have its producer use ZLIB, or add the dependency io.escrowmq:escrowmq-client",
+          "the body is compressed with LZ4 or Zstandard. Configure the producer to use" + " ZLIB, or add the dependency io.escrowmq:escrowmq-client",
           e);
     }
   }
@@ -209,7 +209,7 @@ public record StoredMessage(
           InetAddress.getByAddress(address),
           Short.toUnsignedInt((short) bytes.getInt(at + address.length)));
     } catch (UnknownHostException e) {
-      throw new IllegalStateException("an address of " + address.length + " bytes", e);
+      throw new IllegalStateException("invalid IP address of " + address.length + " bytes", e);
     }
   }
 
@@ -230,18 +230,17 @@ public record StoredMessage(
     }
     if (!isSupportedCodec(systemFlag)) {
       throw new IllegalStateException(
-          "the body is compressed with LZ4 or Zstandard, and this client has only zlib. Have its"
-              + " producer use ZLIB, or receive it with the official client");
+          "the body is compressed with LZ4 or Zstandard, but this client supports only" + " zlib. Configure the producer to use ZLIB, or receive the message with the" + " official client");
     }
     try (InputStream in =
         new InflaterInputStream(new ByteArrayInputStream(body.array(), from, body.remaining()))) {
       byte[] decompressed = in.readNBytes(MAX_DECOMPRESSED_BYTES);
       if (in.read() >= 0) {
-        throw new IllegalStateException("the body has more than 64 MiB when it is decompressed");
+        throw new IllegalStateException("the decompressed body is larger than 64 MiB");
       }
       return decompressed;
     } catch (IOException e) {
-      throw new IllegalStateException("the body is marked as compressed, and is damaged: " + e, e);
+      throw new IllegalStateException("the body is marked as compressed, but its data is damaged: " + e, e);
     }
   }
 }

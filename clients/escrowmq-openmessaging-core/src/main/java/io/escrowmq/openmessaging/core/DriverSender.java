@@ -213,7 +213,7 @@ public final class DriverSender implements AutoCloseable {
   }
 
   private static String failureText(DriverMessageDraft message) {
-    return "the message to " + message.topic() + " is not known to be stored";
+    return "the message to " + message.topic() + " was not confirmed as stored";
   }
 
   /** Waits for the responses to asynchronous sends, then closes the connections. */

@@ -57,7 +57,7 @@ public final class HeldMessage {
   }
 
   private void decide(int decision, String decisionText) {
-    String failureText = "transaction " + id + " is not " + decisionText;
+    String failureText = "transaction " + id + " could not be " + decisionText;
     try {
       driverConnection.call(failureText, queue.broker(), request(decision));
     } catch (DriverException e) {
@@ -68,8 +68,7 @@ public final class HeldMessage {
           DriverErrorCode.TRANSACTION,
           unknown
               ? e.getMessage()
-                  + ". Repeat the decision, which is safe, or leave it: the server asks the"
-                  + " check listener"
+                  + ". The outcome is unknown: repeat the decision, which is safe, or leave" + " it to the server's check-back"
               : String.valueOf(e.getMessage()),
           e);
     }

@@ -247,7 +247,7 @@ public final class PartitionReader {
     if (offset < min || offset > max) {
       throw new DriverException(
           DriverErrorCode.BAD_REQUEST,
-          "%s has the offsets %s to %s, not %s".formatted(queue, min, max, offset));
+          "the offset of %s must be from %s to %s, not %s".formatted(queue, min, max, offset));
     }
     synchronized (lock) {
       if (cursors.computeIfPresent(queue, (same, cursor) -> moved(cursor, offset)) == null) {

@@ -22,11 +22,11 @@ public final class UserProperties {
    */
   public static void put(DriverMessageDraft message, String name, String value) {
     if (name.isBlank() || value.isEmpty()) {
-      throw invalidProperty(name, "is empty: leave it out");
+      throw invalidProperty(name, "has an empty name or value: omit the property");
     }
     if (isReserved(name)) {
       throw invalidProperty(
-          name, "has a name that the server uses itself: choose a different name");
+          name, "has a reserved name: choose a different name");
     }
     message.put(name, value);
   }

@@ -206,8 +206,7 @@ final class EscrowPullConsumer extends PubSubClientBase<EscrowPullConsumer.PullR
       if (!allowed.getAsBoolean()) {
         throw new DriverException(
             DriverErrorCode.BAD_REQUEST,
-            "a consumer either subscribes to topics or is assigned partitions: use a second"
-                + " consumer");
+            "a consumer cannot both subscribe to topics and be assigned partitions: use a" + " second consumer");
       }
       PullResources now = runningOrNull();
       if (now != null) {

@@ -33,8 +33,7 @@ final class EscrowTransactionProducer extends PubSubProducerBase implements Tran
 
   /**
    * The checker that answers the check-backs of one topic.
-   *
-   * @param written the application's checker object
+   * @param written the application's checker object, whose class determines the default producer group
    */
   private record Checker(Object written, Function<FetchedMessage, TransactionStatus> answer) {}
 
@@ -55,8 +54,7 @@ final class EscrowTransactionProducer extends PubSubProducerBase implements Tran
     if (first == null && settings().producerId().isEmpty()) {
       throw new DriverException(
           DriverErrorCode.BAD_SETTING,
-          "the producer of transactions has neither an id nor a checker: set the property GROUP_ID,"
-              + " or register a checker before start()");
+          "the transaction producer has neither a group id nor a checker: set the property" + " GROUP_ID, or register a checker before start()");
     }
     return open(settings().producerGroup(first), this::check);
   }

@@ -40,7 +40,7 @@ final class PubSubExceptions {
         return of(known);
       }
     }
-    return new OMSRuntimeException("the message is not known to be stored", failure);
+    return new OMSRuntimeException("the message was not confirmed as stored", failure);
   }
 
   static OMSRuntimeException of(DriverException e) {

@@ -285,7 +285,7 @@ final class EscrowConsumer extends StandardClientBase<EscrowConsumer.ConsumerRes
     Binding now = binding;
     if (now == null || now.activeBinding() == null) {
       throw new DriverException(
-          DriverErrorCode.BAD_REQUEST, "the consumer is bound to no queue: call bindQueue first");
+          DriverErrorCode.BAD_REQUEST, "the consumer is not bound to a queue: call bindQueue first");
     }
     return now.activeBinding();
   }

@@ -51,7 +51,7 @@ final class EscrowResourceManager implements ResourceManager {
     run(driverConnection -> {
       if (namespaces(driverConnection).contains(QueueNames.valid(namespace))) {
         throw new DriverException(
-            DriverErrorCode.NAMESPACE_EXISTS, "there is a namespace " + namespace + " already");
+            DriverErrorCode.NAMESPACE_EXISTS, "the namespace " + namespace + " already exists");
       }
       put(driverConnection, QueueRules.NAMESPACES, namespace, SET);
     });
@@ -67,7 +67,7 @@ final class EscrowResourceManager implements ResourceManager {
             DriverErrorCode.BAD_REQUEST,
             namespace.equals(QueueNames.DEFAULT)
                 ? "the default namespace cannot be deleted"
-                : "the namespace " + namespace + " has queues, delete them first: " + queues);
+                : "the namespace " + namespace + " still has queues; delete them first: " + queues);
       }
       remove(driverConnection, QueueRules.NAMESPACES, Set.of(namespace));
     });
@@ -93,7 +93,7 @@ final class EscrowResourceManager implements ResourceManager {
       requireNamespace(driverConnection, QueueNames.namespaceOf(topic));
       if (!driverConnection.brokers(topic).isEmpty()) {
         throw new DriverException(
-            DriverErrorCode.QUEUE_EXISTS, "there is a queue " + queue + " already");
+            DriverErrorCode.QUEUE_EXISTS, "the queue " + queue + " already exists");
       }
       OutboundRequest creation =
           new OutboundRequest(CREATE_TOPIC)

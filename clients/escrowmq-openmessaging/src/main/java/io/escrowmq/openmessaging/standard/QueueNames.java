@@ -33,7 +33,7 @@ record QueueNames(String namespace) {
           DriverErrorCode.BAD_REQUEST,
           "\""
               + namespace
-              + "\" cannot be a namespace: a name has 1 to 60 letters, digits, - and _");
+              + "\" is not a valid namespace: a name must have 1 to 60 letters, digits, - and _");
     }
     return namespace;
   }
@@ -48,9 +48,9 @@ record QueueNames(String namespace) {
     if (!TOPIC.matcher(topic).matches()) {
       throw new DriverException(
           DriverErrorCode.BAD_REQUEST,
-          "\"%s\" cannot be a queue: a name has only letters, digits, - and _, and with its"
+          ("\"%s\" is not a valid queue name: it may contain only letters, digits, - and _," + " and with its")
                   .formatted(name)
-              + " namespace at most 127 characters");
+              + " namespace must have 1 to 127 characters");
     }
     return topic;
   }

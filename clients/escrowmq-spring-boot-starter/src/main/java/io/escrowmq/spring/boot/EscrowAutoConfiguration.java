@@ -65,8 +65,9 @@ import tools.jackson.databind.json.JsonMapper;
  * Boot 3.5: classes that this version lacks appear only in nested classes, which it does not load.
  */
 @AutoConfiguration(
-    // Lists only what is needed: each class named here is configured earlier than usual, with all
-    // its predecessors, and R2DBC's transaction manager would then miss its database.
+    // Lists only the required classes: each class named here is configured earlier than usual, with
+    // all its predecessors, and R2DBC's transaction manager could then be configured before its
+    // database.
     afterName = {
       "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration",
       "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration"
@@ -105,7 +106,7 @@ public class EscrowAutoConfiguration {
     } catch (IllegalArgumentException e) {
       throw new SetupException(
           "escrowmq.client.servers is '" + servers.servers() + "'",
-          "Write host:port of each server, with commas between them, for example 127.0.0.1:9876.");
+          "Specify the servers as a comma-separated list of host:port, for example" + " 127.0.0.1:9876.");
     }
   }
 
@@ -379,10 +380,8 @@ public class EscrowAutoConfiguration {
       BusinessDatabase target = database.getIfAvailable();
       if (target == null) {
         throw new SetupException(
-            "The application has several DataSources and none is @Primary: it is unclear in which of"
-                + " them @EscrowListener methods have effects",
-            "Mark it as @Primary, or declare a bean BusinessDatabase with it. Listeners with"
-                + " once = false need neither.");
+            "The application has several DataSources and none is @Primary, so the database" + " for @EscrowListener methods is ambiguous",
+            "Mark one DataSource as @Primary, or declare a BusinessDatabase bean that uses" + " it. Listeners with once = false need neither.");
       }
       return OnceInDatabase.among(
           target, beans.getBeansOfType(PlatformTransactionManager.class), managers.getIfUnique());
@@ -404,10 +403,7 @@ public class EscrowAutoConfiguration {
     @Nullable OnceInDatabase escrowOnceInDatabase(ListableBeanFactory beans) {
       if (beans.getBeanNamesForType(ReactiveTransactionManager.class, true, false).length > 0) {
         log.warn(
-            "Effects of @EscrowListener methods may happen twice: the application has reactive"
-                + " transactions only (R2DBC), to which a message cannot belong. Declare a DataSource"
-                + " for what listeners write; or set once = false on them, which says that this does"
-                + " no harm.");
+            "Effects of @EscrowListener methods may happen twice: the application has only" + " reactive transactions (R2DBC), which messages cannot join. Declare a" + " DataSource for the listeners' writes, or set once = false on them if" + " duplicates are harmless.");
       }
       return null;
     }

@@ -43,8 +43,8 @@ public record EscrowStreamsProperties(
       }
     } catch (IllegalArgumentException e) {
       throw new SetupException(
-          "escrowmq.streams." + name + " is wrong: " + e.getMessage(),
-          "Write it with its unit, such as 30s or 64MB, or leave it out.");
+          "escrowmq.streams." + name + " is invalid: " + e.getMessage(),
+          "Specify a value with a unit, such as 30s or 64MB, or remove the setting.");
     }
   }
 }

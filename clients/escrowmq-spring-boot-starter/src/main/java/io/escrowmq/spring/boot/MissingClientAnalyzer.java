@@ -19,8 +19,8 @@ final class MissingClientAnalyzer extends AbstractFailureAnalyzer<NoClassDefFoun
     return new FailureAnalysis(
         "The application uses "
             + name
-            + ", and the starter does not bring the official RocketMQ client.",
-        "Add the dependency io.escrowmq:escrowmq-client; or have listeners take an IncomingMessage in place of a MessageExt.",
+            + ", but the starter does not include the official RocketMQ client.",
+        "Add the dependency io.escrowmq:escrowmq-client, or change the listeners to take an" + " IncomingMessage instead of a MessageExt.",
         rootFailure);
   }
 }

@@ -52,7 +52,7 @@ final class ServerTrust {
         new Thread(
             () -> {
               ServerCertificates.outdated()
-                  .forEach(expired -> log.warn("Servers may soon be refused: {}", expired));
+                  .forEach(expired -> log.warn("Server certificates may soon be rejected: {}", expired));
               ServerCertificates.refusal(address)
                   .ifPresent(reason -> log.warn("No connection to a server: {}", reason));
             },
@@ -66,15 +66,14 @@ final class ServerTrust {
     SslStoreBundle stores = bundle.getStores();
     if (stores.getKeyStore() != null) {
       throw new SetupException(
-          "The SSL bundle " + name + " has a key, which this client does not use",
-          "Leave the keystore out of it; where servers want to see a certificate, name its files in"
-              + " the system properties tls.client.certPath and tls.client.keyPath.");
+          "The SSL bundle " + name + " has a keystore, which this client does not use",
+          "Remove the keystore; for mutual TLS, set the system properties" + " tls.client.certPath and tls.client.keyPath to the certificate and key files.");
     }
     @Nullable KeyStore trusted = stores.getTrustStore();
     if (trusted == null) {
       throw new SetupException(
           "The SSL bundle " + name + " trusts no certificate",
-          "Give it a truststore with the authority of the servers' certificates.");
+          "Add a truststore with the certificate authority that signed the servers'" + " certificates.");
     }
     if (ClassUtils.isPresent(ClientLogInitializer.CLIENT, ServerTrust.class.getClassLoader())
         && System.getProperty(HOST_NAMES) == null) {

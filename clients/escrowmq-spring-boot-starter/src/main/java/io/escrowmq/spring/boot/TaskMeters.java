@@ -32,7 +32,7 @@ final class TaskMeters implements MeterBinder, AutoCloseable {
 
   private static final List<GaugeDefinition> GAUGES =
       List.of(
-          new GaugeDefinition("lag", null, "Events that wait for the task", Task::lag),
+          new GaugeDefinition("lag", null, "Events that the task has not processed yet", Task::lag),
           new GaugeDefinition(
               "watermark.age",
               SECONDS,
@@ -46,10 +46,10 @@ final class TaskMeters implements MeterBinder, AutoCloseable {
           new GaugeDefinition(
               "events", null, "Events that the task has processed in total", Task::events),
           new GaugeDefinition(
-              "late", null, "Of these, those that arrived too late for their window", Task::late),
-          new GaugeDefinition("failed", null, "Of these, those that were given up", Task::failed),
+              "late", null, "Processed events that arrived too late for their window", Task::late),
+          new GaugeDefinition("failed", null, "Processed events that failed and were given up", Task::failed),
           new GaugeDefinition(
-              "parked", null, "1 while it is parked", task -> task.stop().isPresent() ? 1 : 0));
+              "parked", null, "1 while the task is parked, otherwise 0", task -> task.stop().isPresent() ? 1 : 0));
 
   private final EscrowStreams streams;
   private final List<Bound> bound = new CopyOnWriteArrayList<>();
@@ -106,7 +106,7 @@ final class TaskMeters implements MeterBinder, AutoCloseable {
     } catch (RuntimeException e) {
       // Top-level handler. The gauges are cleared, because stale values would look like tasks that
       // keep up.
-      log.error("The meters of streams have stopped", e);
+      log.error("Refreshing the stream metrics failed; they are no longer updated", e);
       tasks = Map.of();
       scheduler.shutdown();
     }

@@ -71,7 +71,9 @@ final class ActiveTask {
     }
   }
 
-  /** {@code brokers} lists the task's own broker first. */
+  /**
+   * Creates the task from its row. {@code brokers} lists the task's own broker first.
+   */
   ActiveTask(TaskRow row, CompiledTopology compiledTopology, List<String> brokers) {
     this.row = row;
     this.committed = row;
@@ -217,7 +219,9 @@ final class ActiveTask {
     lag = sum;
   }
 
-  /** Safe to call from any thread. */
+  /**
+   * Returns the last committed status. Safe to call from any thread.
+   */
   StreamsInstance.TaskStatus status(String broker, Duration commitTime) {
     return new StreamsInstance.TaskStatus(broker, committed, lag, commitTime);
   }

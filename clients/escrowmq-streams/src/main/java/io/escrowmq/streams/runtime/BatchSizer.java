@@ -9,8 +9,7 @@ import java.util.List;
  */
 final class BatchSizer {
   /**
-   * Below this count, events are processed one at a time and through the queues, so that every
-   * commit fits.
+   * The smallest round. If a batch of such rounds is still too large, events are processed one at a time and through the repartition queues, so that every commit fits.
    */
   private static final int MIN_EVENTS = 8;
 
@@ -24,7 +23,9 @@ final class BatchSizer {
   private static final double TARGET_FILL = 0.15;
   private static final double TARGET_ROUND_MS = 100;
 
-  /** A batch starts no further round beyond this fill or the following duration. */
+  /**
+   * A batch starts no further round once it has used this fraction of a commit's capacity, or has run for {@link #MAX_BATCH_MS}.
+   */
   private static final double FULL = 0.75;
 
   private static final long MAX_BATCH_MS = 500;

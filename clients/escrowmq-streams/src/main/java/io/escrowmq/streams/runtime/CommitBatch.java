@@ -25,7 +25,9 @@ final class CommitBatch {
 
   static final int MAX_EVENT_BYTES = StreamLimits.COMMIT_BYTES / 2 - (16 << 10);
 
-  /** Reserved for tasks that only report their watermarks. */
+  /**
+   * The number of changes that each commit reserves for tasks that only report their watermarks.
+   */
   private static final int SPARE_CHANGES = 150;
 
   private static final int MAX_IN_MEMORY_EVENTS = 200_000;
@@ -143,7 +145,7 @@ final class CommitBatch {
     long bytes = state.eventBytes() + outputBuffer.eventBytes();
     if (changes > MAX_EVENT_CHANGES || bytes > MAX_EVENT_BYTES) {
       throw new IllegalStateException(
-          "one event causes %s messages and rows with %s bytes, and the limits are %s and %s"
+          ("a single event produces %s messages and rows with %s bytes, and the limits are" + " %s and %s")
               .formatted(changes, bytes, MAX_EVENT_CHANGES, MAX_EVENT_BYTES));
     }
   }

@@ -22,8 +22,7 @@ final class CommitBatchBuilder {
   private static final long WATERMARK_INTERVAL_MS = 1_000;
 
   /**
-   * The same interval while only the clock advances the watermarks. It is longer because each
-   * update is a write.
+   * The interval at which those watermarks are committed while only the clock advances them. It is longer because each update is a write.
    */
   private static final long IDLE_WATERMARK_INTERVAL_MS = 10_000;
 
@@ -288,7 +287,7 @@ final class CommitBatchBuilder {
       return;
     }
     String why =
-        "the queue begins at offset %s and ends before %s: messages were deleted before they were read, or the store is an older one"
+        ("the queue begins at offset %s and ends before %s: messages were deleted before" + " they were read, or the store was replaced by an older copy")
             .formatted(inputQueue.bounds.first, inputQueue.bounds.end);
     poisonPillHandler.park(
         activeTask,
@@ -311,7 +310,9 @@ final class CommitBatchBuilder {
     }
   }
 
-  /** Returns true unless all events between partitions are passed in memory. */
+  /**
+   * Returns whether other tasks may wait for this runner's committed watermarks, which is the case unless all repartitioned events are passed in memory.
+   */
   private boolean isWaitedFor() {
     return runnerContext.compiledTopology().repartitions().stream()
         .anyMatch(step ->

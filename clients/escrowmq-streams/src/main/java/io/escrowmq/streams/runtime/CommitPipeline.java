@@ -18,9 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class CommitPipeline {
 
   /**
-   * The task runner starts another batch with up to this many commits unconfirmed. Timer batches
-   * are quick here and slow at the broker, and event batches are the opposite; with only one
-   * commit, each side would wait for the other.
+   * The task runner starts another batch with up to this many commits unconfirmed. Timer batches are quick to build and slow for the broker to apply, and event batches are the opposite; with only one commit, each side would wait for the other.
    */
   static final int MAX_UNCONFIRMED = 2;
 

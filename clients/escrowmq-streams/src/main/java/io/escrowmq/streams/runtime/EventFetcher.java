@@ -168,7 +168,9 @@ final class EventFetcher {
     return false;
   }
 
-  /** The table may be on any broker, regardless of which broker has the event. */
+  /**
+   * Returns whether the task has an event of this input's step that waits for a table. The step's queues on all brokers are checked, because the table may be on a different broker than the event.
+   */
   private static boolean waitsForTable(InputQueue inputQueue) {
     ActiveTask activeTask = inputQueue.source.activeTask();
     return !activeTask.isParked()
@@ -184,7 +186,9 @@ final class EventFetcher {
     return events >= BatchSizer.MAX_EVENTS;
   }
 
-  /** Most queues are empty, so only the queues with a lag share the buffer space. */
+  /**
+   * Returns the buffer size per queue. Most queues are empty, so only the queues with a lag share the buffer space.
+   */
   private int bytesForEach() {
     int behind = 0;
     for (InputQueue inputQueue : inputQueues) {

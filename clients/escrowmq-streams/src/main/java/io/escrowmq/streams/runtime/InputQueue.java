@@ -21,8 +21,7 @@ final class InputQueue {
   final Source source;
 
   /**
-   * The number of events that the current round may take, and the number that the current batch has
-   * taken.
+   * The number of events that the current round may take. The next field counts those that the current batch has taken.
    */
   int allowed;
 
@@ -78,8 +77,7 @@ final class InputQueue {
     boolean gap;
 
     /**
-     * The newest watermarks whose end offset has been consumed, so that their values for other
-     * tasks apply.
+     * The newest upstream watermarks that apply, because the queue has been consumed up to the end offset that was reported with them.
      */
     @Nullable UpstreamWatermarks reached;
 
@@ -88,8 +86,7 @@ final class InputQueue {
     private @Nullable UpstreamWatermarks newest;
 
     /**
-     * Under load the newest end offset is never reached, so an older end offset is kept as the
-     * target until it is reached.
+     * Updates {@link #reached} for the given position. Under load the newest end offset is never reached, so an older end offset is kept as the target until it is reached.
      */
     void readTo(long position) {
       if (newest != null && position >= end) {
@@ -145,7 +142,9 @@ final class InputQueue {
     return Math.max(0, bounds.end - committed);
   }
 
-  /** {@code maxBytes} is this input's share of the memory for fetched events. */
+  /**
+   * Returns whether more events may be fetched. {@code maxBytes} is this input's share of the memory for fetched events.
+   */
   boolean hasRoom(int maxBytes) {
     return waiting() <= 2 * MAX_FETCH_EVENTS
         && events.sizeBytes() < maxBytes

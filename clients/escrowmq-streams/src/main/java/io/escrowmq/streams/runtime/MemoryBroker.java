@@ -65,7 +65,9 @@ public final class MemoryBroker implements StreamRequests {
     topics.computeIfAbsent(topic, it -> Stream.generate(Queue::new).limit(queues).toList());
   }
 
-  /** {@code queue} may be any number; equal numbers select the same queue. */
+  /**
+   * Appends a message. {@code queue} may be any number; equal numbers select the same queue.
+   */
   public void append(String topic, int queue, String key, long bornMs, byte[] body) {
     queue(topic, queue).events.add(new ReadEvents.Event(bornMs, clock.millis(), 0, key, "", body));
   }

@@ -51,7 +51,9 @@ final class OutputBuffer {
       return body.length + (row != null && row.window() instanceof String ? 1 : 0);
     }
 
-    /** Includes space for the ordering key. */
+    /**
+     * Returns the estimated size of the message, including its ordering key.
+     */
     private int sizeBytes() {
       return StreamLimits.MESSAGE_BYTES
           + body.length
@@ -97,7 +99,9 @@ final class OutputBuffer {
     eventBytes += entry.sizeBytes();
   }
 
-  /** {@code sizeBytes} is the size of the message that the broker builds from the dead letter. */
+  /**
+   * Adds a dead letter. {@code sizeBytes} is the size of the message that the broker builds from the dead letter.
+   */
   void add(Commit.Letter letter, int sizeBytes) {
     letters.add(letter);
     bytes += sizeBytes;

@@ -10,8 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a batch in which partitions process the events of one step, or fire the due timers of
- * one store. Missing state is first loaded in bulk. Not thread-safe.
+ * Processes, within a batch, the partitions' events for one step, or fires the due timers of one store. Missing state is first loaded in bulk. Not thread-safe.
  */
 record PartitionRun(
     TaskRunner.RunnerContext runnerContext,

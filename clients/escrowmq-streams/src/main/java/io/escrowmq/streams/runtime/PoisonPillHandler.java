@@ -63,7 +63,7 @@ final class PoisonPillHandler {
     activeTask.current.failed++;
     if (loggedSteps.add(failure.step())) {
       log.warn(
-          "{} gives up an event in step {}, from {}; further ones are only counted",
+          "{} skipped or dead-lettered a failing event in step {}, from {}; further" + " failures in this step are only counted",
           application,
           failure.step(),
           origin,
@@ -77,7 +77,7 @@ final class PoisonPillHandler {
         new TaskRow.Stop(
             failure.step(), origin, describe(failure.cause()), instanceSettings.clock().millis());
     log.error(
-        "{} parks task {} in step {}, at {}. Its events wait until: ./mq streams resume {}",
+        "{} parked task {} in step {}, at {}. The task processes no events until you run:" + " ./mq streams resume {}",
         application,
         activeTask.name(),
         failure.step(),

@@ -65,7 +65,7 @@ public final class ProcessingContext {
   public <V> void at(long otherMs, V value, CompiledTopology.Sink<V> next) {
     if (otherMs > MAX_TIME_MS || otherMs < -MAX_TIME_MS) {
       throw new IllegalArgumentException(
-          "an event time of " + otherMs + " ms from 1970 is out of range: is the unit right?");
+          "an event time of " + otherMs + " ms from 1970 is out of range; check the unit of the timestamp");
     }
     long before = timeMs;
     timeMs = otherMs;
@@ -100,7 +100,7 @@ public final class ProcessingContext {
   public KeyState state(StateStore stateStore) {
     step = stateStore.name();
     state = activeTask.part(stateStore).state(stateKey());
-    stateKey = state.stateKey; // that instance may have its text cached already
+    stateKey = state.stateKey; // The state's own key object may already have its text cached.
     return state;
   }
 
@@ -141,8 +141,7 @@ public final class ProcessingContext {
   public void sendLatest(String topic, StateStore table, Object window, byte[] body) {
     if (stateKey().text().isEmpty()) {
       throw new IllegalArgumentException(
-          "a table's key becomes the ordering key in a topic, but this key is not text"
-              + " without control characters");
+          "a table's key becomes the ordering key in a topic, so it must be UTF-8 text" + " without control characters");
     }
     commitBatch.outputBuffer.addLatest(
         new OutputBuffer.OutputRow(topic, table, stateKey(), window),

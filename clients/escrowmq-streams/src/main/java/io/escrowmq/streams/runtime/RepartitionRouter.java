@@ -22,8 +22,7 @@ final class RepartitionRouter {
   private static final int MAX_PAUSED_BATCHES = 8;
 
   /**
-   * The number of batches until the next attempt, if the pause was in vain or passing events in
-   * memory failed.
+   * The number of batches until the next attempt, if the pause did not drain the queues or passing events in memory failed.
    */
   private static final int BACKOFF_BATCHES = 64;
 
@@ -109,8 +108,7 @@ final class RepartitionRouter {
   }
 
   /**
-   * Chooses the routes for a batch.
-   *
+   * Chooses for each step and partition whether the next batch passes events in memory or through the queue.
    * @return true if the sources must pause
    */
   boolean plan(boolean useMemory) {

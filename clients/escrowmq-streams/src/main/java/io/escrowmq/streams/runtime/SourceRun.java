@@ -10,7 +10,9 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Optional;
 
-/** The part of a batch in which source tasks process the messages of topics. Not thread-safe. */
+/**
+ * Processes, within a batch, the messages that source tasks read from topics. Not thread-safe.
+ */
 record SourceRun(
     TaskRunner.RunnerContext runnerContext,
     CommitBatch commitBatch,
@@ -95,7 +97,7 @@ record SourceRun(
     String[] parts = route.split(":", -1);
     if (parts.length != 3) {
       throw new IllegalArgumentException(
-          "a message that was sent again belongs to '"
+          "a resent message belongs to '"
               + route
               + "', which this topology does not read");
     }

@@ -58,7 +58,7 @@ final class StorePartition {
     }
     if (!complete) {
       throw new IllegalStateException(
-          "the state of a key in " + stateStore.name() + " was not read");
+          "the state of a key in " + stateStore.name() + " was not loaded");
     }
     return add(stateKey, List.of());
   }

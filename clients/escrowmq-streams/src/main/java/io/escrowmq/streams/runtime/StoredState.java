@@ -8,8 +8,7 @@ import java.util.List;
 
 /**
  * Reads an application's state from a broker. Thread-safe; blocks.
- *
- * @param owned see {@link ReadState}
+ * @param owned the partitions as their owner last committed them; empty for a read-only query
  */
 record StoredState(StreamRequests broker, String application, String id, List<Take.Held> owned) {
 

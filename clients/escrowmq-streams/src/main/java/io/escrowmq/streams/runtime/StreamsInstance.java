@@ -111,7 +111,7 @@ public final class StreamsInstance {
       return hangs()
           ? "a function has not returned for five minutes, so the tasks on "
               + broker()
-              + " are given up"
+              + " are released to other instances"
           : taskRunner.lastError();
     }
 
@@ -122,8 +122,7 @@ public final class StreamsInstance {
   }
 
   /**
-   * {@code brokerDiscovery} supplies a connection for each currently known broker name, and may
-   * block.
+   * Creates the instance. {@code brokerDiscovery} supplies a connection for each currently known broker name, and may block.
    */
   public StreamsInstance(
       CompiledTopology compiledTopology,
@@ -187,7 +186,7 @@ public final class StreamsInstance {
    */
   private Layout negotiateLayout(Map<String, ContactedBroker> contacted) {
     if (contacted.isEmpty()) {
-      throw new IllegalStateException("no name server knows a broker yet");
+      throw new IllegalStateException("no broker is registered with the name servers yet");
     }
     Layout found =
         contacted.values().stream()
@@ -201,7 +200,7 @@ public final class StreamsInstance {
         throw new IllegalStateException(
             "no name server knows broker "
                 + home
-                + ", which has state of "
+                + ", which stores state of application "
                 + compiledTopology.application());
       }
       // Query again, because another instance may have completed the layout since this broker was
@@ -246,7 +245,7 @@ public final class StreamsInstance {
 
   private StreamRefusal missingState(String broker) {
     return new StreamRefusal(
-        "broker %s does not have the state of application %s that the others expect there"
+        ("broker %s does not have the state of application %s that the other brokers expect" + " it to have")
             .formatted(broker, compiledTopology.application()),
         "Restore the broker's store, or reset the application on all brokers: ./mq streams"
             + " reset "

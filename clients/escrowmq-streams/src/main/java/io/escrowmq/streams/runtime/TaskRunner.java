@@ -122,7 +122,9 @@ final class TaskRunner {
     return runnerContext;
   }
 
-  /** Safe to call from any thread. */
+  /**
+   * Returns the last committed status of each task. Safe to call from any thread.
+   */
   List<StreamsInstance.TaskStatus> status() {
     return activeTasks.values().stream()
         .map(it -> it.status(runnerContext.home(), commits.lastDuration()))

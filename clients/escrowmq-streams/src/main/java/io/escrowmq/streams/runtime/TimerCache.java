@@ -30,7 +30,9 @@ final class TimerCache {
     }
   }
 
-  /** {@code none} is true if the store is known to have no timers. */
+  /**
+   * Creates an empty cache. {@code none} is true if the store is known to have no timers.
+   */
   TimerCache(boolean none) {
     complete = none;
   }

@@ -55,7 +55,8 @@ public final class StoredAuditLog implements AuditLog {
   private final AtomicInteger number = new AtomicInteger();
 
   /**
-   * @param incarnation an id that another incarnation of this store is unlikely to have
+   * Creates an audit log on the given store.
+   * @param incarnation an id of this broker start, which other starts on the same store are unlikely to have; it keeps keys unique
    */
   public StoredAuditLog(Storage storage, TimeSource time, int incarnation) {
     this.storage = storage;
@@ -105,8 +106,7 @@ public final class StoredAuditLog implements AuditLog {
   }
 
   /**
-   * Returns the current time, but no earlier than the time that the store's retention clock has
-   * reached. With a clock that is far behind, the record would expire immediately.
+   * Returns the current time, but no earlier than the time that the store's retention clock has reached. Otherwise a record written while the system clock is far behind would expire immediately.
    */
   private long nowMs() {
     return Math.max(
@@ -131,7 +131,7 @@ public final class StoredAuditLog implements AuditLog {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
           "a page of the audit log cannot have " + query.limit() + " entries",
-          "Use 1 to " + MAX_LIMIT + ".");
+          "Use a limit from 1 to " + MAX_LIMIT + ".");
     }
     Bytes start =
         query.cursor().map(StoredAuditLog::cursor).orElseGet(() -> justBefore(query.toMs()));

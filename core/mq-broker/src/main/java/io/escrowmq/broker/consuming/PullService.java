@@ -120,7 +120,9 @@ public final class PullService implements ConsumeServices {
     return queues;
   }
 
-  /** Removes expired queue locks. */
+  /**
+   * Removes expired queue locks.
+   */
   public void expire() {
     locks.expire();
   }
@@ -198,7 +200,7 @@ public final class PullService implements ConsumeServices {
     if (!config.broadcasts() && registry.consumers().broadcasts(request.connection(), group)) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
-          "group " + group + " may not consume by broadcasting",
+          "group " + group + " is not allowed to consume in broadcasting mode",
           "Consume in clustering mode, or allow broadcasting for the group (mqadmin"
               + " updateSubGroup -d true).");
     }

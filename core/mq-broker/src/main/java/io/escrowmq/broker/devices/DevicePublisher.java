@@ -76,7 +76,9 @@ final class DevicePublisher {
                     own));
   }
 
-  /** A device cannot choose the configuration of an auto-created topic. */
+  /**
+   * Removes the request's template for topic creation, because a device may not choose the configuration of an auto-created topic.
+   */
   private static SendRequest withoutTemplate(SendRequest request) {
     return request.toBuilder().newTopic("", 0).build();
   }

@@ -46,8 +46,7 @@ final class DeviceQueues implements DeviceLog {
   }
 
   /**
-   * Whether the topic is a system topic. The messages of such topics describe other topics or are
-   * commands.
+   * Whether the topic is a system topic. Such topics contain commands or data about other topics, and are hidden from devices.
    */
   static boolean isSystemTopic(TopicManager topicManager, String topic) {
     return topicManager.isSystemName(topic)
@@ -90,8 +89,8 @@ final class DeviceQueues implements DeviceLog {
     if (isSystemTopic(topicManager, queue.topic()) || !isReadable(queue.topic())) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
-          "topic " + queue.topic() + " may not be read",
-          "Grant the topic read permission.");
+          "topic " + queue.topic() + " is not readable",
+          "Use an application topic, and add read permission (4) to its configuration if" + " that is missing.");
     }
     return BrokerExceptions.translate(() -> {
       try (MessageBatch batch = log.read(queue, fromOffset, limits)) {

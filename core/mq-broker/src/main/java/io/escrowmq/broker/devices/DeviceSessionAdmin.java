@@ -48,7 +48,7 @@ public final class DeviceSessionAdmin implements DeviceDesk {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
           "a page cannot have " + query.limit() + " sessions",
-          "Use 1 to " + MAX_LIMIT + ".");
+          "Use a limit from 1 to " + MAX_LIMIT + ".");
     }
     return sessions.map(it -> it.list(query)).orElse(new Page(List.of(), Optional.empty()));
   }

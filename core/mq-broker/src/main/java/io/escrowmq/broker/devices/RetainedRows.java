@@ -35,8 +35,7 @@ final class RetainedRows implements RetainedMessages {
   private final Executor workers;
 
   /**
-   * Used only to enforce the limit, which may be exceeded by in-flight writes and while this set is
-   * loading.
+   * The paths that have a retained message. Used only to enforce the limit on their number, which may be exceeded by in-flight writes and while this set is loading.
    */
   private final Set<String> knownPaths = ConcurrentHashMap.newKeySet();
 

@@ -40,7 +40,9 @@ sealed interface FilterExpression {
    */
   record DecimalValue(double value, boolean signed) implements FilterExpression, FilterValue {}
 
-  /** A unary minus applied to anything other than a number literal. Has no value. */
+  /**
+   * A unary minus applied to anything other than a number literal. Evaluates to unknown, unless the operand's evaluation fails.
+   */
   record Negation(FilterExpression of) implements FilterExpression {}
 
   /** The literals TRUE, FALSE and NULL. */

@@ -51,7 +51,7 @@ final class OperandChecks {
       throw new FilterSyntaxException(
           at,
           "TRUE and FALSE cannot be compared with a number or a string",
-          "Compare a property with them.");
+          "Compare TRUE or FALSE with a property instead.");
     }
   }
 

@@ -32,7 +32,7 @@ record TagFilter(Set<Integer> hashes) implements MessageFilter {
       throw new BrokerException(
           ErrorCode.FILTER_INVALID,
           "the expression '" + expression + "' names no tag",
-          "Write * for everything, or tags separated by ||.");
+          "Write * to match all messages, or tags separated by ||.");
     }
     return new TagFilter(Set.copyOf(hashes));
   }

@@ -153,7 +153,7 @@ public final class IntakeMover implements Runnable {
     try {
       if (!ended.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
         LOG.warn(
-            "intake {} is still waiting for a response from a store and will stop when it arrives",
+            "intake {} did not stop in time: it is waiting for a response from a store, and" + " will stop when the response arrives",
             name);
       }
     } catch (InterruptedException e) {
@@ -239,8 +239,8 @@ public final class IntakeMover implements Runnable {
     Duration linger = rows.size() < HIGH_RATE_ROWS ? POLL_INTERVAL : HIGH_RATE_POLL_INTERVAL;
     long leftNs =
         rows.size() < BACKLOG_ROWS ? linger.toNanos() - (dependencies.time().nanos() - nowNs) : 0;
-    // Called even with a zero timeout, because the call also ends the idle mode in which
-    // applications send notifications.
+    // Called even with a zero timeout, because the call also ends idle mode, in which applications
+    // notify the mover of new rows.
     table.await(Duration.ofNanos(Math.max(0, leftNs)), false);
   }
 
@@ -285,8 +285,8 @@ public final class IntakeMover implements Runnable {
         throw e;
       }
       if (plannedRow.size() > 1) {
-        // One of the rows caused the failure. Write the rows individually, so that it does not
-        // block the others.
+        // One of the rows caused the failure. Write the rows individually, so that the bad row does
+        // not block the others.
         plannedRow.stream()
             .filter(one -> isEligible(one.row()))
             .forEach(one -> write(List.of(one)));
@@ -362,7 +362,7 @@ public final class IntakeMover implements Runnable {
       postponed.put(row.id(), new Postponed(untilNs, row.orderingKey()));
     }
     LOG.warn(
-        "intake {}: row {} for topic {} cannot be moved now, the next attempt is in {} s: {}",
+        "intake {}: row {} for topic {} cannot be moved now; retrying in {} s: {}",
         name,
         row.id(),
         row.topic(),

@@ -62,8 +62,7 @@ record DeadLetterResender(
   }
 
   /**
-   * Online members declare in their subscriptions whether they read the retry topic. If no member
-   * is online, a committed offset in the retry topic shows that the group reads it.
+   * Returns the group as the target if it reads its retry topic, and the original topic otherwise. Online members declare the retry topic in their subscriptions. If no member is online, a committed offset in the retry topic shows that the group reads it.
    */
   @Override
   public Target target(String consumerGroup) {
@@ -89,7 +88,7 @@ record DeadLetterResender(
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
           order.letters().size() + " dead letters in one request exceed the limit",
-          "Send at most " + MAX_LETTERS + " at once.");
+          "Send at most " + MAX_LETTERS + " dead letters per request.");
     }
     Target target = target(order.consumerGroup());
     ResendOperation resendOperation = new ResendOperation(order, target);

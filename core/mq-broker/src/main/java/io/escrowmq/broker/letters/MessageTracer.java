@@ -146,7 +146,7 @@ record MessageTracer(
     try {
       return readContext.filters().of(subscription).matches(message);
     } catch (BrokerException _) {
-      return true; // pulls with this expression are rejected, so the message has not been filtered
+      return true; // pulls with an invalid filter are rejected, so the message has not been filtered
                    // out
     }
   }

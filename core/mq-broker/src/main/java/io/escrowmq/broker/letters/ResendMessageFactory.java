@@ -87,7 +87,7 @@ record ResendMessageFactory(
     TopicConfig topic = topicManager.require(name);
     TopicManager.requireWritable(topic);
     if (topicManager.isSystemName(
-        name)) { // the original topic comes from the dead letter's own properties
+        name)) { // the original topic is only a message property, so it cannot be trusted
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "the topic " + name + " belongs to the system and does not accept resent dead letters",

@@ -41,8 +41,7 @@ final class ResendRows {
   private static final int HEADER_BYTES = 1 + Long.BYTES + 1;
 
   /**
-   * Offsets that are on average closer together than this are read with one scan, because reading
-   * the rows in between costs less than separate lookups.
+   * The maximum average gap between offsets that are read with one scan. Below this gap, reading the rows in between costs less than separate lookups.
    */
   private static final int MAX_AVERAGE_SCAN_GAP = 8;
 

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConsumerGroups {
 
   /**
-   * A member that joined more recently than this may still be waiting for its heartbeat response.
+   * The minimum age of an established member. A newer member may still be waiting for its heartbeat response.
    */
   private static final long SETTLED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 

@@ -115,7 +115,7 @@ public record MembershipService(
       checkSubscription(consumer.group(), subscription);
     } catch (BrokerException e) {
       LOG.warn(
-          "client {} of group {} gets no messages: {}",
+          "client {} of group {} has an invalid filter and will receive no messages: {}",
           member.clientId(),
           consumer.group(),
           e.describe());

@@ -142,8 +142,7 @@ public final class ProducerGroups implements CheckChannel {
   }
 
   /**
-   * Orders the candidates: the original sender first, then the others round-robin, and last the
-   * client that failed to respond.
+   * Orders the candidates: the original sender first, then the others round-robin, and last the client that did not respond to an earlier check-back.
    */
   private List<ClientEndpoint> candidates(CheckRequest checkBack) {
     List<ClientEndpoint> members;

@@ -53,7 +53,7 @@ public record DeliveryTimes(DelayLevels levels, Duration maxDelay) {
    * no delay.
    */
   public OptionalLong delayMs(PropertyScan scan) {
-    // Any base time works, as long as no requested time precedes it.
+    // The base time is arbitrary, because only relative delays are evaluated.
     long atMs = scan.deliverAtMs != null && !hasRelativeDelay(scan) ? NOW : of(scan, 1);
     return atMs == NOW ? OptionalLong.empty() : OptionalLong.of(atMs - 1);
   }

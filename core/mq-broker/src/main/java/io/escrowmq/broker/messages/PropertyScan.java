@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class PropertyScan {
 
   /**
-   * The checkpoint of a popped message. It identifies a delivery that has ended once the message is
-   * sent again.
+   * The property with the checkpoint of a popped message. The checkpoint identifies one delivery, and no longer applies when the message is sent again.
    */
   static final String POP_CHECKPOINT = "POP_CK";
 

@@ -59,7 +59,7 @@ public record BrokerOffsetService(
     if (queue.queue() >= queues && table.find(consumerGroup, queue).isEmpty()) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          "topic " + topic.name() + " has no queue " + queue.queue() + ", only " + queues,
+          "topic " + topic.name() + " has no queue " + queue.queue() + "; its queue count is " + queues,
           "Fetch the route of the topic again.");
     }
   }
@@ -72,8 +72,8 @@ public record BrokerOffsetService(
     if (offset < 0) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          "group " + consumerGroup + " cannot be at offset " + offset + " of " + queue,
-          "Offsets are 0 or greater.");
+          "cannot set the offset of group " + consumerGroup + " to " + offset + " of " + queue,
+          "Use an offset of 0 or greater.");
     }
   }
 

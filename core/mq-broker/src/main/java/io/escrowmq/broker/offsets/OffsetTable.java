@@ -64,7 +64,6 @@ public final class OffsetTable implements AutoCloseable {
   private boolean flushPlanned;
   private volatile boolean failing;
 
-  /** The listener for offset changes. */
   private volatile OffsetListener offsetListener = new OffsetListener() {};
 
   /** Held while rows are written, so that an older value never overwrites a newer one. */
@@ -86,10 +85,14 @@ public final class OffsetTable implements AutoCloseable {
   /** Receives every offset that is committed through this table. */
   public interface OffsetListener {
 
-    /** Does not block. */
+    /**
+     * Called when the group's offset in the queue has changed. Must not block.
+     */
     default void onOffsetChanged(String group, QueueId queue, long offset) {}
 
-    /** May block. */
+    /**
+     * Called when all offsets of the group have been deleted. May block.
+     */
     default void onOffsetsDeleted(String group) {}
   }
 
@@ -280,8 +283,7 @@ public final class OffsetTable implements AutoCloseable {
       flush();
     } catch (RuntimeException e) {
       LOG.warn(
-          "consumer offsets could not be written at shutdown: {}. Consumers may see their last"
-              + " messages again",
+          "consumer offsets could not be written at shutdown: {}. Consumers may receive" + " their last messages again",
           e.getMessage());
     }
   }
@@ -301,7 +303,7 @@ public final class OffsetTable implements AutoCloseable {
       flush();
       if (failing) {
         failing = false;
-        LOG.info("writing consumer offsets has recovered");
+        LOG.info("consumer offsets are being written again");
       }
     } catch (RuntimeException e) {
       brokerCounters.backgroundErrors.increment();

@@ -198,7 +198,9 @@ public record BrokerGroupDirectory(
     }
   }
 
-  /** The read rules that are stored alongside the groups. */
+  /**
+   * The per-group bans on reading topics, which are stored alongside the groups.
+   */
   private record StoredReadRules(GroupTable groups, TopicManager topicManager)
       implements ReadRules {
 
@@ -241,7 +243,7 @@ public record BrokerGroupDirectory(
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
           "group " + group.name() + " cannot have the retry policy " + group.retryPolicy(),
-          "Give delays from 0 to "
+          "Use delays from 0 to "
               + MAX_DELAY_MS
               + " ms; an exponential policy needs an initial delay and a multiplier of at"
               + " least 1, and a maximum delay no shorter than the initial delay.");

@@ -20,8 +20,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Exposes the transaction coordinator's register and manual decisions to operators. Changes are
- * subject to the broker's admission control.
+ * Lets operators query transactions and decide them manually. Changes are subject to the broker's admission control.
  */
 public record BrokerTransactionAdmin(
     TransactionCoordinator coordinator,
@@ -127,7 +126,6 @@ public record BrokerTransactionAdmin(
   private static <T> T checked(Supplier<T> call) {
     return BrokerExceptions.translate(
         call,
-        "docs/operating/transactions.md describes handles, cursors, limits and manual"
-            + " decisions.");
+        "See docs/operating/transactions.md for handles, cursors, limits and manual" + " decisions.");
   }
 }

@@ -62,6 +62,6 @@ public record CheckRulesAdmin(
 
   private static boolean checked(Supplier<Boolean> call) {
     return BrokerExceptions.translate(
-        call, "docs/transactions.md describes the rules and their ranges.");
+        call, "See docs/transactions.md for the rules and their ranges.");
   }
 }

@@ -124,13 +124,13 @@ public final class StoredAuthority implements Authority {
         if (users.containsKey(user.name())) {
           throw new BrokerException(
               ErrorCode.INVALID_PARAMETER,
-              "there is a user " + user.name() + " already",
+              "user " + user.name() + " already exists",
               "Change it (./mq user set), or choose another name.");
         }
         if (users.size() >= MAX_USERS) {
           throw new BrokerException(
               ErrorCode.INVALID_PARAMETER,
-              "there are " + MAX_USERS + " users, and no more may be added",
+              "the limit of " + MAX_USERS + " users has been reached",
               "Delete users that are no longer needed.");
         }
         check(user);
@@ -227,7 +227,7 @@ public final class StoredAuthority implements Authority {
         if (value.size() > Tables.MAX_VALUE_BYTES) {
           throw new BrokerException(
               ErrorCode.INVALID_PARAMETER,
-              "the access control list of " + acl.user() + " would have " + value.size() + " bytes",
+              "the access control list of " + acl.user() + " is too large: it would take " + value.size() + " bytes",
               "Use patterns (Topic:orders-*) instead of single names.");
         }
         Bytes key = AclCodec.key(acl.user());
@@ -260,7 +260,7 @@ public final class StoredAuthority implements Authority {
     if (settings.administrator().filter(admin -> admin.name().equals(name)).isPresent()) {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,
-          "user " + name + " comes from the server's settings",
+          "user " + name + " is defined in the server's settings and cannot be changed or deleted at run time",
           "Change escrowmq.security.admin-user or its secret and restart the server.");
     }
   }
@@ -269,7 +269,7 @@ public final class StoredAuthority implements Authority {
     if (!NAME.matcher(user.name()).matches()) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          "a user cannot be called '" + user.name() + "'",
+          "invalid user name '" + user.name() + "'",
           "Use 1 to 64 letters, digits and _ . @ % | -");
     }
     int length = user.secret().reveal().length();
@@ -279,9 +279,7 @@ public final class StoredAuthority implements Authority {
           length == 0
               ? "the password of user " + user.name() + " is missing"
               : "the password of user " + user.name() + " is too long",
-          ("Use a password of 1 to %s characters. (mqadmin copyUser gets passwords only from"
-                  + " a server with escrowmq.security.secrets-readable=true, and only for a super"
-                  + " user.)")
+          ("Use a password of 1 to %s characters. (mqadmin copyUser can read passwords only" + " from a server with escrowmq.security.secrets-readable=true, and only for a" + " super user.)")
               .formatted(MAX_SECRET_LENGTH));
     }
   }

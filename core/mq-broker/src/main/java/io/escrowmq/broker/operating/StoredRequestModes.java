@@ -54,7 +54,7 @@ public record StoredRequestModes(
     if (TopicNames.isRetry(mode.topic())) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
-          "the retry topic " + mode.topic() + " is always pulled",
+          "the retry topic " + mode.topic() + " can only be pulled; its request mode cannot be set",
           "Set the mode of the topic that the group subscribes to.");
     }
     topics.require(mode.topic());
@@ -71,7 +71,7 @@ public record StoredRequestModes(
         audit.record("group.request-mode", mode.consumerGroup(), before, described(mode));
     BrokerExceptions.await(storage.write(WriteBatch.of(put, record)));
     LOG.info(
-        "group {} {} topic {} from now on",
+        "request mode changed: group {} now {} topic {}",
         mode.consumerGroup(),
         mode.pops() ? "pops" : "pulls",
         mode.topic());

@@ -49,7 +49,7 @@ public record StoredValues(Storage storage, StoredAuditLog audit) implements Nam
     if (text.size() > Tables.MAX_VALUE_BYTES) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          "the value of " + key + " has " + text.size() + " bytes",
+          "the value of " + key + " is too large: " + text.size() + " bytes",
           "The limit is " + Tables.MAX_VALUE_BYTES + " bytes.");
     }
     BrokerExceptions.await(
@@ -82,7 +82,7 @@ public record StoredValues(Storage storage, StoredAuditLog audit) implements Nam
     if (bytes.size() > Tables.MAX_KEY_BYTES) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          "namespace and key have " + bytes.size() + " bytes together",
+          "the namespace and key are too long: " + bytes.size() + " bytes in total",
           "Use at most " + (Tables.MAX_KEY_BYTES - 1) + ".");
     }
     return bytes;

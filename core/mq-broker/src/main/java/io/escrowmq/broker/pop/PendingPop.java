@@ -20,7 +20,9 @@ final class PendingPop extends WaitingRequest<PopAnswer> {
   final MessageFilter filter;
   final Kind kind;
 
-  /** The topic's event count when the request was parked. */
+  /**
+   * The topic's event count at the time the request was parked.
+   */
   volatile long parkedAt;
 
   private volatile Progress progress = new Progress(new PopLease(0, 0, 0));
@@ -30,7 +32,9 @@ final class PendingPop extends WaitingRequest<PopAnswer> {
     POP,
     /** Returns messages without leasing them. */
     PEEK,
-    /** Reports only whether messages are available. */
+    /**
+     * Reports only whether messages are available.
+     */
     NOTICE
   }
 

@@ -30,7 +30,9 @@ final class PopPlan {
   long end;
   int redeliveries;
 
-  /** Set when a message could not be read now, because later messages must not overtake it. */
+  /**
+   * Set when planning must stop, at the size limit or at a message that cannot be dead-lettered yet, so that later messages do not overtake earlier ones.
+   */
   boolean stopped;
 
   /** Set when no examined message matched and there are more new messages to examine. */

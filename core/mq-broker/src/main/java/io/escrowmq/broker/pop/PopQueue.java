@@ -161,7 +161,9 @@ final class PopQueue {
       return Math.max(0, end - state.cursor());
     }
 
-    /** Does not advance the cursor. If the scan takes too long, the subsequent pop advances it. */
+    /**
+     * Counts matching messages without advancing the cursor. An unfinished scan counts as one match, so that the consumer pops, which advances the cursor.
+     */
     private long countMatching(PopQueueState state, QueuePopRequest queuePopRequest, long now) {
       PopPlan popPlan = reader.plan(state, queuePopRequest, now);
       try {
@@ -282,7 +284,7 @@ final class PopQueue {
       OptionalLong newest = readContext.offsets().findFlushed(group, queue);
       long to = newest.orElse(offset);
       if (to != state.committed()) {
-        LOG.info("group {} was moved from {} to {} of {}", group, state.committed(), to, queue);
+        LOG.info("the offset of group {} was reset from {} to {} in queue {}", group, state.committed(), to, queue);
         state.reset(to);
         writer.setWrittenOffset(to);
         writer.setWriteNow(true);

@@ -157,7 +157,7 @@ final class PopQueueState {
   }
 
   /**
-   * Records that waiting requests are notified of all leases that have expired by the given time.
+   * Records that waiting requests have been notified of all leases that expired by the given time.
    */
   void markNotified(long nowMs) {
     notifiedMs = nowMs;

@@ -42,7 +42,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PopService implements PopServices, PopLeases, OffsetTable.OffsetListener {
 
-  /** Apache RocketMQ clients interpret this number as a special marker. */
+  /**
+   * A generation that is never assigned, because Apache RocketMQ clients interpret this number as a special marker.
+   */
   private static final int RESERVED_GENERATION = 999;
 
   /**
@@ -201,7 +203,7 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
       String consumerGroup, Delivery delivery, long invisibleMs) {
     return guarded(() -> {
       if (invisibleMs < 0) {
-        throw invalid("a message cannot be invisible for " + invisibleMs + " ms", "Use 0 or more.");
+        throw invalid("the invisible time must not be negative: " + invisibleMs + " ms", "Use 0 or more.");
       }
       if (!isKnownQueue(consumerGroup, delivery)) {
         return CompletableFuture.completedFuture(
@@ -263,13 +265,13 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
     }
     if (request.maxMessages() < 1 || request.invisibleMs() < 1) {
       throw invalid(
-          "a pop of %s messages for %s ms is invalid"
+          "invalid POP request for %s messages with an invisible time of %s ms"
               .formatted(request.maxMessages(), request.invisibleMs()),
           "Request at least one message and an invisible time of at least one millisecond.");
     }
     if (request.attemptId().length() > PopRequest.MAX_ATTEMPT_ID_LENGTH) {
       throw invalid(
-          "the attempt id has " + request.attemptId().length() + " characters",
+          "the attempt id is too long: " + request.attemptId().length() + " characters",
           "Use at most " + PopRequest.MAX_ATTEMPT_ID_LENGTH + ".");
     }
   }

@@ -24,7 +24,9 @@ final class PopStateWriter {
    */
   private static final int MAX_CHANGES = 1_000;
 
-  /** One more request can add up to the same amount again. */
+  /**
+   * The size of pending dead letters at which a round accepts no more requests. The last request accepted can add another batch of dead letters on top.
+   */
   private static final long MAX_DEAD_LETTER_BYTES = 2 * 1024 * 1024;
 
   private final String group;

@@ -90,7 +90,9 @@ record QueueReader(String group, QueueId queue, ReadContext readContext, int max
     return popPlan;
   }
 
-  /** Plans the dead letter for an in-flight message that its consumer has given up. */
+  /**
+   * Plans the dead letter for an in-flight message that its consumer has asked to dead-letter without further retries.
+   */
   PopPlan givenUp(PopQueueState state, long offset) {
     int attempt = state.attemptOf(offset);
     PopPlan popPlan = new PopPlan(state.cursor());
@@ -103,7 +105,7 @@ record QueueReader(String group, QueueId queue, ReadContext readContext, int max
     if (popPlan.deadLetters.isEmpty() && popPlan.lost.isEmpty()) {
       throw new BrokerException(
           ErrorCode.STORE_FULL,
-          "message " + offset + " of " + queue + " cannot become a dead letter now",
+          "message " + offset + " of " + queue + " cannot be moved to the dead-letter topic now",
           "Try again; the server's log gives the reason.");
     }
     return popPlan;
@@ -178,8 +180,7 @@ record QueueReader(String group, QueueId queue, ReadContext readContext, int max
       return true;
     } catch (BrokerException e) {
       LOG.warn(
-          "message {} of {} cannot become a dead letter of group {}: {}. It stays in its"
-              + " queue until this succeeds",
+          "message {} of {} cannot be moved to the dead-letter topic of group {}: {}. It" + " stays in its queue until the move succeeds",
           message.queueOffset(),
           queue,
           group,

@@ -87,7 +87,9 @@ public record UnreadMessageTracker(
     return read;
   }
 
-  /** Reads the rows of all device sessions, unless the set of queues is empty. */
+  /**
+   * Returns how far device sessions have read the queues. Scans the rows of all sessions, unless the set of queues is empty.
+   */
   private Map<QueueId, Long> readByDevices(Set<QueueId> queues) {
     return queues.isEmpty() ? Map.of() : readByDevices.apply(queues);
   }
@@ -229,6 +231,7 @@ public record UnreadMessageTracker(
   }
 
   /**
+   * The criteria by which unread messages are at risk of deletion.
    * @param tooLarge whether the store is approaching its maximum size
    * @param beforeMs messages stored before this time are approaching their maximum age
    */

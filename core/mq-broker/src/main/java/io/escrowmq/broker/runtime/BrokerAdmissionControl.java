@@ -32,13 +32,13 @@ public final class BrokerAdmissionControl {
       throw new BrokerException(
           ErrorCode.NOT_SERVING,
           "the broker is shutting down",
-          "Send again: clients move to another broker or wait for this one to come back.");
+          "Retry the request: clients fail over to another broker, or wait for this one to" + " restart.");
     }
     if (!mayServe.getAsBoolean()) {
       throw new BrokerException(
           ErrorCode.NOT_SERVING,
           "this server's lease on the broker's data has expired; another server may hold it",
-          "Fetch the route, which names the server that holds the lease, and send again.");
+          "Refresh the route to find the server that holds the lease, and retry the request.");
     }
   }
 
@@ -61,7 +61,7 @@ public final class BrokerAdmissionControl {
       throw new BrokerException(
           ErrorCode.OVERLOADED,
           before + " bytes are waiting for the store, the limit is " + maxInFlightBytes,
-          "Send again after some milliseconds, or raise the limit on bytes in flight.");
+          "Retry after a short delay, or raise the limit on bytes in flight.");
     }
   }
 

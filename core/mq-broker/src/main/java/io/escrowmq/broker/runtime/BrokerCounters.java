@@ -16,7 +16,9 @@ public final class BrokerCounters {
   public final LongAdder releasedDelayed = new LongAdder();
   public final LongAdder recalled = new LongAdder();
 
-  /** Duplicate sends that were detected and not stored again. */
+  /**
+   * Duplicate sends that were detected and not stored again.
+   */
   public final LongAdder repeated = new LongAdder();
 
   public final LongAdder retried = new LongAdder();

@@ -26,7 +26,9 @@ public final class ClockMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClockMonitor.class);
   private static final long POLL_INTERVAL_MS = 1_000;
 
-  /** Smaller steps do not justify a scan of all pending holds. */
+  /**
+   * The smallest backward step that is reported. Smaller steps do not justify a scan of all pending holds.
+   */
   private static final long MIN_STEP_MS = 1_000;
 
   private static final Duration FORWARD_JUMP_THRESHOLD = Duration.ofMinutes(10);
@@ -34,8 +36,7 @@ public final class ClockMonitor implements AutoCloseable {
   private static final Duration DISTRUST_PERIOD = Duration.ofMinutes(15);
 
   /**
-   * A row is written to this table at each start, because the receipt reports the store's current
-   * time.
+   * The table to which a row is written at each start, in order to obtain the store's current time from the write receipt.
    */
   private static final String TABLE = "clock";
 
@@ -139,7 +140,7 @@ public final class ClockMonitor implements AutoCloseable {
               .storeTimeMs();
     } catch (StorageException | BrokerException e) {
       LOG.warn(
-          "cannot determine whether the clock was put back while the server was down: {}",
+          "cannot determine whether the clock was set back while the server was down: {}",
           e.getMessage());
       return;
     }
@@ -150,7 +151,7 @@ public final class ClockMonitor implements AutoCloseable {
 
   private void notifyListener(ClockStep step) {
     LOG.warn(
-        "the clock was put back by {} s: delayed messages and timers are rescheduled",
+        "the clock was set back by {} s: delayed messages and timers are rescheduled",
         TimeUnit.MILLISECONDS.toSeconds(step.backMs()));
     brokerRuntime.workers().execute(() -> listener.accept(step));
   }

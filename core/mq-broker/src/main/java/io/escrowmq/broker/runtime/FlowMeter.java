@@ -5,7 +5,9 @@ import io.escrowmq.spi.protocol.Flow.Window;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts one stream of messages and keeps periodic samples of the counts. Thread-safe. */
+/**
+ * Counts the messages and bytes of one kind of traffic for a topic or group, and keeps periodic samples of the counts. Thread-safe.
+ */
 final class FlowMeter {
 
   /**
@@ -34,6 +36,7 @@ final class FlowMeter {
   }
 
   /**
+   * Takes a sample of the counts.
    * @param tick the sample's sequence number; 0 for this meter's first sample
    */
   synchronized void sample(long tick, long nowNanos) {

@@ -9,8 +9,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The traffic meters of all topics and groups. A stream that has been idle for a day is removed.
- * While there are {@link #MAX_METERS} streams, new streams are not counted. Thread-safe.
+ * The traffic meters of all topics and groups. A meter that has been idle for a day is removed. Once there are {@link #MAX_METERS} meters, traffic that would need a new meter counts only towards the totals. Thread-safe.
  */
 public final class FlowMeters implements Flow {
 

@@ -15,12 +15,13 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class IdGenerator {
 
   /**
-   * Distinguishes retries from the small copy numbers that recall handles refer to, so that no
-   * handle matches a retry.
+   * Set in the copy number of a retry's hold id, so that a recall handle, whose copy numbers are small, never matches a retry.
    */
   private static final int RETRY_MARK = 1 << 30;
 
-  /** Likewise distinguishes messages that were sent with an idempotency key. */
+  /**
+   * Set in the same way for a message that was sent with an idempotency key.
+   */
   private static final int KEY_MARK = 1 << 29;
 
   private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
@@ -125,7 +126,7 @@ public final class IdGenerator {
 
   private static long scatter(long value) {
     long mixed = value * GOLDEN_GAMMA;
-    // As above, the sign bit prevents a collision with a transaction id.
+    // The sign bit prevents a collision with a transaction id, in which it is never set.
     return (mixed ^ (mixed >>> 32)) | Long.MIN_VALUE;
   }
 

@@ -43,7 +43,9 @@ public record MessageWriter(
     return answer;
   }
 
-  /** Writes a batch of appends and table rows, and blocks until the store has answered. */
+  /**
+   * Writes a batch of appends and table rows, and blocks until the write completes.
+   */
   public WriteReceipt writeAndWait(WriteBatch batch) {
     long bytes = 0;
     for (Mutation mutation : batch.mutations()) {

@@ -46,8 +46,8 @@ public record BrokerSagaAdmin(
     if (query.limit() < 1 || query.limit() > MAX_LIMIT) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          "a page cannot have " + query.limit() + " sagas",
-          "Use 1 to " + MAX_LIMIT + ".");
+          "the page size is out of range: " + query.limit() + " sagas",
+          "Use a limit from 1 to " + MAX_LIMIT + ".");
     }
     return BrokerExceptions.translate(
         () -> {
@@ -69,7 +69,8 @@ public record BrokerSagaAdmin(
     int left = query.saga().isEmpty() && query.key().isEmpty() ? query.limit() : MAX_SCANNED;
     for (SagaStatus status : statusesFrom(query)) {
       for (SagaTables.TimedEntry line : tables().listed(status, after, left)) {
-        // A saga whose status has changed since the list was read is reported under its new status.
+        // Skip a saga whose status has changed since the list was read; it is listed under its new
+        // status.
         tables()
             .saga(line.id())
             .map(SagaInstance::entry)

@@ -37,14 +37,15 @@ final class SagaBatch implements PayloadStore {
 
   private static final int FULL_BATCH_BYTES = 1 << 20;
 
-  /** The saga's row, and the deletion and insertion of its list entry. */
+  /**
+   * The mutations for one changed saga: its row, and the deletion and insertion of its list entry.
+   */
   private static final int MUTATIONS_PER_SAGA = 3;
 
   private static final int MAX_SAGAS = 256;
 
   /**
-   * The time used for all transitions of the batch, so that a backward clock step cannot undo the
-   * time at which a timer was found to be due.
+   * The time used for all transitions of the batch, so that a timer that was found to be due is still due after a backward clock step.
    */
   final long nowMs;
 

@@ -48,7 +48,7 @@ final class SagaCache implements PayloadStore {
   }
 
   void written(String key, String payload) {
-    payloads.remove(key); // the payload of an earlier saga with the same name and key
+    payloads.remove(key); // evicts the payload of an earlier saga with the same name and key
     if (payload.length() <= MAX_PAYLOAD_LENGTH) {
       keep(payloads, key, payload, MAX_PAYLOADS);
     }

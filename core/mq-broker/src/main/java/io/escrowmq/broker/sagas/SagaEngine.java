@@ -75,7 +75,9 @@ public final class SagaEngine implements AutoCloseable {
 
   private final AtomicBoolean polling = new AtomicBoolean();
 
-  /** Null until the in-memory state is known to match the store, and again after a failure. */
+  /**
+   * The store's secret, from which saga ids are derived. Null until the in-memory state is known to match the store, and again after a failure.
+   */
   private @Nullable String secret;
 
   private volatile boolean failing;
@@ -230,14 +232,14 @@ public final class SagaEngine implements AutoCloseable {
             ErrorCode.STORE_UNAVAILABLE,
             "the saga engine has been waiting for the store for "
                 + LOCK_TIMEOUT.toSeconds()
-                + " s; nothing was done",
+                + " s; the request was not applied",
             "Check the store's health, and try again.");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new BrokerException(
           ErrorCode.NOT_SERVING,
-          "the broker is stopping; nothing was done",
+          "the broker is stopping; the request was not applied",
           "Send the request to the broker that is serving now.",
           e);
     }
@@ -297,8 +299,7 @@ public final class SagaEngine implements AutoCloseable {
     batch.afterCommit(() -> {
       metrics.setAside.add(to - from);
       LOG.error(
-          "retention has deleted {} saga starts or step replies before they were read."
-              + " Commands are sent again; starts are lost",
+          "retention has deleted {} saga starts or step replies before they were read." + " Commands that lack a reply will be sent again, but the deleted starts are lost",
           to - from);
     });
   }
@@ -319,7 +320,7 @@ public final class SagaEngine implements AutoCloseable {
               .filter(answer.token()::isOf)
               .ifPresentOrElse(
                   it -> batch.add(batch.stateMachine(it).answer(answer)),
-                  () -> setAside(batch, message, "no saga of this broker has its token"));
+                  () -> setAside(batch, message, "its token matches no saga of this broker"));
     }
   }
 
@@ -346,7 +347,7 @@ public final class SagaEngine implements AutoCloseable {
       if (count <= MAX_ROWS_PER_SCAN
           || Long.bitCount(count) == 1) { // a flood of such messages must not fill the log
         LOG.warn(
-            "the message at offset {} of topic {} has no effect: {}",
+            "the message at offset {} of topic {} was ignored: {}",
             offset,
             SagaDesk.TOPIC,
             reason.replaceAll("\\p{Cntrl}", " "));

@@ -22,8 +22,7 @@ public record SagaMessageEncoder(
   private static final String PRODUCER_GROUP = "escrowmq-sagas";
 
   /**
-   * Blocks if the topic has to be created, because an accepted saga must not stall on a missing
-   * topic.
+   * Returns the append that stores the message. Creates the topic if it is missing, which blocks, because an accepted saga must not stall on a missing topic.
    */
   Mutation.Append append(SagaMessages.OutgoingMessage message) {
     String text =

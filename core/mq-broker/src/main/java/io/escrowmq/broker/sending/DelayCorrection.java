@@ -84,8 +84,7 @@ public final class DelayCorrection {
     } catch (RuntimeException e) {
       if (!logged) {
         LOG.warn(
-            "delayed messages may be delivered late because the clock was put back: {};"
-                + " retrying until the correction succeeds",
+            "delayed messages may be delivered late because the clock was set back and" + " rescheduling them failed: {}; retrying until it succeeds",
             e.getMessage());
       }
       HoldEntry reached = after;
@@ -111,7 +110,7 @@ public final class DelayCorrection {
                   .filter(entry -> entry.kind() == HoldKind.DELAY)
                   .ifPresent(entry -> correct(List.of(entry), step));
             } catch (RuntimeException e) {
-              LOG.warn("the delivery time of {} was not corrected: {}", id, e.getMessage(), e);
+              LOG.warn("failed to correct the delivery time of held message {} after the clock was" + " set back: {}", id, e.getMessage(), e);
             }
           });
     }
@@ -146,7 +145,7 @@ public final class DelayCorrection {
       Optional<HeldMessage> held = escrow.get(entry.id());
       delayMs = held.map(it -> delayOf(it.message())).orElse(OptionalLong.empty());
     } catch (StorageException.Corrupt | BrokerException e) {
-      LOG.warn("the delivery time of {} was not corrected: {}", entry.id(), e.getMessage(), e);
+      LOG.warn("failed to correct the delivery time of held message {} after the clock was set back:" + " {}", entry.id(), e.getMessage(), e);
       return 0;
     }
     return delayMs.isEmpty()

@@ -200,11 +200,12 @@ public final class DelayedDelivery implements AutoCloseable {
       if (!sweep && horizonMs - nowMs > HORIZON_MS / 2) {
         return;
       }
-      // A sweep also finds holds that were written without a call to expect(), for example just
-      // before a crash.
+      // A sweep also finds holds that were written without a call to onHoldWritten(), for example
+      // just before a crash.
       fromMs = sweep ? Long.MIN_VALUE : horizonMs;
       sweptAtMs = sweep ? nowMs : sweptAtMs;
-      // Set before reading, so that expect() keeps any hold that the pages read below may miss.
+      // Set before reading, so that onHoldWritten() keeps any hold that the pages read below may
+      // miss.
       horizonMs = toMs;
     }
     boolean complete = false;

@@ -51,7 +51,9 @@ public final class DelayedMessages {
     this.brokerCounters = brokerCounters;
   }
 
-  /** Holds the message, findable by its unique key, and writes the audit record if there is one. */
+  /**
+   * Holds the message under an id derived from its unique key, and writes the audit record if there is one.
+   */
   CompletionStage<HoldId> hold(
       QueueId queue,
       Message message,
@@ -148,7 +150,8 @@ public final class DelayedMessages {
             HoldKind.DELAY,
             deliverAtMs,
             Bytes.EMPTY));
-    // If the id is taken, the next copy writes the same row again.
+    // If the id is taken, the attempt with the next id writes the same audit row again, so no
+    // duplicate record results.
     holdRequest.record().ifPresent(batch::add);
     return messageWriter.write(
         batch.build(),

@@ -148,7 +148,8 @@ public final class IdempotentMessageWriter {
     if (position >= 0) {
       return storage.log().at(position);
     }
-    // A copied store knows which holds were released, but not their current positions.
+    // A store that was copied from another one records which holds were released, but not their new
+    // positions.
     MessageIndex.Query query =
         new MessageIndex.Query(
             again.topic(),
@@ -162,8 +163,7 @@ public final class IdempotentMessageWriter {
   }
 
   /**
-   * Returns the receipt of a held message. It has no position yet, so a number that no message has
-   * keeps the ids distinct.
+   * Returns the receipt of a held message. A held message has no position yet, so the receipt carries a placeholder derived from the hold id, which keeps message ids distinct.
    */
   private static SendReceipt waiting(Message message, HoldId id) {
     return receipt(message, 0, id.low() >>> 1);

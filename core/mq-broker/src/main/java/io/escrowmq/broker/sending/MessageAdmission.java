@@ -103,9 +103,7 @@ public final class MessageAdmission {
   }
 
   /**
-   * Returns the message's queue, or rejects the message if the topic does not accept it. If the
-   * request leaves the choice to the broker, messages with the same sharding key go to the same
-   * queue: the queue that official producers choose for a string key.
+   * Returns the message's queue, or rejects the message if the topic does not accept it. If the request leaves the choice to the broker, messages with the same ordering key go to the same queue: the queue that official producers choose for a string key.
    */
   public QueueId queueFor(SendRequest request, TopicConfig topic) {
     TopicManager.requireWritable(topic);
@@ -175,7 +173,9 @@ public final class MessageAdmission {
     return new AdmittedMessage(request, queue, scan, key, text, deliverAtMs, sendRequestEncoder);
   }
 
-  /** Applies the rules that need no topic, so that a request that violates them creates none. */
+  /**
+   * Applies the rules that do not depend on the topic's configuration, so that an invalid request does not auto-create a topic.
+   */
   private PropertyScan checkRequest(SendRequest request, SendOrigin origin) {
     origin.checkTopic(request.topic());
     checkSize(request);
@@ -186,7 +186,9 @@ public final class MessageAdmission {
     return scan;
   }
 
-  /** Refuses a topic whose message type excludes plain messages, if types are enforced. */
+  /**
+   * Rejects a topic whose message type excludes plain messages, if type checking is enabled.
+   */
   public void checkTakesPlainMessages(TopicConfig topic) {
     checkKind(topic, PLAIN, SendOrigin.CLIENT);
   }

@@ -281,7 +281,7 @@ public final class RedeliveryService {
   private static BrokerException notFound(SendBackRequest request) {
     return new BrokerException(
         ErrorCode.MESSAGE_NOT_FOUND,
-        "there is no message at address " + request.position() + " to send back",
+        "there is no message at position " + request.position() + " to send back",
         "The message was deleted by retention, it belongs to another server, or the store"
             + " was moved.");
   }

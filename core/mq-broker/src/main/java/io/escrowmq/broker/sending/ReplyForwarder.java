@@ -51,7 +51,7 @@ public final class ReplyForwarder {
                 new BrokerException(
                     ErrorCode.MESSAGE_ILLEGAL,
                     "the reply lacks the property " + MessageProperties.REPLY_TO_CLIENT,
-                    "Create replies from the request message."));
+                    "Create the reply from the request message, which supplies this property."));
     ClientConnection connection =
         clientRegistry
             .find(requester)

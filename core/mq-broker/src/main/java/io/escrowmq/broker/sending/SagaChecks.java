@@ -12,8 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Rejects at send time the messages that the saga engine could not process, so that the sender gets
- * the error before committing its own transaction. Never blocks.
+ * Validates messages for the saga engine at send time, so that the sender gets the error before committing its own transaction. Never blocks.
  */
 public final class SagaChecks {
   private SagaChecks() {}
@@ -39,7 +38,7 @@ public final class SagaChecks {
       throw new BrokerException(
           ErrorCode.MESSAGE_ILLEGAL,
           SagaDesk.TOPIC + " accepts only saga starts and step replies: " + e.getMessage(),
-          "docs/formats/sagas.md has an example of each.",
+          "See docs/formats/sagas.md for an example of each.",
           e);
     }
   }

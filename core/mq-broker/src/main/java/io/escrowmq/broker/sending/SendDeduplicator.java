@@ -48,7 +48,9 @@ public final class SendDeduplicator {
   /** The completion of each message's newest attempt. */
   private final Map<String, CompletableFuture<Void>> newest = new ConcurrentHashMap<>();
 
-  /** Oldest first. Guarded by its own monitor. */
+  /**
+   * The remembered later attempts, oldest first. Guarded by its own monitor.
+   */
   private final Queue<SendAttempt> remembered = new ArrayDeque<>();
 
   private record SendAttempt(String uniqueKey, CompletableFuture<Void> end) {}

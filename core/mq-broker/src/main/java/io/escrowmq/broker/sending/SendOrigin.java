@@ -27,23 +27,24 @@ public enum SendOrigin {
   /** An output record of a stream application. */
   STREAM,
   /**
-   * A message of the saga engine. The message is never refused, because a running saga must not
-   * stall. Its topic was checked when the saga started.
+   * A message of the saga engine. The message is never rejected, because a running saga must not stall. Its topic was checked when the saga started.
    */
   SAGA;
 
-  /** Refuses a retry or dead-letter topic, unless this origin may send to such topics. */
+  /**
+   * Rejects a retry or dead-letter topic, unless this origin may send to such topics.
+   */
   void checkTopic(String topic) {
     if (this == CLIENT || !MessageOrigin.holdsFailed(topic)) {
       return;
     }
     throw switch (this) {
-      case BATCH -> illegalBatch("a batch cannot go to the retry or dead-letter topic " + topic);
+      case BATCH -> illegalBatch("a batch cannot be sent to the retry or dead-letter topic " + topic);
       case KEYED -> unfit("a message for the retry or dead-letter topic " + topic);
       case TRANSACTION ->
           new BrokerException(
               ErrorCode.INVALID_PARAMETER,
-              "a transaction cannot add to the retry or dead-letter topic " + topic,
+              "a transaction cannot add messages to the retry or dead-letter topic " + topic,
               "Send to the original topic.");
       case CLIENT, DEVICE, INTAKE, STREAM, SAGA ->
           illegal(
@@ -69,7 +70,7 @@ public enum SendOrigin {
       case TRANSACTION ->
           new BrokerException(
               ErrorCode.INVALID_PARAMETER,
-              "a message with TRAN_MSG=true is a transaction of its own",
+              "a message with TRAN_MSG=true is a transaction of its own and cannot be added" + " to a multi-message transaction",
               "Add the message without that property.");
       case DEVICE ->
           illegal(
@@ -80,7 +81,7 @@ public enum SendOrigin {
       case CLIENT, INTAKE, STREAM, SAGA ->
           illegal(
               "a message that was enqueued in a transaction cannot be a half message",
-              "Remove the property " + MessageProperties.TRANSACTION + " out.");
+              "Remove the property " + MessageProperties.TRANSACTION + ".");
     };
   }
 
@@ -91,8 +92,8 @@ public enum SendOrigin {
   private static BrokerException unfit(String what) {
     return new BrokerException(
         ErrorCode.INVALID_PARAMETER,
-        what + " cannot have a key",
-        "Send the message without a key.");
+        what + " cannot have an idempotency key",
+        "Send the message without an idempotency key.");
   }
 
   private static BrokerException illegal(String what, String remedy) {

@@ -54,8 +54,7 @@ public final class SendService implements SendServices {
   private static final int MAX_UNIQUE_KEY_LENGTH = 64;
 
   /**
-   * Distinguishes unique keys from the idempotency keys that applications choose, whose numbers
-   * start at 0.
+   * The number in a send key that is built from a unique key. It distinguishes such keys from the idempotency keys that applications choose, whose numbers start at 0.
    */
   private static final int UNIQUE_KEY_NUMBER = -1;
 
@@ -160,7 +159,7 @@ public final class SendService implements SendServices {
         return send(
             request); // the handle is derived from the message, so a retry is held only once anyway
       }
-      if (scan.hasDelay()) { // a held message is not in the index
+      if (scan.hasDelay()) { // a held message is not in the index, so deduplicate by hold id
         return BrokerExceptions.unwrapped(
             sendOnce(request, new SendKey("", key, UNIQUE_KEY_NUMBER))
                 .thenApply(SentOnce::receiptOrRefusal));
@@ -283,8 +282,8 @@ public final class SendService implements SendServices {
             .hold(queue, message, key, deliverAtMs, record)
             .thenApply(id -> {
               dependencies.counters().sent(queue.topic(), 1, size);
-              // A held message has no position yet, so use a number that no message has, to keep
-              // ids distinct.
+              // A held message has no position yet, so use a placeholder derived from the hold id,
+              // which keeps message ids distinct.
               return new SendReceipt(
                   queue.queue(),
                   0,
@@ -340,24 +339,24 @@ public final class SendService implements SendServices {
     String topic = request.envelope().topic();
     SendOrigin.BATCH.checkTopic(topic);
     if (dependencies.topics().isSagaTopic(topic)) {
-      throw illegalBatch("a batch cannot go to the topic " + topic);
+      throw illegalBatch("a batch cannot be sent to the topic " + topic);
     }
     int count = request.entries().size();
     if (count == 0 || count > WriteBatch.MAX_MUTATIONS) {
       throw illegalBatch(
-          "a batch of " + count + " messages; it may have 1 to " + WriteBatch.MAX_MUTATIONS);
+          "the batch has " + count + " messages; the allowed range is 1 to " + WriteBatch.MAX_MUTATIONS);
     }
     long bytes = 0;
     for (BatchSendRequest.Entry entry : request.entries()) {
       bytes += entry.body().remaining() + (long) entry.propertiesText().length();
       if (MessageProperties.find(entry.propertiesText(), PropertyNames.IDEMPOTENCY_KEY)
           .isPresent()) {
-        throw illegalBatch("a message of a batch cannot have " + PropertyNames.IDEMPOTENCY_KEY);
+        throw illegalBatch("a message in a batch cannot have the property " + PropertyNames.IDEMPOTENCY_KEY);
       }
     }
     if (bytes > settings.limits().maxMessageBytes()) {
       throw illegalBatch(
-          "a batch of "
+          "the batch has "
               + bytes
               + " bytes; the limit is "
               + settings.limits().maxMessageBytes()

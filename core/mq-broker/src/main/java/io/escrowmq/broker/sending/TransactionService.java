@@ -53,7 +53,7 @@ public final class TransactionService implements TransactionServices {
     if (request.producerGroup().isEmpty()) {
       throw new BrokerException(
           ErrorCode.MESSAGE_ILLEGAL,
-          "a transactional message without a producer group",
+          "a transactional message must have a producer group",
           "Set the producer group; check-backs for undecided transactions are sent to its"
               + " members.");
     }
@@ -163,8 +163,8 @@ public final class TransactionService implements TransactionServices {
   }
 
   private static String committedText(AdmittedMessage half) {
-    // Otherwise a consumer that forwards the message with all its properties would begin another
-    // transaction.
+    // Remove the half-message property; otherwise a consumer that forwards the message with all its
+    // properties would begin another transaction.
     String text = MessageProperties.remove(half.propertiesText(), MessageProperties.TRANSACTION);
     text = MessageProperties.set(text, MessageProperties.REAL_TOPIC, half.queue().topic());
     text =

@@ -19,7 +19,9 @@ public record SecuritySettings(
     boolean secretsReadable,
     Duration auditRetention) {
 
-  /** More than a year, so that the log reaches back to the last annual review. */
+  /**
+   * The default audit retention: more than a year, so that the log reaches back to the last annual review.
+   */
   public static final Duration AUDIT_RETENTION = Duration.ofDays(400);
 
   /** No authentication. */
@@ -32,7 +34,7 @@ public record SecuritySettings(
 
   public SecuritySettings {
     if (enforced && administrator.isEmpty()) {
-      throw new IllegalArgumentException("security is on but there is no administrator");
+      throw new IllegalArgumentException("security is enabled, but there is no administrator");
     }
   }
 }

@@ -8,13 +8,10 @@ import java.util.function.Supplier;
 
 /**
  * The transaction settings.
- *
  * @param checks when check-backs are sent for undecided transactions
- * @param questionsPerConnection the maximum number of check-backs per second to one client on one
- *     connection
+ * @param questionsPerConnection the maximum number of check-backs per second to one client on one connection
  * @param fourEyes whether a manual decision requires two operators
- * @param external opens the checks of the producer groups that do not receive check-backs over
- *     their connections; each broker opens and closes its own
+ * @param external creates the external checks, by producer group, that replace check-backs over the producers' connections; each broker creates and closes its own instances
  */
 public record TransactionRules(
     CheckPolicy checks,

@@ -70,9 +70,9 @@ final class ApplicationRegistry {
         || !application.row().layout().id().equals(id)) {
       throw new BrokerException(
           ErrorCode.GROUP_NOT_FOUND,
-          "broker %s does not know this instance's version of application %s: it was reset"
+          ("broker %s does not know this instance's version of application %s: the" + " application was reset")
               .formatted(dependencies.broker(), name),
-          "Start the instance again.");
+          "Restart the instance.");
     }
     return application;
   }
@@ -125,7 +125,7 @@ final class ApplicationRegistry {
       throw new StreamRefusal(
           "the consumer group "
               + name
-              + " is in use, and an application needs the group of its name",
+              + " is in use; a stream application needs the consumer group of the same name" + " for itself",
           "Give the application another name, or delete the group with its offsets.");
     }
   }

@@ -33,7 +33,9 @@ final class ApplicationState {
   /** Held while the application's row is written or tasks change owner. May be held during I/O. */
   final ReentrantLock changeLock = new ReentrantLock();
 
-  /** True once a commit has misreported a row's size. From then on, all rows are verified. */
+  /**
+   * True once a commit has misreported a row's size. From then on, the reported size of every changed row is verified.
+   */
   volatile boolean distrusted;
 
   private final TaskAssignment taskAssignment;

@@ -40,7 +40,7 @@ final class StateReader {
             .anyMatch(it ->
                 Math.max(it.prefix().length, it.after().length) > StreamLimits.ROW_KEY_BYTES)) {
       throw new StreamRefusal(
-          "a request reads at most %s ranges of %s partitions, with keys of %s bytes"
+          "a request may read at most %s ranges of %s partitions, with keys of up to %s bytes"
               .formatted(ReadState.MAX_RANGES, Layout.PARTITIONS, StreamLimits.ROW_KEY_BYTES),
           "Send a smaller request.");
     }

@@ -24,7 +24,9 @@ import java.util.function.Supplier;
 
 /** Applies a stream commit as one batch. Thread-safe; blocks. */
 record StreamCommitter(StreamEngine.Dependencies dependencies) {
-  /** A retry reads the changes that happened between the previous read and the write. */
+  /**
+   * The maximum number of attempts of a commit. An attempt fails if the task rows changed between the read and the write.
+   */
   private static final int MAX_ATTEMPTS = 3;
 
   private static final Step<Commit.Verdict> RETRY =
@@ -55,8 +57,7 @@ record StreamCommitter(StreamEngine.Dependencies dependencies) {
             application.distrusted = true;
             throw new StreamRefusal(
                 "a commit reports a wrong previous size for a state row",
-                "Start the instance again. If the store was changed manually, reset the"
-                    + " application.");
+                "Restart the instance. If the store was changed manually, reset the" + " application.");
           }
           return RETRY;
         });

@@ -32,7 +32,9 @@ final class StreamDeadLetters {
   private static final String CAUSE = "EMQ_STREAM_CAUSE";
   private static final int MAX_TEXT_LENGTH = 2_000;
 
-  /** Leaves room for the longest cause and for the message's origin. */
+  /**
+   * The maximum size of the original properties. Leaves room for the longest cause and for the message's origin.
+   */
   private static final int MAX_KEPT_BYTES =
       MessageFormat.MAX_PROPERTIES_BYTES - 4 * MAX_TEXT_LENGTH;
 
@@ -68,8 +70,7 @@ final class StreamDeadLetters {
   }
 
   /**
-   * Records all inputs as origins. Joins and state may have put data from any input into the event,
-   * so a user who is denied any input may not read it.
+   * Records all inputs as origins of the dead letter. Joins and state may have put data from any input into the event, so a user who is denied any input may not read the dead letter.
    */
   private static Mutation withAllInputsAsOrigin(Mutation.Append dead, ApplicationRow application) {
     String inputs =
@@ -115,7 +116,7 @@ final class StreamDeadLetters {
       }
     }
     throw new StreamRefusal(
-        "message %s of %s cannot become a dead letter: it no longer exists"
+        ("message %s of %s cannot be moved to the dead-letter topic: the message no longer" + " exists")
             .formatted(letter.offset(), source),
         "The task will be parked when it detects the gap.");
   }
@@ -146,7 +147,7 @@ final class StreamDeadLetters {
         || text.indexOf('\u0001') >= 0
         || text.indexOf('\u0002') >= 0) {
       throw new StreamRefusal(
-          "a key or a cause has more than " + MAX_TEXT_LENGTH + " characters, or U+0001 or U+0002",
+          "a key, route or failure cause has more than " + MAX_TEXT_LENGTH + " characters, or contains U+0001 or U+0002",
           "Use a release of escrowmq-streams that is compatible with the server.");
     }
     return text;

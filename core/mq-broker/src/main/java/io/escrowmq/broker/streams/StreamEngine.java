@@ -46,8 +46,7 @@ import java.util.stream.Collectors;
 /** Serves the instances of stream applications. Has no thread of its own. Thread-safe. */
 public final class StreamEngine implements StreamServices {
   /**
-   * A former owner has at most one commit in flight, which may be applied between the read and the
-   * write.
+   * The maximum number of attempts to take over tasks. A former owner has at most one commit in flight, which may be applied between the read and the write.
    */
   private static final int MAX_ATTEMPTS = 5;
 
@@ -116,7 +115,7 @@ public final class StreamEngine implements StreamServices {
     if (applicationRegistry.find(group).isPresent()) {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,
-          "group " + group + " is a stream application, whose positions belong to its state",
+          "group " + group + " is a stream application; its offsets are part of its state and cannot be" + " changed separately",
           "To reset both positions and state: ./mq streams reset " + group);
     }
   }

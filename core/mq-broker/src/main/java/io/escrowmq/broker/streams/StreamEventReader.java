@@ -27,10 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads the queues of an instance. The order of the reads is what makes event time safe: events,
- * then the clock, then the tasks, then the queues' end offsets. An instance that has read a queue
- * up to that end offset has therefore received everything that the tasks had sent at their reported
- * progress. Thread-safe; blocks.
+ * Reads events for an instance. Event time is correct only because the reads happen in this order: the events, the clock, the tasks' progress, and the queues' end offsets. An instance that has read a queue up to that end offset has therefore received every event that the tasks had sent at their reported progress. Thread-safe; blocks.
  */
 record StreamEventReader(
     StreamEngine.Dependencies dependencies,
@@ -39,7 +36,9 @@ record StreamEventReader(
   /** The size of a typical event in a response, excluding its body. */
   private static final int EVENT_BYTES = 32;
 
-  /** This many messages are still in the CPU cache when they are encoded. */
+  /**
+   * The number of messages per read, small enough that they are still in the CPU cache when they are encoded.
+   */
   private static final int READ_BATCH_SIZE = 1_024;
 
   private static final int MAX_CURSORS =
@@ -80,7 +79,7 @@ record StreamEventReader(
   private List<QueueId> queues(ApplicationState application, List<ReadEvents.Cursor> cursors) {
     if (cursors.size() > MAX_CURSORS) {
       throw new StreamRefusal(
-          "a request reads at most " + MAX_CURSORS + " queues", "Request fewer queues.");
+          "a request may read at most " + MAX_CURSORS + " queues", "Request fewer queues.");
     }
     Optional.ofNullable(dependencies.readContext().checks().groups().stored(application.name()))
         .ifPresent(dependencies.readContext().checks().throttle()::admit);
@@ -105,8 +104,8 @@ record StreamEventReader(
     String name = cursor.name();
     if (!(cursor.handedOver() ? row.plan().handOvers() : row.plan().inputs()).contains(name)) {
       throw new StreamRefusal(
-          "the topology of %s that started last does not read %s".formatted(row.name(), name),
-          "Stop the instances that have another topology.");
+          "the most recently started topology of application %s does not read %s".formatted(row.name(), name),
+          "Stop the instances that run a different topology.");
     }
     if (cursor.handedOver()) {
       return row.handOverTopic(name);

@@ -113,7 +113,7 @@ public final class GroupCodec {
       case POLICY_LEVELS -> RetryPolicy.LEVELS;
       case POLICY_EXPONENTIAL -> new RetryPolicy.Exponential(in.int64(), in.int64(), in.int64());
       case POLICY_CUSTOMIZED -> new RetryPolicy.Customized(in.list32(ByteReader::int64));
-      default -> throw in.malformed("there is no retry policy of kind " + kind);
+      default -> throw in.malformed("unknown retry policy kind " + kind);
     };
   }
 }

@@ -35,7 +35,7 @@ public final class GroupRateLimiter {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
           "group " + group.name() + " cannot have " + ATTRIBUTE + "=" + text,
-          "Use an integer from 1 to " + MAX_RATE + ", or leave it out for no limit.");
+          "Use an integer from 1 to " + MAX_RATE + ", or omit the attribute for no limit.");
     }
   }
 

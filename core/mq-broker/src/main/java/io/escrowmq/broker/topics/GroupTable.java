@@ -125,7 +125,7 @@ public final class GroupTable {
       throw new BrokerException(
           ErrorCode.GROUP_NOT_FOUND,
           "consumer group " + group + " does not exist and auto-creation is off",
-          "Create the group, or switch on auto-creation.");
+          "Create the group, or enable auto-creation.");
     }
     write(GroupConfig.of(group, GroupCodec.USE_BROKER_RETRIES), topicManager, List.of());
     LOG.info("consumer group {} created", group);

@@ -25,7 +25,7 @@ public record ReadChecks(
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "topic " + topic.name() + " may not be read",
-          "Grant the topic read permission.");
+          "Add read permission (4) to the topic's configuration.");
     }
     return topic;
   }
@@ -44,7 +44,7 @@ public record ReadChecks(
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "group " + group + " may not read topic " + topic,
-          "An operator forbade it; use the same request (353) to allow it again.");
+          "An operator forbade the group to read this topic; allow it again with the" + " remoting request UPDATE_AND_GET_GROUP_FORBIDDEN (353).");
     }
   }
 

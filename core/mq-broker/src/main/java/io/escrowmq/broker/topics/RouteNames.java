@@ -25,8 +25,7 @@ record RouteNames(BrokerSettings settings, Predicate<String> knownGroup) {
   static final int TEMPLATE_PERMISSION = TopicConfig.READ | TopicConfig.WRITE | TopicConfig.INHERIT;
 
   /**
-   * The route of the first topic lets a producer find every broker that may send it check-backs,
-   * without permission to list brokers.
+   * The topics that always have a route. The route of {@link JointServices#TOPIC} lets a producer find every broker that may send it check-backs, without permission to list brokers.
    */
   private static final Set<String> ALWAYS_ROUTED =
       Set.of(JointServices.TOPIC, SagaDesk.TOPIC, TopicNames.TRACE, TopicNames.SELF_TEST);

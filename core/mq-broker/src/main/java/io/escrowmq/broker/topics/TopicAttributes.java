@@ -26,7 +26,9 @@ public final class TopicAttributes {
   private static final String DELAY = "DELAY";
   private static final String TRANSACTION = "TRANSACTION";
 
-  /** Newer types are stored and reported, so that newer tools work, but they are not enforced. */
+  /**
+   * The known message types. The newer ones are stored and reported, so that newer tools work, but they are not enforced.
+   */
   private static final List<String> TYPES =
       List.of("UNSPECIFIED", NORMAL, FIFO, DELAY, TRANSACTION, "MIXED", "PRIORITY", "LITE");
 
@@ -81,7 +83,7 @@ public final class TopicAttributes {
     if (!fits) {
       throw new BrokerException(
           ErrorCode.MESSAGE_ILLEGAL,
-          "topic %s takes %s messages only (%s), and this one is %s"
+          "topic %s accepts only %s messages (%s), but this message is %s"
               .formatted(topic.name(), type, MESSAGE_TYPE, kind),
           "Send the message to a topic of that type, or set this topic's "
               + MESSAGE_TYPE

@@ -38,6 +38,7 @@ final class TopicCreation {
   }
 
   /**
+   * Called when the topic's row has been written. Resumes the waiting sends in order.
    * @param publish makes the topic visible to later sends; runs once no earlier send is waiting
    */
   void succeeded(Runnable publish) {

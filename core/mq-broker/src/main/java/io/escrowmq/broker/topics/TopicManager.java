@@ -40,7 +40,9 @@ public final class TopicManager implements TopicServices {
   private static final Logger LOG = LoggerFactory.getLogger(TopicManager.class);
   private static final int INTERNAL_QUEUES = RouteNames.INTERNAL_QUEUES;
 
-  /** Only the transaction coordinator writes to this topic, which has no row. */
+  /**
+   * The transaction audit topic. Only the transaction coordinator writes to it, and it has no row in the topics table.
+   */
   private static final TopicConfig AUDIT =
       new TopicConfig(AuditTrail.QUEUE.topic(), 1, 1, TopicConfig.READ, 0, false, Map.of());
 
@@ -250,7 +252,7 @@ public final class TopicManager implements TopicServices {
     if (topic.equals(SagaDesk.TOPIC)) {
       return create(SAGA_TOPIC);
     }
-    // Tools measure a broker by sending to the topic with its name.
+    // Tools measure a broker's send latency by sending to the topic that has the broker's name.
     if (topic.equals(TopicNames.TRACE) || topic.equals(settings.name())) {
       return create(TopicConfig.of(topic, INTERNAL_QUEUES));
     }
@@ -278,7 +280,7 @@ public final class TopicManager implements TopicServices {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "topic " + topic.name() + " does not accept messages",
-          "Grant the topic write permission, or send to another topic.");
+          "Add write permission (2) to the topic's configuration, or send to another topic.");
     }
   }
 
@@ -358,7 +360,7 @@ public final class TopicManager implements TopicServices {
         new BrokerException(
             ErrorCode.TOPIC_NOT_FOUND,
             "topic " + topic + " does not exist and auto-creation is off",
-            "Create the topic, or switch on auto-creation."));
+            "Create the topic, or enable auto-creation."));
   }
 
   /**

@@ -63,7 +63,7 @@ public final class BackupException extends RuntimeException {
       case FileSystemException file when text.contains(ServiceUnit.READ_ONLY) ->
           new BackupException(
               Reason.NOT_ALLOWED,
-              "the server may not write " + folder + " (" + file + ")",
+              "the server may not write to " + folder + " (" + file + ")",
               ServiceUnit.writeAccessRemedy(folder.toAbsolutePath().getParent()),
               file);
       default ->
@@ -72,7 +72,7 @@ public final class BackupException extends RuntimeException {
               : new BackupException(
                   Reason.FAILED,
                   "writing the backup " + folder + " failed: " + e,
-                  "Check the devices of the store and of the backups; the server's log has more.",
+                  "Check the disks that hold the store and the backups; see the server's" + " log for details.",
                   e);
     };
   }
@@ -81,16 +81,15 @@ public final class BackupException extends RuntimeException {
     return new BackupException(
         Reason.FULL,
         text,
-        "Free disk space, delete old backups, or let escrowmq.backup.dir name a larger disk.",
+        "Free disk space, delete old backups, or set escrowmq.backup.dir to a directory on" + " a larger disk.",
         e);
   }
 
   private static BackupException accessDenied(Path folder, Exception e) {
     return new BackupException(
         Reason.NOT_ALLOWED,
-        "the server may not write " + folder + " (" + e + ")",
-        "Give its account the right to write there, or let escrowmq.backup.dir name another"
-            + " directory.",
+        "the server may not write to " + folder + " (" + e + ")",
+        "Give the server's account write permission there, or set escrowmq.backup.dir to" + " another directory.",
         e);
   }
 

@@ -37,7 +37,7 @@ record BackupFolder(Path folder, BackupManifest manifest) {
                 new BackupException(
                     BackupException.Reason.DAMAGED,
                     "the backup " + folder + " was not finished",
-                    "Use another one, and delete this folder.")));
+                    "Use another backup, and delete this folder.")));
   }
 
   /** Returns the directory that contains a backup's store files. */
@@ -79,7 +79,7 @@ record BackupFolder(Path folder, BackupManifest manifest) {
       Path to = target.resolve(file.name());
       FileTree.createParent(to);
       if (sizeOf(from) != file.bytes()) {
-        throw damaged(from, "has another length than its " + file.bytes() + " bytes");
+        throw damaged(from, "does not have the expected size of " + file.bytes() + " bytes");
       }
       if (links && file.finished() && HardLinks.link(from, to)) {
         progress.accept(file.bytes());

@@ -59,7 +59,7 @@ final class BackupJob {
 
   private void run(boolean verify) {
     long start = context.time().nanos();
-    log.info("backup {} begun", folder);
+    log.info("backup {} started", folder);
     try {
       BackupManifest made = backup.run(verify);
       state =
@@ -77,10 +77,10 @@ final class BackupJob {
       long ms = (context.time().nanos() - start) / NANOS_PER_MS;
       log.info("backup {} finished: {} bytes in {} ms", folder, made.bytes(), ms);
     } catch (BackupException e) {
-      log.warn("no backup {}: {}. {}", folder, e.getMessage(), e.remedy());
+      log.warn("backup {} failed: {}. {}", folder, e.getMessage(), e.remedy());
       fail(e);
     } catch (RuntimeException | Error e) { // top of a thread
-      log.error("no backup {}", folder, e);
+      log.error("backup {} failed", folder, e);
       fail(BackupException.of(folder, new IllegalStateException(e)));
     }
   }

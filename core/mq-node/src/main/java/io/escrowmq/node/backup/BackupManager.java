@@ -68,7 +68,7 @@ public final class BackupManager implements AutoCloseable {
     if (running != null && running.isRunning()) {
       throw new BackupException(
           Reason.BUSY,
-          "the backup " + running.state().id() + " is being made",
+          "the backup " + running.state().id() + " is still in progress",
           "Wait until it is finished.");
     }
     if (closed) {
@@ -82,12 +82,12 @@ public final class BackupManager implements AutoCloseable {
                     Reason.NOT_POSSIBLE,
                     "the engine "
                         + server.settings().storageType()
-                        + " cannot be backed up while open",
+                        + " cannot be backed up while the store is open",
                     "Stop the server and copy its files."));
     Path folder = folder(to.orElseGet(() -> BY_TIME.format(now())));
     if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
       throw new BackupException(
-          Reason.EXISTS, folder + " exists already", "Choose a name that is not taken.");
+          Reason.EXISTS, folder + " already exists", "Choose a different name.");
     }
     StoreBackup.Source source =
         new StoreBackup.Source(
@@ -120,7 +120,7 @@ public final class BackupManager implements AutoCloseable {
       run = last;
     }
     if (run != null && !run.stop(STOP_TIMEOUT)) {
-      log.warn("the backup {} did not end in time: delete its folder", run.state().folder());
+      log.warn("the backup {} did not stop in time; delete its folder", run.state().folder());
     }
   }
 
@@ -167,9 +167,8 @@ public final class BackupManager implements AutoCloseable {
     if (name.isEmpty()) {
       throw new BackupException(
           Reason.NOT_ALLOWED,
-          "backups are written into " + directory + ", each into a folder of its own, not to " + to,
-          "Give the folder's name only (letters, digits, '.', '_' and '-'), or let"
-              + " escrowmq.backup.dir name another directory.");
+          "a backup must be written to its own folder directly inside " + directory + ", not to " + to,
+          "Specify only the folder's name (letters, digits, '.', '_' and '-'), or set" + " escrowmq.backup.dir to another directory.");
     }
     return directory.resolve(name.get());
   }

@@ -80,8 +80,8 @@ record BackupManifest(String engine, Instant takenAt, List<BackupFile> files) {
     if (!isIn(folder)) {
       throw new BackupException(
           BackupException.Reason.NOT_FOUND,
-          folder + " is no backup: it has no file named " + FILE,
-          "Name the folder that './mq backup' made.");
+          folder + " is not a backup: it has no file named " + FILE,
+          "Specify the folder that './mq backup' created.");
     }
     String text = new String(Files.readAllBytes(folder.resolve(FILE)), UTF_8);
     List<String> lines = text.lines().toList();
@@ -89,7 +89,7 @@ record BackupManifest(String engine, Instant takenAt, List<BackupFile> files) {
     if (first.startsWith(FORMAT) && !first.equals(FORMAT + VERSION)) {
       throw new BackupException(
           BackupException.Reason.DAMAGED,
-          folder + " has the format '" + first + "', this server reads '" + FORMAT + VERSION + "'",
+          folder + " has the format '" + first + "', but this server reads only '" + FORMAT + VERSION + "'",
           "Restore it with the newer server that made it.");
     }
     if (lines.equals(List.of(FORMAT + VERSION, UNFINISHED))) {
@@ -136,7 +136,7 @@ record BackupManifest(String engine, Instant takenAt, List<BackupFile> files) {
   private static String requireRelative(String name) throws InvalidPathException {
     Path path = Path.of(name);
     if (path.isAbsolute() || !path.normalize().equals(path) || path.startsWith("..")) {
-      throw new IllegalArgumentException("a file outside the backup: " + name);
+      throw new IllegalArgumentException("the manifest lists a file outside the backup: " + name);
     }
     return name;
   }

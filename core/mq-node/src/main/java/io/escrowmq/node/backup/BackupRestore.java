@@ -77,7 +77,7 @@ public final class BackupRestore {
       throw failure(
           Reason.FAILED,
           BackupException.of(backup, e),
-          "Check the devices of the backup and of " + to.name() + ", and restore again.");
+          "Check the disks of the backup and of " + to.name() + ", and restore again.");
     }
   }
 
@@ -92,7 +92,7 @@ public final class BackupRestore {
       long total = folder.manifest().bytes();
       progress.onPhase("copying " + (total >> MIB_BITS) + " MiB of " + backup);
       folder.copyTo(fresh, false, progressReporter(total, progress));
-      progress.onPhase("verifying them");
+      progress.onPhase("verifying the restored files");
       Verification verified = verify(fresh);
       Files.deleteIfExists(directory);
       Files.move(fresh, directory, StandardCopyOption.ATOMIC_MOVE);
@@ -159,7 +159,7 @@ public final class BackupRestore {
           throw new StorageCopyException(
               Reason.NOT_USABLE,
               to.name() + " is not empty",
-              "Stop its server and move the directory away, or name another data directory.",
+              "Stop its server and move the directory away, or choose another data directory.",
               null);
         }
       }

@@ -43,7 +43,7 @@ final class FileTree {
     long usable = Files.getFileStore(directory).getUsableSpace();
     if (usable < bytes) {
       throw new StorageException.Full(
-          directory + " has room for " + usable + " bytes, " + bytes + " are needed");
+          directory + " has only " + usable + " bytes free, but " + bytes + " are needed");
     }
   }
 

@@ -56,8 +56,7 @@ public final class NamedBroker implements BrokerServices {
   }
 
   /**
-   * Administration for one name. Statistics cover the whole broker; group data covers only this
-   * name's queues.
+   * Returns the admin operations for one broker name. Statistics cover the whole broker; group data covers only this name's queues.
    */
   private static Operations operations(
       Operations whole, QueueNumberMapping queueNumberMapping, OffsetResetCoalescer resets) {

@@ -11,7 +11,9 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** Consumption from one name's share of the queues. */
+/**
+ * The consume services of one broker name, restricted to that name's share of the queues.
+ */
 record NamedConsuming(BrokerServices broker, QueueNumberMapping queueNumberMapping)
     implements ConsumeServices {
 

@@ -13,9 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Offsets in one name's share of the queues. A lookup by position finds a message under any name. A
- * lookup by key or id finds it only under its own name, because tools query every name and show all
- * results.
+ * The offset and lookup services of one broker name. A lookup by position finds a message under any name. A lookup by key or id finds a message only under the name that has its queue, because tools query every name and show all results.
  */
 record NamedOffsets(BrokerServices broker, QueueNumberMapping queueNumberMapping)
     implements OffsetServices {
@@ -80,7 +78,9 @@ record NamedOffsets(BrokerServices broker, QueueNumberMapping queueNumberMapping
         continuation);
   }
 
-  /** For display, gives the message the queue number that it has under its own name. */
+  /**
+   * Gives a message the queue number that it has under the broker name that owns its queue, for display.
+   */
   private Message withExternalQueue(Message message) {
     if (queueNumberMapping.has(message.queueId())) {
       return queueNumberMapping.toExternal(message);

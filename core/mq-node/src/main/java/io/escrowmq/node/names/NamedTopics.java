@@ -7,7 +7,9 @@ import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import java.util.List;
 import java.util.Optional;
 
-/** Topics with one name's share of their queues. Each name is also a routable topic. */
+/**
+ * The topic services of one broker name, which show only that name's share of each topic's queues. Each broker name is also a routable topic.
+ */
 record NamedTopics(BrokerServices broker, QueueNumberMapping queueNumberMapping, List<String> names)
     implements TopicServices {
 

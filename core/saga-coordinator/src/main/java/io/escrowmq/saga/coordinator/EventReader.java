@@ -63,19 +63,19 @@ public final class EventReader {
   private static String text(ByteBuffer body, boolean compressed) {
     ByteBuffer plain = compressed ? decompress(body) : body.duplicate();
     if (plain.remaining() > MAX_MESSAGE_BYTES) {
-      throw new IllegalArgumentException("the message has more than 1 MiB");
+      throw new IllegalArgumentException("the message is larger than 1 MiB");
     }
     try {
       String text = UTF_8.newDecoder().decode(plain).toString();
       return text.startsWith("\uFEFF") ? text.substring(1) : text;
     } catch (CharacterCodingException e) {
-      throw new IllegalArgumentException("the message is not in UTF-8", e);
+      throw new IllegalArgumentException("the message is not valid UTF-8", e);
     }
   }
 
   private static ByteBuffer decompress(ByteBuffer body) {
     if (!Packing.isZlib(body)) {
-      throw new IllegalArgumentException("the message is compressed, and not with zlib");
+      throw new IllegalArgumentException("the message is compressed with an algorithm other than zlib");
     }
     try {
       return ByteBuffer.wrap(Packing.ZLIB.prefix(body, MAX_MESSAGE_BYTES + 1));
@@ -87,10 +87,10 @@ public final class EventReader {
   private static SagaEvent.Answer answer(JsonObject fields) {
     CommandToken commandToken =
         CommandToken.parse(required(fields, "token"))
-            .orElseThrow(() -> new IllegalArgumentException("\"token\" is not that of a command"));
+            .orElseThrow(() -> new IllegalArgumentException("\"token\" is not a valid command token"));
     if (Stream.of("done", "refused", "failed").filter(fields::has).count() != 1) {
       throw new IllegalArgumentException(
-          "an answer has one of \"done\", \"refused\" and \"failed\"");
+          "a reply must have exactly one of \"done\", \"refused\" and \"failed\"");
     }
     if (fields.has("refused")) {
       return new SagaEvent.Answer(
@@ -116,7 +116,7 @@ public final class EventReader {
         || key.length() > MAX_KEY_LENGTH
         || key.codePoints().anyMatch(EventReader::isIllegalInKey)) {
       throw new IllegalArgumentException(
-          "\"key\" has 1 to " + MAX_KEY_LENGTH + " characters, and no control characters");
+          "\"key\" must have 1 to " + MAX_KEY_LENGTH + " characters, and no control characters");
     }
     List<StepPlan> steps = new ArrayList<>();
     Map<String, String> commands = new HashMap<>();
@@ -128,12 +128,12 @@ public final class EventReader {
       steps.add(step(SagaJson.object("step " + (steps.size() + 1), item), steps, commands));
     }
     if (steps.isEmpty()) {
-      throw new IllegalArgumentException("a saga has one step at least");
+      throw new IllegalArgumentException("a saga must have at least one step");
     }
     for (String own :
         List.of(SagaMessages.endTopic(saga), SagaMessages.composeTopic(saga), SagaDesk.TOPIC)) {
       if (steps.stream().anyMatch(step -> step.name().equals(own))) {
-        throw new IllegalArgumentException("no step of this saga can be called " + own);
+        throw new IllegalArgumentException("a step of this saga cannot use the reserved name " + own);
       }
     }
     return new SagaEvent.Start(
@@ -162,7 +162,7 @@ public final class EventReader {
     boolean composed = fields.flag("compose");
     if (composed == fields.has("command")) {
       throw new IllegalArgumentException(
-          "step " + name + " has either a \"command\" or \"compose\":true");
+          "step " + name + " must have either a \"command\" or \"compose\":true, but not both");
     }
     String command = payload(fields, "command");
     if (!command.equals(NULL)) {
@@ -181,7 +181,7 @@ public final class EventReader {
   private static StepPlan.Place place(String name, boolean pivot, List<StepPlan> before) {
     boolean past = !before.isEmpty() && before.getLast().place() != StepPlan.Place.BEFORE_PIVOT;
     if (past && pivot) {
-      throw new IllegalArgumentException("step " + name + " is a second pivot");
+      throw new IllegalArgumentException("step " + name + " is a second pivot, but a saga can have only one");
     }
     if (past) {
       return StepPlan.Place.AFTER_PIVOT;
@@ -194,12 +194,12 @@ public final class EventReader {
       throw new IllegalArgumentException(
           "step "
               + name
-              + " cannot run together with the one before: there is none, or one of them is the pivot");
+              + " cannot run together with the previous step: there is no previous step, or" + " one of the two is the pivot");
     }
     int stage = before.getLast().stage();
     if (before.stream().filter(other -> other.stage() == stage).count() == MAX_PARALLEL_STEPS) {
       throw new IllegalArgumentException(
-          "more than " + MAX_PARALLEL_STEPS + " steps run side by side");
+          "more than " + MAX_PARALLEL_STEPS + " steps would run in parallel");
     }
     return stage;
   }
@@ -213,7 +213,7 @@ public final class EventReader {
     String name = required(fields, member);
     if (!NAME.matcher(name).matches()) {
       throw new IllegalArgumentException(
-          "\"" + member + "\" has 1 to 100 characters of a-z, A-Z, 0-9, -, _ and |");
+          "\"" + member + "\" must have 1 to 100 characters of a-z, A-Z, 0-9, -, _ and |");
     }
     return name;
   }
@@ -221,7 +221,7 @@ public final class EventReader {
   private static String payload(JsonObject fields, String member) {
     String json = fields.textOr(member, NULL);
     if (json.getBytes(UTF_8).length > MAX_PAYLOAD_BYTES) {
-      throw new IllegalArgumentException("\"" + member + "\" has more than 256 KiB");
+      throw new IllegalArgumentException("\"" + member + "\" is larger than 256 KiB");
     }
     return json;
   }

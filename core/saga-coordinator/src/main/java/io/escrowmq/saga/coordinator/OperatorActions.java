@@ -63,14 +63,14 @@ public record OperatorActions(
    */
   public static SagaWish validated(SagaWish action) {
     if (action.kind().answers() == action.step().isEmpty()) {
-      throw new IllegalArgumentException("an answer by hand names its step, and nothing else does");
+      throw new IllegalArgumentException("a manual answer must name its step, and other actions must not");
     }
     boolean done = action.kind() == SagaWish.Kind.DONE;
     if (done == action.answer().isEmpty() || action.answer().length() > MAX_ANSWER_LENGTH) {
       throw new IllegalArgumentException(
           "'done' needs an answer of up to "
               + MAX_ANSWER_LENGTH
-              + " characters of JSON, which may be null; no other action has one");
+              + " characters of JSON, which may be null; other actions must not have an answer");
     }
     return done
         ? new SagaWish(action.kind(), action.step(), EventReader.manualReply(action.answer()))
@@ -87,27 +87,26 @@ public record OperatorActions(
 
   private Optional<SagaDesk.Verdict.Refused> refusal(SagaWish action) {
     if (!stateMachine.sagaInstance.isOpen()) {
-      return refused("the saga has ended", "An end is never reversed.");
+      return refused("the saga has ended", "A saga that has ended cannot be changed.");
     }
     return switch (action.kind()) {
       case RETRY -> Optional.empty();
       case WITHDRAW ->
           stateMachine.sagaInstance.proposalAt(stateMachine.nowMs).isPresent()
               ? Optional.empty()
-              : refused("nothing is proposed about the saga", "Check the saga's state again.");
+              : refused("the saga has no pending proposal", "Check the saga's state again.");
       case TURN_BACK ->
           stateMachine.sagaInstance.pendingSteps().getFirst().hasTimeLimit()
               ? Optional.empty()
               : refused(
-                  "the saga is already turning back, waits for the final reply of its"
-                      + " pivot, or can no longer turn back",
+                  "the saga is already turning back, is waiting for the final reply of its" + " pivot, or can no longer turn back",
                   "Retry the saga, or answer for its step manually.");
       case DONE, REFUSED, UNDONE, CONFIRMED ->
           step(action).isPresent()
               ? Optional.empty()
               : refused(
-                  "the saga does not wait for that answer; its steps: " + states(),
-                  "'done' fits a step that is doing or settling, 'refused' one that is settling, 'undone' one that is undoing, 'confirmed' one that is confirming.");
+                  "the saga is not waiting for that answer; the states of its steps are: " + states(),
+                  "Use 'done' for a step in the state doing or settling, 'refused' for" + " settling, 'undone' for undoing, and 'confirmed' for confirming.");
     };
   }
 
@@ -139,7 +138,7 @@ public record OperatorActions(
     if (!first.wish().equals(action)) {
       return refused(
           first.operator()
-              + " proposed something else: "
+              + " proposed a different action: "
               + (describe(first.wish()) + " " + first.wish().answer()).strip(),
           "Request exactly the same action, or withdraw that proposal first.");
     }

@@ -58,7 +58,9 @@ final class SagaJson {
     return members;
   }
 
-  /** Represents a value that no member may have, including null, by its token. */
+  /**
+   * Reads a member's value. A value of a type that no member accepts, including null, is returned as its JSON token.
+   */
   private static Object value(String name, JsonParser parser, char[] source) {
     JsonToken token = parser.currentToken();
     if (PAYLOADS.contains(name)) {

@@ -181,7 +181,7 @@ public final class SagaStateMachine {
   private void composed(StepProgress stepProgress, SagaEvent.Answer answer) {
     if (!answer
         .step()
-        .equals(stepProgress.name())) { // the sender's permission was checked for that name
+        .equals(stepProgress.name())) { // The sender's permission was checked only for the step name in the reply.
       failed(stepProgress, StepAction.COMPOSE, "the answer names the step " + answer.step());
     } else if (answer.text().equals("null")) {
       stepProgress.transitionTo(StepState.LEFT_OUT);
@@ -288,8 +288,7 @@ public final class SagaStateMachine {
   }
 
   /**
-   * Turns the saga back. Every step whose command was sent is undone, whether or not it has
-   * replied.
+   * Starts compensating the saga. Every step whose command was sent is undone, whether or not it has replied.
    */
   private void turnBack(StepProgress at, String reason) {
     sagaInstance.phase = SagaInstance.Phase.UNDOING;
@@ -312,8 +311,8 @@ public final class SagaStateMachine {
     }
     long dueMs =
         sagaInstance.steps.stream().mapToLong(StepProgress::dueMs).min().orElse(SagaInstance.NEVER);
-    // A timer that fires too early costs one read, whereas moving it with every step would cost
-    // more.
+    // Set a new timer only if it is earlier than the current one. A timer that fires too early
+    // costs one read, which is cheaper than moving the timer at every step.
     long timerAtMs = dueMs < sagaInstance.wakeAtMs ? dueMs : SagaInstance.NEVER;
     sagaInstance.wakeAtMs = Math.min(sagaInstance.wakeAtMs, dueMs);
     return new Effects(

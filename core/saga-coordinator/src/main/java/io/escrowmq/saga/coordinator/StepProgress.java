@@ -22,9 +22,13 @@ final class StepProgress {
 
   int failures;
 
-  /** The names are stored, and must not change. */
+  /**
+   * The flags of a step. The names are stored, and must not change.
+   */
   enum Mark {
-    /** The step failed and has not been resent since, so further failures are duplicates. */
+    /**
+     * The step has failed and is backing off before a resend, so further failure replies are duplicates.
+     */
     RESTING,
     PARKED,
     /** The step's service has replied "done". */

@@ -63,8 +63,8 @@ final class EventReaderTest {
           {"name":"a"}; either a "command" or
           {"name":"a","command":1,"compose":true}; either a "command" or
           {"name":"%DLQ%a","command":1}; 1 to 100 characters
-          {"name":"EMQ_SAGA","command":1}; can be called EMQ_SAGA
-          {"name":"s-ended","command":1}; can be called s-ended
+          {"name":"EMQ_SAGA","command":1}; reserved name EMQ_SAGA
+          {"name":"s-ended","command":1}; reserved name s-ended
           {"name":"a","command":1,"together":true}; cannot run together
           {"name":"a","command":1,"withinMs":99999999999999999999}; 1000 to 2592000000
           {"name":"a","command":1},{"name":"a","command":1}; two steps are called a
@@ -72,7 +72,7 @@ final class EventReaderTest {
           {"name":"a","command":1,"pivot":true},{"name":"b","command":1,"together":true}; cannot run together
           {"name":"a","command":{1}}; is not valid JSON
           7; step 1 is not a JSON object
-          ``; one step at least
+          ``; at least one step
           """)
   void whatNoSagaCanBeIsNamed(String steps, String cause) {
     assertThatThrownBy(() -> read("{\"saga\":\"s\",\"key\":\"k\",\"steps\":[" + steps + "]}"))
@@ -87,7 +87,7 @@ final class EventReaderTest {
     assertThatThrownBy(() -> read("{\"token\":\"" + TOKEN + "\",\"failed\":\"no\",\"undo\":true}"))
         .hasMessageContaining("unknown member");
     assertThatThrownBy(() -> read("{\"token\":\"guess\",\"done\":1}"))
-        .hasMessageContaining("not that of a command");
+        .hasMessageContaining("not a valid command token");
     assertThatThrownBy(
             () -> read("{\"token\":\"" + TOKEN.replace("do", "compose") + "\",\"done\":1}"))
         .hasMessageContaining("no 'step'");
@@ -100,7 +100,7 @@ final class EventReaderTest {
         .isEqualTo(read(START));
     assertThatThrownBy(
             () -> EventReader.read(ByteBuffer.wrap(START.getBytes(StandardCharsets.UTF_16)), 0))
-        .hasMessageContaining("not in UTF-8");
+        .hasMessageContaining("not valid UTF-8");
     assertThatThrownBy(() -> read(START + START))
         .hasMessageContaining("has more content after the end");
   }
@@ -109,9 +109,9 @@ final class EventReaderTest {
   void limitsCountUnpacked() throws IOException {
     ByteBuffer bomb = packed(START + " ".repeat(2 << 20));
     assertThatThrownBy(() -> EventReader.read(bomb, MessageFormat.FLAG_COMPRESSED))
-        .hasMessageContaining("more than 1 MiB");
+        .hasMessageContaining("larger than 1 MiB");
     assertThatThrownBy(() -> read(START.replace("1.10", "\"" + "ö".repeat(140_000) + "\"")))
-        .hasMessageContaining("more than 256 KiB");
+        .hasMessageContaining("larger than 256 KiB");
   }
 
   private static ByteBuffer packed(String text) throws IOException {

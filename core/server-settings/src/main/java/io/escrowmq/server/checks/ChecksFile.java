@@ -108,8 +108,8 @@ public final class ChecksFile {
     } catch (IOException e) {
       throw invalid(
           "",
-          "it cannot be read: " + e,
-          "Name a text file of lines like billing.http.url=https://billing/escrow-check.");
+          "the file cannot be read: " + e,
+          "Specify a text file with lines such as" + " billing.http.url=https://billing/escrow-check.");
     }
   }
 
@@ -126,8 +126,8 @@ public final class ChecksFile {
     if (!known) {
       throw invalid(
           key,
-          "there is no '" + key + "'",
-          "Lines are GROUP.http." + HTTP + " or GROUP.sql." + SQL + ".");
+          "unknown key '" + key + "'",
+          "Valid keys are GROUP.http." + HTTP + " or GROUP.sql." + SQL + ".");
     }
     (method.equals("http") ? http : sql)
         .computeIfAbsent(parts[0], _ -> new TreeMap<>())
@@ -148,7 +148,7 @@ public final class ChecksFile {
       throw invalid(
           method + ".secret-file",
           "the secret of " + method + " is short enough to be guessed",
-          "Give at least " + MIN_SECRET_LENGTH + " characters.");
+          "Use at least " + MIN_SECRET_LENGTH + " characters.");
     }
     return new HttpCheck(address, secret, timeout, time);
   }
@@ -158,7 +158,7 @@ public final class ChecksFile {
     try {
       address = URI.create(text);
     } catch (IllegalArgumentException e) {
-      throw invalid(key, key + ": " + e.getMessage(), "Give a web address like https://host/path.");
+      throw invalid(key, key + ": " + e.getMessage(), "Specify a URL such as https://host/path.");
     }
     String scheme = String.valueOf(address.getScheme()).toLowerCase(Locale.ROOT);
     boolean web = scheme.equals("https") || scheme.equals("http");
@@ -166,14 +166,14 @@ public final class ChecksFile {
     if (web && address.getHost() == null && authority.matches("[^@]*_[^@]*")) {
       throw invalid(
           key,
-          key + " has an underscore in its host name '" + authority + "', and no host has one",
-          "Give the host a name without it, an alias for example, or use its address.");
+          key + " has an underscore in its host name '" + authority + "', which host names may not contain",
+          "Give the host a name without an underscore, for example an alias, or use its IP" + " address.");
     }
     if (!web || address.getHost() == null || address.getUserInfo() != null) {
       throw invalid(
           key,
-          key + " is no plain web address: " + address.getScheme() + "://...",
-          "Give http:// or https://, a host, and no user: the request is signed instead.");
+          key + " is not a plain HTTP URL: " + address.getScheme() + "://...",
+          "Use http:// or https:// with a host and without a user name; the request is" + " signed instead.");
     }
     return address;
   }
@@ -193,13 +193,13 @@ public final class ChecksFile {
               ? Duration.ofMillis(Integer.parseInt(text))
               : DurationText.parse(text);
     } catch (IllegalArgumentException e) {
-      throw invalid(key, key + ": " + e.getMessage(), "Write for example 3s.");
+      throw invalid(key, key + ": " + e.getMessage(), "Use a duration such as 3s.");
     }
     if (!timeout.isPositive() || timeout.compareTo(MAX_TIMEOUT) > 0) {
       throw invalid(
           key,
           key + " is " + text,
-          "Give 1ms to " + MAX_TIMEOUT.toMillis() + "ms, for example 3s.");
+          "Use a value from 1ms to " + MAX_TIMEOUT.toMillis() + "ms, for example 3s.");
     }
     return timeout;
   }
@@ -209,7 +209,7 @@ public final class ChecksFile {
     String url = required(method, values, "url");
     String key = values.getOrDefault("key", "message").toLowerCase(Locale.ROOT);
     if (!key.equals("message") && !key.equals("handle")) {
-      throw invalid(method + ".key", method + ".key is " + key, "It is message or handle.");
+      throw invalid(method + ".key", method + ".key is " + key, "Set it to message or handle.");
     }
     @Nullable String passwordFile = values.get("password-file");
     try {
@@ -225,7 +225,7 @@ public final class ChecksFile {
           new JournalCheck(journalLocation), withoutParameters(url), key.equals("handle"));
     } catch (IllegalArgumentException e) {
       throw invalid(
-          method + ".url", method + ": " + e.getMessage(), "Names are letters, digits and _.");
+          method + ".url", method + ": " + e.getMessage(), "Table and column names may contain only letters, digits and _.");
     }
   }
 
@@ -251,13 +251,13 @@ public final class ChecksFile {
       return PlainText.firstLine(path);
     } catch (IOException e) {
       throw invalid(
-          key, path + " cannot be read: " + e, "Name a text file that the server may read.");
+          key, path + " cannot be read: " + e, "Specify a text file that the server can read.");
     }
   }
 
   private NodeStartException invalid(String key, String why, String remedy) {
     return new NodeStartException(
-        "The checks of transactions are not set up",
+        "The transaction checks are misconfigured",
         origins.getOrDefault(key, "escrowmq.transactions.checks-file=" + file),
         why,
         remedy,

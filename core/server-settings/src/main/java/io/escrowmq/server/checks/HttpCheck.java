@@ -133,7 +133,7 @@ final class HttpCheck implements ExternalCheck {
       mac.update((handle + "." + timeMs + "." + key).getBytes(UTF_8));
       return HexFormat.of().formatHex(mac.doFinal());
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has " + ALGORITHM, e);
+      throw new IllegalStateException("this JDK cannot sign with " + ALGORITHM, e);
     }
   }
 
@@ -151,7 +151,7 @@ final class HttpCheck implements ExternalCheck {
       JsonNode body = JSON.readTree(new String(response.body(), UTF_8));
       decision = body.path("decision").asString("");
     } catch (JacksonException e) {
-      throw invalidResponse("an answer that is not JSON");
+      throw invalidResponse("a body that is not JSON");
     }
     return switch (decision.toLowerCase(Locale.ROOT)) {
       case "commit" -> new Answer.Decided(Decision.COMMIT);
@@ -163,7 +163,7 @@ final class HttpCheck implements ExternalCheck {
 
   /** An invalid response neither decides the transaction nor counts as an attempt. */
   private UncheckedIOException invalidResponse(String what) {
-    return new UncheckedIOException(new IOException(name() + " answers " + what));
+    return new UncheckedIOException(new IOException(name() + " responded with " + what));
   }
 
   private static Optional<Duration> retryAfter(HttpHeaders headers) {

@@ -60,8 +60,7 @@ public final class DurationText {
     throw new IllegalArgumentException(
         "'"
             + text
-            + "' is no duration: write a whole number and ms, s, m, h or d, for example 500ms, 72h"
-            + " or 1h30m");
+            + "' is not a duration: write a whole number followed by ms, s, m, h or d, for" + " example 500ms, 72h or 1h30m");
   }
 
   private static Duration sum(String plain) {
@@ -71,14 +70,14 @@ public final class DurationText {
     while (part.lookingAt()) {
       int unit = unit(part.group(2));
       if (unit <= smallest) {
-        throw new DateTimeException("a unit is unknown, or stands twice or in the wrong place");
+        throw new DateTimeException("a unit is unknown, repeated or out of order");
       }
       smallest = unit;
       sum = sum.plus(Duration.of(Long.parseLong(part.group(1)), UNITS.get(unit).length()));
       part.region(part.end(), part.regionEnd());
     }
     if (smallest < 0 || part.regionStart() < part.regionEnd()) {
-      throw new DateTimeException("not only numbers with units");
+      throw new DateTimeException("expected only numbers with units");
     }
     return sum;
   }

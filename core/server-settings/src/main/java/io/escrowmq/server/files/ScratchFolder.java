@@ -50,8 +50,7 @@ public final class ScratchFolder {
       System.setProperty(NETTY, folder.toString());
     }
     log.info(
-        "{} may not hold programs, is full, read-only or missing: native parts of libraries are"
-            + " unpacked into {}",
+        "{} is mounted noexec, full, read-only or missing; native libraries are extracted" + " into {} instead",
         temporary,
         folder);
   }

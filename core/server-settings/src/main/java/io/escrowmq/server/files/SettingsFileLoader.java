@@ -136,8 +136,8 @@ public abstract sealed class SettingsFileLoader implements PropertySourceLoader 
           e.getProblemMark() == null ? "" : " - line " + (e.getProblemMark().getLine() + 1);
       throw unreadable(
           resource.getDescription() + line,
-          Objects.requireNonNullElse(e.getProblem(), "it is no YAML"),
-          "Indent with blanks, not with tabs, and put a blank after each colon.",
+          Objects.requireNonNullElse(e.getProblem(), "the file is not valid YAML"),
+          "Indent with spaces, not with tabs, and put a space after each colon.",
           e);
     } catch (IOException | RuntimeException e) {
       throw unreadable(
@@ -150,6 +150,6 @@ public abstract sealed class SettingsFileLoader implements PropertySourceLoader 
 
   private static NodeStartException unreadable(
       String where, String why, String remedy, Exception cause) {
-    return new NodeStartException("A file cannot be understood", where, why, remedy, cause);
+    return new NodeStartException("A file cannot be parsed", where, why, remedy, cause);
   }
 }

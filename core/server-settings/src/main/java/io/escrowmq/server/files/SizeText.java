@@ -36,12 +36,12 @@ public final class SizeText {
       try {
         return Math.multiplyExact(Long.parseLong(size.group(1)), 1L << (10 * power));
       } catch (ArithmeticException | NumberFormatException _) {
-        throw new IllegalArgumentException("'" + text + "' is more than there can be");
+        throw new IllegalArgumentException("'" + text + "' is too large");
       }
     }
     throw new IllegalArgumentException(
         "'"
             + text
-            + "' is no size: write a whole number and B, KB, MB, GB or TB, for example 64MB");
+            + "' is not a size: write a whole number followed by B, KB, MB, GB or TB, for" + " example 64MB");
   }
 }

@@ -59,10 +59,10 @@ final class BindPolicy {
             : "escrowmq.bind-address=" + settings.bindAddress();
     if (!settings.allowInsecureBind()) {
       throw new NodeStartException(
-          "Refusing to be open to the network",
+          "Refusing to listen on the network without protection",
           where,
           String.join("; ", missing),
-          "Set what is missing, keep the loopback address, or accept the risk with "
+          "Configure the missing protection, keep the loopback address, or accept the risk" + " with "
               + OVERRIDE
               + "=true.",
           null);
@@ -78,8 +78,7 @@ final class BindPolicy {
     List<String> missing = new ArrayList<>();
     if (!settings.security().enabled() && !(bindLocal && open.isEmpty())) {
       missing.add(
-          "clients are not asked who they are, so anyone who reaches the port can read and write"
-              + " every message (escrowmq.security.enabled=true asks)");
+          "clients are not authenticated, so anyone who reaches the port can read and write" + " every message (escrowmq.security.enabled=true enables authentication)");
     }
     if (!bindLocal) {
       missing.addAll(NodeSettingsFactory.PROTOCOLS.dangers(NodeSettingsFactory.plan(settings)));
@@ -93,8 +92,8 @@ final class BindPolicy {
 
   private static String noTlsReason(HttpListener listener) {
     boolean api = listener.setting().startsWith("server");
-    return (api ? "the REST API has" : "the port of health and metrics has")
-        + " no TLS (server.ssl.certificate and server.ssl.certificate-private-key add it, "
+    return (api ? "the REST API has" : "the health and metrics port has")
+        + " no TLS (server.ssl.certificate and server.ssl.certificate-private-key enable it; "
         + listener.setting()
         + "=127.0.0.1 keeps it on this machine)";
   }
@@ -111,7 +110,7 @@ final class BindPolicy {
       throw new NodeStartException(
           "Unknown host",
           setting + "=" + address,
-          "the name has no address",
+          "the host name cannot be resolved",
           "Use an address of this machine, for example 127.0.0.1.",
           e);
     }

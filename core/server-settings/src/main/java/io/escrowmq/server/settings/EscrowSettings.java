@@ -112,8 +112,7 @@ public record EscrowSettings(
               new HashSet<>(all).size() == all.size() && (all.size() == 1 || shards <= 0),
               " is '"
                   + moreBrokerNames
-                  + "': each name must be there once, none may be the broker-name, and there may be"
-                  + " none where shards is above 0")
+                  + "': the names must be unique and differ from broker-name, and the list" + " must be empty if shards is above 0")
           .check();
     }
 
@@ -187,7 +186,7 @@ public record EscrowSettings(
     private static final Duration SHORT = Duration.ofHours(1);
 
     private static final String TOO_SHORT =
-        " is below 1h, and what is older is deleted, read or not; if that is meant, also set "
+        " is below 1h, and older data is deleted even if it is unread; if that is intended," + " also set "
             + PREFIX
             + ".storage.retention.allow-short=true";
 

@@ -65,7 +65,7 @@ public record HostNameDiagnostics(NameResolver names, List<InetAddress> own) {
           ? Optional.of(
               problem(
                   ADVERTISED + "=" + host,
-                  "clients on other machines would look for this server on their own",
+                  "clients on other machines would connect to their own machine instead of" + " this server",
                   "Set it to this server's host name, as in storage.raft.members."))
           : Optional.empty();
     }
@@ -75,17 +75,16 @@ public record HostNameDiagnostics(NameResolver names, List<InetAddress> own) {
     }
     if (addresses.stream().allMatch(InetAddress::isLoopbackAddress)) {
       return Optional.of(
-          loopback(ADVERTISED, host, "programs here and elsewhere mean different machines by it"));
+          loopback(ADVERTISED, host, "the name refers to different machines for local and remote clients"));
     }
     boolean another = addresses.stream().noneMatch(own::contains);
     return membersElsewhere && another
         ? Optional.of(
             problem(
                 ADVERTISED + "=" + host,
-                "the name means %s, which is no address of this machine %s"
+                "the name resolves to %s, which is not an address of this machine %s"
                     .formatted(text(addresses), text(own)),
-                "Correct the name service or /etc/hosts. Nothing is to do if what has that address"
-                    + " passes connections on to this machine."))
+                "Correct DNS or /etc/hosts. No action is needed if that address forwards" + " connections to this machine."))
         : Optional.empty();
   }
 
@@ -107,8 +106,8 @@ public record HostNameDiagnostics(NameResolver names, List<InetAddress> own) {
         found.add(
             problem(
                 setting,
-                duplicate + " and " + member + " are both " + place,
-                "Give each server an address of its own, in the name service or in /etc/hosts."));
+                duplicate + " and " + member + " both resolve to " + place,
+                "Give each server its own address, in DNS or in /etc/hosts."));
       }
     }
     return found;
@@ -148,20 +147,20 @@ public record HostNameDiagnostics(NameResolver names, List<InetAddress> own) {
     return problem(
         setting + "=" + host,
         host + " is " + text(resolve(host)) + " on this machine: " + effect,
-        "In /etc/hosts, put %s in place of that address before %s%s"
+        "In /etc/hosts, map %s instead of that address to %s%s"
             .formatted(real, host, setting.equals(BIND) ? ", or set " + BIND + "=0.0.0.0." : "."));
   }
 
   private static NodeStartException unknown(String setting, String host) {
     return problem(
         setting,
-        "the name " + host + " has no address here",
-        "Add it to the name service or to /etc/hosts, or correct the setting.");
+        "the name " + host + " cannot be resolved on this machine",
+        "Add it to DNS or to /etc/hosts, or correct the setting.");
   }
 
   private static NodeStartException problem(String where, String why, String remedy) {
     return new NodeStartException(
-        "Other machines cannot reach this server as they should", where, why, remedy, null);
+        "Other machines may not be able to reach this server", where, why, remedy, null);
   }
 
   private static String text(List<InetAddress> addresses) {

@@ -25,8 +25,7 @@ final class IntakeSettingsFactory {
   }
 
   /**
-   * Returns the intakes that one shard moves: its part of each table in the store's database. An
-   * external table is moved by the first shard, whose own rows record the last move.
+   * Returns the intakes whose rows one shard moves into queues: the shard's part of each table in the store's database. An external table is handled by the first shard alone, whose own rows record the last move.
    */
   static Map<String, IntakeSettings> ofShard(
       Map<String, IntakeSettings> intakes, int shard, int shards) {

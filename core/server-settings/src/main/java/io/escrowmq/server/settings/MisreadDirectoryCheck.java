@@ -32,10 +32,10 @@ final class MisreadDirectoryCheck {
         .findFirst()
         .ifPresent(name -> {
           throw new NodeStartException(
-              "The data directory has another name",
+              "The data directory exists under another name",
               "escrowmq.data-dir=" + intended,
-              "there is none, but there is '" + name + "', a misreading of the same setting",
-              "If it holds your messages, rename it: mv '%s' '%s'. Else remove it."
+              "the directory does not exist, but '" + name + "' does, and that name is a misreading of the same setting",
+              "If it holds your messages, rename it: mv '%s' '%s'. Otherwise remove it."
                   .formatted(name, intended),
               null);
         });

@@ -53,8 +53,7 @@ final class RawSettingValues {
     }
     if (QUOTED.matcher(text).matches()) {
       throw new IllegalArgumentException(
-          "the quotation marks would be a part of it: leave them out, and rename the directory if"
-              + " there is one with them in its name");
+          "the quotation marks would become part of the value: remove them, and rename the" + " directory if it was created with quotation marks in its name");
     }
     return bound instanceof String && !text.contains("${") ? text : bound;
   }

@@ -25,7 +25,7 @@ final class SecretFile {
     String where = setting + "=" + file;
     if (set != null && !set.isEmpty()) {
       String other = setting.substring(0, setting.length() - SUFFIX.length());
-      throw invalid(where, other + " is set too", "Set one of the two.", null);
+      throw invalid(where, other + " is set too", "Set only one of the two.", null);
     }
     try {
       String secret = PlainText.firstLine(file);
@@ -34,7 +34,7 @@ final class SecretFile {
       }
       return secret;
     } catch (IOException e) {
-      throw invalid(where, e.toString(), "Name a text file that the server may read.", e);
+      throw invalid(where, e.toString(), "Specify a text file that the server can read.", e);
     }
   }
 

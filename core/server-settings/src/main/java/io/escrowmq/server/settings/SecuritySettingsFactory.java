@@ -29,7 +29,7 @@ final class SecuritySettingsFactory {
           "The four-eyes rule needs users",
           "escrowmq.transactions.four-eyes",
           "without escrowmq.security.enabled anyone can claim to be a second operator",
-          "Switch security on, see docs/operating/security.md, or the rule off.",
+          "Enable security (see docs/operating/security.md), or disable the rule.",
           null);
     }
     SecuritySettings _ = from(settings.security());
@@ -48,8 +48,7 @@ final class SecuritySettingsFactory {
         throw invalid(
             "escrowmq.security.enabled=true",
             "there is no administrator, so no user could log in to create other users",
-            "Set escrowmq.security.admin-user, and its secret in a file that"
-                + " escrowmq.security.admin-secret-file names.");
+            "Set escrowmq.security.admin-user, and set escrowmq.security.admin-secret-file" + " to a file that contains the user's secret.");
       }
       return new SecuritySettings(
           false, Optional.empty(), security.secretsReadable(), security.auditRetention());
@@ -57,7 +56,7 @@ final class SecuritySettingsFactory {
     if (!name.matches("[A-Za-z0-9_.@%|-]{1,64}")) {
       throw invalid(
           "escrowmq.security.admin-user",
-          "it is no name of a user",
+          "the value is not a valid user name",
           "Use 1 to 64 letters, digits and _ . @ % | -");
     }
     Secret secret = secret(security);
@@ -65,9 +64,9 @@ final class SecuritySettingsFactory {
       throw invalid(
           "the secret of escrowmq.security.admin-user",
           secret.isEmpty() ? "it is missing" : "it is short enough to be guessed",
-          "Give at least "
+          "Put a secret of at least "
               + MIN_SECRET_LENGTH
-              + " characters in a file that escrowmq.security.admin-secret-file names.");
+              + " characters in a file, and set escrowmq.security.admin-secret-file to that" + " file.");
     }
     User admin = new User(name, secret, User.Type.SUPER, User.Status.ENABLED);
     return new SecuritySettings(
@@ -90,7 +89,7 @@ final class SecuritySettingsFactory {
           "The administrator's secret cannot be read",
           "escrowmq.security.admin-secret-file=" + file,
           e.toString(),
-          "Name a text file that the server may read.",
+          "Specify a text file that the server can read.",
           e);
     }
   }

@@ -27,7 +27,9 @@ final class ServiceLinks {
               + "|.*_SERVICE_PORT(_[A-Z0-9_]+)?"
               + "|.*_PORT_\\d+_(TCP|UDP|SCTP)(_PROTO|_PORT|_ADDR)?");
 
-  /** Can be distinguished from a setting only by its value. */
+  /**
+   * Matches the variables that can be distinguished from a setting only by their value.
+   */
   private static final Pattern PORT = Pattern.compile(".*_PORT");
 
   private static final Pattern ADDRESS = Pattern.compile("(tcp|udp|sctp)://.*");

@@ -164,19 +164,19 @@ public record SettingsBinder(
     private static String why(Class<?> type, Throwable root) {
       String reason = Objects.requireNonNullElse(root.getMessage(), root.toString());
       if (type.isEnum()) {
-        return "it is none of "
+        return "the value must be one of "
             + Arrays.stream(type.getEnumConstants())
                 .map(one -> one.toString().toLowerCase(Locale.ROOT))
                 .collect(Collectors.joining(", "));
       }
       if (type == int.class || type == long.class) {
-        return "it is no whole number that fits here";
+        return "the value is not a whole number, or is out of range";
       }
       if (type == boolean.class || type == Boolean.class) {
-        return "it is neither true nor false";
+        return "the value is neither true nor false";
       }
       return root instanceof InvalidPathException
-          ? reason + " (a name with other letters than a to z needs a locale like LC_ALL=C.UTF-8)"
+          ? reason + " (a name with non-ASCII characters needs a locale such as LC_ALL=C.UTF-8)"
           : reason;
     }
   }

@@ -167,7 +167,7 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
         .filter(OwnerOnlyPermissions::isWorldReadable)
         .forEach(file ->
             log.warn(
-                file + " holds a secret that every account of this machine can read: chmod 600"));
+                file + " contains a secret but is readable by every account on this machine;" + " restrict it with chmod 600"));
   }
 
   private static void checkDirectory(ConfigurableEnvironment environment, Path intended) {

@@ -59,8 +59,7 @@ record UnknownKeyCheck(SettingsCatalog catalog) {
               "Unknown argument '" + others + "'",
               "command line",
               "settings are given as --key=value",
-              "Write for example --escrowmq.data-dir=./data; commands of a running server begin"
-                  + " with 'cli'.",
+              "For example, write --escrowmq.data-dir=./data. Commands for a running server" + " begin with 'cli'.",
               null));
     }
     for (String name : arguments.getPropertyNames()) {
@@ -90,7 +89,7 @@ record UnknownKeyCheck(SettingsCatalog catalog) {
               name,
               where(source, name),
               variable && !environment
-                  ? "only environment variables are written in this way"
+                  ? "this spelling is valid only for environment variables"
                   : "no setting has this name",
               remedy(meant, "", variable && environment)));
     }

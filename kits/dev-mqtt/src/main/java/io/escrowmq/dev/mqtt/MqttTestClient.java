@@ -138,7 +138,7 @@ public final class MqttTestClient implements AutoCloseable {
     }
     if (serverPacket.type() != type) {
       throw new IllegalStateException(
-          "expected a packet of type " + type + ", and got " + serverPacket);
+          "expected a packet of type " + type + ", but got " + serverPacket);
     }
     return serverPacket;
   }

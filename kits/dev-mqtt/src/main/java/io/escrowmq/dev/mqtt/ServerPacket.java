@@ -63,7 +63,7 @@ public final class ServerPacket {
 
   private static boolean flag(byte flags) {
     if ((flags & ~1) != 0) {
-      throw new IllegalStateException("a CONNACK with the reserved flags " + flags);
+      throw new IllegalStateException("a CONNACK has reserved flags set: " + flags);
     }
     return flags == 1;
   }

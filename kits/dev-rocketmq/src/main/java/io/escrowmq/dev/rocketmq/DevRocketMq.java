@@ -142,7 +142,7 @@ public final class DevRocketMq implements AutoCloseable {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while RocketMQ started", e);
+      throw new IllegalStateException("interrupted while starting RocketMQ", e);
     } finally {
       if (!complete) {
         cluster.close();
@@ -166,7 +166,7 @@ public final class DevRocketMq implements AutoCloseable {
       end(child(broker));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while RocketMQ was killed", e);
+      throw new IllegalStateException("interrupted while killing RocketMQ", e);
     }
   }
 
@@ -181,7 +181,7 @@ public final class DevRocketMq implements AutoCloseable {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while RocketMQ started", e);
+      throw new IllegalStateException("interrupted while starting RocketMQ", e);
     }
   }
 

@@ -32,7 +32,7 @@ record DedicatedServerJvm(Process process) implements ServerJvm {
   @Override
   public List<String> sendCommand(List<String> arguments) {
     throw new IllegalStateException(
-        "only servers that were started quickly accept control commands");
+        "this server runs in a dedicated JVM and accepts no control commands; start it with" + " startControlled");
   }
 
   @Override
@@ -64,7 +64,7 @@ record DedicatedServerJvm(Process process) implements ServerJvm {
 
   private static void require(boolean ended) {
     if (!ended) {
-      throw new IllegalStateException("the server did not end");
+      throw new IllegalStateException("the server did not exit");
     }
   }
 

@@ -216,10 +216,10 @@ final class ReusableServerJvm implements ServerJvm {
     try {
       return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
-      throw new IllegalStateException("the server refuses: " + e.getMessage(), e);
+      throw new IllegalStateException("the command failed: " + e.getMessage(), e);
     } catch (TimeoutException e) {
       kill();
-      throw new IllegalStateException("the server did not answer within " + timeout, e);
+      throw new IllegalStateException("the server did not respond within " + timeout, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(e);
@@ -236,7 +236,7 @@ final class ReusableServerJvm implements ServerJvm {
           appendToLog(line);
         }
       }
-      end("the process has ended");
+      end("the process has exited");
     } catch (IOException e) {
       end(e.toString());
     }

@@ -41,9 +41,7 @@ final class ServerJava {
                 .findFirst()
                 .orElseThrow(() ->
                     new IllegalStateException(
-                        ("The server needs Java %s or newer, this is %s in %s. Install a JDK "
-                                + "%s (for example Eclipse Temurin), or name its folder in the "
-                                + "environment variable MQ_JAVA_HOME.")
+                        ("The server needs Java %s or newer, but this is %s in %s. Install a" + " JDK %s (for example Eclipse Temurin), or set the environment" + " variable MQ_JAVA_HOME to its folder.")
                             .formatted(
                                 MIN_JAVA_VERSION, Runtime.version(), own, MIN_JAVA_VERSION)));
     return home.resolve("bin").resolve("java").toString();

@@ -27,8 +27,7 @@ public final class ServerProcess implements AutoCloseable {
   private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
 
   /**
-   * A JVM that was told to create its class cache does so on exit, which takes minutes if other
-   * builds run in parallel.
+   * The timeout for the JVM's exit. A JVM that creates its class cache does so on exit, which takes minutes if other builds run in parallel.
    */
   private static final Duration EXIT_TIMEOUT = Duration.ofMinutes(4);
 
@@ -296,7 +295,7 @@ public final class ServerProcess implements AutoCloseable {
 
   private void requireAlive() {
     if (!jvm.isServerRunning()) {
-      throw new IllegalStateException("the server has ended by itself:\n" + logTail());
+      throw new IllegalStateException("the server has exited unexpectedly:\n" + logTail());
     }
   }
 
@@ -465,7 +464,7 @@ public final class ServerProcess implements AutoCloseable {
     try {
       while (!Files.exists(endpoints())) {
         if (jvm.endsWithin(POLL_INTERVAL)) {
-          throw new IllegalStateException("the server ended at its start:\n" + logTail());
+          throw new IllegalStateException("the server exited during startup:\n" + logTail());
         }
         if (System.nanoTime() > deadline) {
           throw new IllegalStateException(

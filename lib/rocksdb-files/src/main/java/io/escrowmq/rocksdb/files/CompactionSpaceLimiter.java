@@ -12,7 +12,9 @@ import org.rocksdb.SstFileManager;
  */
 public final class CompactionSpaceLimiter implements AutoCloseable {
 
-  /** Never reached by the files, and less than the space that {@link ErrorRecovery} waits for. */
+  /**
+   * The total size limit given to RocksDB. The files never reach it, and it is less than the space that {@link ErrorRecovery} makes RocksDB wait for.
+   */
   private static final long LIMIT = 1L << 60;
 
   private final SstFileManager files;

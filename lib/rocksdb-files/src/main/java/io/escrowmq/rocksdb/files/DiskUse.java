@@ -33,8 +33,10 @@ public record DiskUse(Path directory, long usableBytes, long totalBytes) {
   }
 
   /**
-   * Returns the health of an open store on this file system, given its permanent write failure and
-   * its reason for rejecting messages, if any, and whether old messages expire early.
+   * Returns the health of an open store on this file system.
+   * @param failure the store's permanent write failure, if any
+   * @param refusal the reason why the store rejects messages, if any
+   * @param high whether disk use is so high that old messages expire early
    */
   public StorageHealth health(
       Optional<StorageException> failure, Optional<StorageException> refusal, boolean high) {

@@ -57,7 +57,7 @@ public final class FlushedFiles {
       while (at < bytes) {
         long count = from.transferTo(at, bytes - at, to);
         if (count <= 0) {
-          throw new EOFException(manifest + " ends at " + at + ", it should have " + bytes);
+          throw new EOFException(manifest + " ends at byte " + at + ", but its expected size is " + bytes);
         }
         at += count;
       }

@@ -42,14 +42,13 @@ public final class NativeLibrary {
       } catch (IOException e) {
         refusals.add(directory + " cannot be written (" + e + ")");
       } catch (UnsatisfiedLinkError e) {
-        refusals.add("no program runs from " + mount(directory) + " (" + e.getMessage() + ")");
+        refusals.add("cannot load a library from " + mount(directory) + " (" + e.getMessage() + ")");
       }
       LOG.debug("{}", refusals.getLast());
     }
     throw StorageException.fatal(
-        "the native part of RocksDB can be loaded from no folder: " + String.join("; ", refusals),
-        "Mount one of them without noexec, or name another folder by the Java option"
-            + " -Djava.io.tmpdir=DIR (MQ_JAVA_OPTS).");
+        "cannot load RocksDB's native library from any directory: " + String.join("; ", refusals),
+        "Mount one of these directories without noexec, or set another one with the Java" + " option -Djava.io.tmpdir=DIR (MQ_JAVA_OPTS).");
   }
 
   private static void loadFrom(Path directory) throws IOException {
@@ -70,7 +69,9 @@ public final class NativeLibrary {
     }
   }
 
-  /** A loaded library does not need its file. A file that cannot be deleted is left in place. */
+  /**
+   * Deletes the temporary directory, because a loaded library does not need its file. A file that cannot be deleted is left in place.
+   */
   private static void clear(Path folder) throws IOException {
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.toList()) {

@@ -124,8 +124,7 @@ public final class OpenFamilies<F extends Enum<F>> {
   }
 
   /**
-   * Waits for reads in progress, runs the final action on the database, and closes the families and
-   * then the database. Idempotent.
+   * Waits for reads in progress, runs {@code before}, closes the family handles, and runs {@code after}, which closes the database. Idempotent.
    */
   public void close(Runnable before, Runnable after) {
     closeLock.writeLock().lock();

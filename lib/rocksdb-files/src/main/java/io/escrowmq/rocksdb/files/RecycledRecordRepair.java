@@ -46,7 +46,9 @@ public final class RecycledRecordRepair {
 
   private final Path directory;
 
-  /** The type byte of a record on which RocksDB would loop. */
+  /**
+   * The location and value of the type byte of a record on which RocksDB would loop.
+   */
   public record Found(Path file, long position, int type) {}
 
   public RecycledRecordRepair(Path directory) {
@@ -54,7 +56,7 @@ public final class RecycledRecordRepair {
   }
 
   /**
-   * Turns every such record into an ordinary damaged record. Does nothing if the store is in use.
+   * Turns every recyclable record into an ordinary damaged record. Does nothing if the store is in use.
    */
   public void repair() throws IOException {
     if (!Files.isDirectory(directory)) {
@@ -79,7 +81,9 @@ public final class RecycledRecordRepair {
     }
   }
 
-  /** Returns every such record that RocksDB would reach. */
+  /**
+   * Returns the recyclable records that RocksDB's log reader would reach.
+   */
   public List<Found> find() throws IOException {
     List<Found> found = new ArrayList<>();
     try (Stream<Path> files = Files.list(directory)) {
@@ -114,8 +118,7 @@ public final class RecycledRecordRepair {
   }
 
   /**
-   * Returns the start of the first such record in the block, or -1. Other damage ends the search of
-   * a block.
+   * Returns the start of the first recyclable record in the block, or -1. Other damage ends the search of a block.
    */
   private static int firstRecycledRecord(ByteBuffer block) {
     int at = 0;
@@ -145,8 +148,7 @@ public final class RecycledRecordRepair {
 
   private static void overwrite(Found record) throws IOException {
     LOG.warn(
-        "{} is damaged: byte {} was changed from {} to {}, because RocksDB would otherwise"
-            + " loop forever",
+        "{} is damaged; changing byte {} from {} to {}, because RocksDB would otherwise" + " loop forever",
         record.file(),
         record.position(),
         record.type(),

@@ -50,7 +50,7 @@ public record ApplicationRow(
                     name, definition.layout(), definition.plan(), List.of(), List.of(), false));
     if (row.bytes().length > MAX_BYTES) {
       throw new StreamRefusal(
-          "the topology of " + name + " takes more than 256 KiB to describe",
+          "the topology of " + name + " has a description larger than 256 KiB",
           "Split the topology.");
     }
     return row;
@@ -72,7 +72,7 @@ public record ApplicationRow(
         Math.max(plan.steps().size(), Math.max(plan.inputs().size(), plan.outputs().size()));
     if (largestCount > Plan.MAX_ELEMENTS) {
       throw new StreamRefusal(
-          "a topology has at most " + Plan.MAX_ELEMENTS + " inputs, outputs and named steps",
+          "a topology may have at most " + Plan.MAX_ELEMENTS + " each of inputs, outputs and named steps",
           "Split the topology.");
     }
   }
@@ -97,7 +97,7 @@ public record ApplicationRow(
       Plan.Step before = former.remove(step.name());
       if (before != null && !before.equals(step)) {
         throw new StreamRefusal(
-            "step %s of application %s has the state of '%s', and this topology makes it '%s'"
+            ("step %s of application %s has stored state for '%s', but this topology defines" + " the step as '%s'")
                 .formatted(step.name(), name, before.meaning(), step.meaning()),
             "Give the step a new name, so that it starts with empty state, or reset the"
                 + " application: ./mq streams reset "
@@ -114,7 +114,7 @@ public record ApplicationRow(
     if (resetting) {
       throw new StreamRefusal(
           "a reset of application " + name + " has begun and not finished",
-          "Wait for it, or repeat it: ./mq streams reset " + name);
+          "Wait for the reset to finish, or repeat it: ./mq streams reset " + name);
     }
   }
 

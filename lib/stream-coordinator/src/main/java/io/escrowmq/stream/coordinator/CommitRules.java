@@ -46,7 +46,7 @@ public final class CommitRules {
     if (commit.tasks().isEmpty()
         || commit.tasks().stream().map(it -> it.row().name()).distinct().count()
             < commit.tasks().size()) {
-      throw new StreamRefusal("a commit names at least one task, and each once", USE_THE_LIBRARY);
+      throw new StreamRefusal("a commit must name at least one task, and each task only once", USE_THE_LIBRARY);
     }
     requireWithin("a commit has %s messages and rows", commit.changes(), maxChanges);
     long bytes = 0;
@@ -62,9 +62,9 @@ public final class CommitRules {
               : outputs.contains(output.name());
       if (!known) {
         throw new StreamRefusal(
-            "the topology of %s that started last does not send to %s"
+            "the most recently started topology of %s does not send to %s"
                 .formatted(application.name(), output.name()),
-            "Stop the instances that have another topology.");
+            "Stop the instances that run a different topology.");
       }
       bytes += output.body().length + output.key().length() + StreamLimits.MESSAGE_BYTES;
     }
@@ -88,10 +88,10 @@ public final class CommitRules {
           name.isPartition() && key.length > 0 && Byte.toUnsignedInt(key[0]) == name.number();
       if (!own || !keys.add(ByteBuffer.wrap(key))) {
         throw new StreamRefusal(
-            "task " + name + " changes state that is not its own, or a row twice", USE_THE_LIBRARY);
+            "task " + name + " changes state that is not its own, or changes a row twice", USE_THE_LIBRARY);
       }
-      requireWithin("a key of state has %s bytes", key.length, StreamLimits.ROW_KEY_BYTES);
-      requireWithin("a row of state has %s bytes", change.value().length, StreamLimits.VALUE_BYTES);
+      requireWithin("a state key has %s bytes", key.length, StreamLimits.ROW_KEY_BYTES);
+      requireWithin("a state row has %s bytes", change.value().length, StreamLimits.VALUE_BYTES);
       bytes += key.length + change.value().length;
     }
     return bytes;

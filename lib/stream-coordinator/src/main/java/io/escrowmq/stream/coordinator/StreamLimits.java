@@ -20,8 +20,7 @@ public record StreamLimits(long stateBytes, long stateRows, int applications) {
   public static final int LARGE_COMMIT_CHANGES = 32_000;
 
   /**
-   * The size that a message counts for in addition to its body and key, covering the data that the
-   * broker adds.
+   * The bytes that each message counts toward the commit size in addition to its body and key. They cover the data that the broker adds.
    */
   public static final int MESSAGE_BYTES = 384;
 
@@ -45,7 +44,7 @@ public record StreamLimits(long stateBytes, long stateRows, int applications) {
 
   public StreamLimits {
     if (stateBytes < 1 || stateRows < 1 || applications < 1) {
-      throw new IllegalArgumentException("each limit of streams must be at least 1");
+      throw new IllegalArgumentException("each stream limit must be at least 1");
     }
   }
 
@@ -68,7 +67,7 @@ public record StreamLimits(long stateBytes, long stateRows, int applications) {
     return new StreamRefusal(
         "the state of application %s would have %s on this broker, and the limit is %s"
             .formatted(application, size, limit),
-        "Raise escrowmq.streams.max-state-%s, or reset the application. Its events wait."
+        ("Raise escrowmq.streams.max-state-%s, or reset the application. Until then, its" + " events wait.")
             .formatted(setting));
   }
 }

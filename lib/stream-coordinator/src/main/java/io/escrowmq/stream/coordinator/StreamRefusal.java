@@ -7,8 +7,7 @@ public final class StreamRefusal extends RuntimeException {
   private final String remedy;
 
   /**
-   * Creates a refusal.
-   *
+   * Creates the exception.
    * @param problem the problem, without a full stop
    * @param remedy the action that resolves the problem
    */

@@ -69,11 +69,13 @@ public final class TaskAssignment {
     }
   }
 
-  /** Adds or renews a member, and assigns it its share of the tasks as far as they are free. */
+  /**
+   * Adds or renews a member, and returns its tasks. The member releases any surplus, and acquires free tasks up to its share.
+   */
   public List<TaskName> share(String member, long untilMs, BooleanSupplier connected) {
     if (members.size() >= StreamLimits.MEMBERS && !members.containsKey(member)) {
       throw new StreamRefusal(
-          "an application has at most " + StreamLimits.MEMBERS + " instances",
+          "an application may have at most " + StreamLimits.MEMBERS + " instances",
           "Stop some instances.");
     }
     if (members.put(member, new Lease(untilMs, connected)) == null) {

@@ -69,6 +69,6 @@ final class StoredRowsTest {
   @Test
   void aRowOfALaterReleaseIsRefused() {
     assertThatThrownBy(() -> TaskRow.of(new byte[] {4}))
-        .hasMessageContaining("it has the format 2, and this release knows 1");
+        .hasMessageContaining("the format version is 2, but this release supports 1");
   }
 }

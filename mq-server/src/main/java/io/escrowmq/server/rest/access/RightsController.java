@@ -62,7 +62,7 @@ record RightsController(BrokerResolver doors, RestCaller caller) {
       List<Action> requested = parseAll("action", actions, Action::of);
       if (requested.isEmpty()) {
         throw ApiException.invalid(
-            "The entry for " + resource + " has no actions", "Name one, for example Pub.");
+            "The entry for " + resource + " has no actions", "Add at least one action, for example Pub.");
       }
       return new PolicyEntry(
           parseOne("resource", String.valueOf(resource), ResourcePattern::parse),
@@ -84,8 +84,7 @@ record RightsController(BrokerResolver doors, RestCaller caller) {
           .orElseThrow(() ->
               ApiException.invalid(
                   "'" + text + "' is not a valid " + what,
-                  "A resource is like Topic:orders, Topic:orders* or Group:*, an action Pub, Sub,"
-                      + " Create, Update, Delete, Get, List or All, an address 10.0.0.0/8."));
+                  "Write a resource like Topic:orders, Topic:orders* or Group:*, and an" + " address like 10.0.0.0/8. The actions are Pub, Sub, Create, Update," + " Delete, Get, List and All."));
     }
   }
 
@@ -106,7 +105,9 @@ record RightsController(BrokerResolver doors, RestCaller caller) {
     }
   }
 
-  /** The entries that a user is to have. If the defaults are absent, they stay unchanged. */
+  /**
+   * The new entries of a user's access control list. If the defaults are absent, they stay unchanged.
+   */
   record RightsWish(
       @Nullable List<Entry> entries, @Nullable List<Entry> defaults, @Nullable String reason) {}
 
@@ -132,7 +133,7 @@ record RightsController(BrokerResolver doors, RestCaller caller) {
     if (request.entries() == null) {
       throw ApiException.invalid(
           "The request has no 'entries'",
-          "Send all entries that the user is to have; an empty list revokes all permissions.");
+          "Send the user's complete list of entries; an empty list revokes all permissions.");
     }
     caller.recordReason(request.reason());
     Acl before = current(name);

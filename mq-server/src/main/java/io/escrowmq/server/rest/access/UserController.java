@@ -93,7 +93,7 @@ record UserController(BrokerResolver doors, RestCaller caller, LoginSessionStore
   UserList list(UserQuery query) {
     int limit = query.limit() == null ? Integer.MAX_VALUE : query.limit();
     if (limit < 1 || (query.limit() != null && limit > MAX_LIMIT)) {
-      throw ApiException.invalid("'limit' is " + limit, "Use 1 to " + MAX_LIMIT + ".");
+      throw ApiException.invalid("'limit' is out of range: " + limit, "Use 1 to " + MAX_LIMIT + ".");
     }
     String part = query.search() == null ? "" : query.search().toLowerCase(Locale.ROOT);
     String after = query.cursor() == null ? "" : query.cursor();

@@ -38,7 +38,9 @@ record DecisionsController(BrokerResolver doors, RestCaller caller) {
   /** The maximum number of transactions that one request decides. */
   static final int MAX_DECIDED = 1_000;
 
-  /** Shorter than the timeout of a server that forwards the request. */
+  /**
+   * The time budget of a request. It is shorter than the timeout of a server that forwards the request.
+   */
   private static final Duration TIME_BUDGET = Duration.ofSeconds(8);
 
   private static final String REARM = "rearm";
@@ -137,7 +139,7 @@ record DecisionsController(BrokerResolver doors, RestCaller caller) {
     if (request.all() != null) {
       throw ApiException.invalid(
           "'all' requires 'preview': a decision must name its transactions",
-          "Send the 'handles' that the preview gives.");
+          "Send the 'handles' that the preview returned.");
     }
     List<String> handles = handles(request, MAX_DECIDED);
     ManualDecision manual =
@@ -189,8 +191,8 @@ record DecisionsController(BrokerResolver doors, RestCaller caller) {
     List<String> handles = request.handles() == null ? List.of() : request.handles();
     if (handles.isEmpty() || handles.size() > max || handles.contains(null)) {
       throw ApiException.invalid(
-          "'handles' names 1 to " + max + " transactions, not " + handles.size(),
-          "Take them from a preview, and send many in several requests.");
+          "'handles' must list 1 to " + max + " transactions, not " + handles.size(),
+          "Take the handles from a preview, and split a longer list across several requests.");
     }
     return List.copyOf(new LinkedHashSet<>(handles));
   }

@@ -79,7 +79,7 @@ final class AuthenticationFilter extends OncePerRequestFilter {
           HttpStatus.SERVICE_UNAVAILABLE,
           "NOT_SERVING",
           "The server is not ready, and cannot authenticate requests yet",
-          "Try again when it is ready.");
+          "Try again when the server is ready.");
     }
     if (path.equals(SessionController.PATH) && request.getMethod().equals("POST")) {
       return request; // the login request itself

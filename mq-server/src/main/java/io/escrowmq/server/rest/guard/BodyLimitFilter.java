@@ -74,7 +74,7 @@ final class BodyLimitFilter extends OncePerRequestFilter {
     return new ApiException(
         HttpStatus.CONTENT_TOO_LARGE,
         "TOO_LONG",
-        "The request's body is longer than the " + maxBytes + " bytes that are allowed here",
+        "The request body exceeds the limit of " + maxBytes + " bytes for this route",
         "Send less in one request; docs/operating/limits.md lists the limits.");
   }
 
@@ -82,8 +82,8 @@ final class BodyLimitFilter extends OncePerRequestFilter {
     return new ApiException(
         HttpStatus.REQUEST_TIMEOUT,
         "TOO_SLOW",
-        "The request's body was not complete within " + BODY_TIMEOUT.toSeconds() + " s",
-        "Repeat the request, over a faster connection or with less in it.");
+        "The request body did not arrive completely within " + BODY_TIMEOUT.toSeconds() + " s",
+        "Retry over a faster connection, or with a smaller body.");
   }
 
   /** A request whose body is counted as it is read. */

@@ -30,7 +30,7 @@ final class BodyMemoryBudget {
           HttpStatus.TOO_MANY_REQUESTS,
           "OVERLOADED",
           "Too many large requests are being read at the moment",
-          "Repeat the request in a second.");
+          "Retry the request in a second.");
     }
   }
 

@@ -25,7 +25,9 @@ import org.springframework.stereotype.Component;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.filter.OncePerRequestFilter;
 
-/** Rejects requests that a page of another site makes a browser send. See {@link PageRules}. */
+/**
+ * Rejects cross-site requests from browsers. See {@link PageRules}.
+ */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE + 3)
 final class CrossSiteRequestFilter extends OncePerRequestFilter {

@@ -89,10 +89,10 @@ final class LoginAttemptTracker {
       return;
     }
     log.warn(
-        "Log-in at the REST API refused: user '{}' from {} is unknown or has another secret{}",
+        "Login to the REST API rejected: user '{}' from {} is unknown or sent a wrong" + " secret{}",
         ForeignText.inOneLine(user.substring(0, Math.min(user.length(), 64))),
         from,
-        notLogged == 0 ? "" : "; " + notLogged + " more since the last such line");
+        notLogged == 0 ? "" : "; " + notLogged + " more since the last such warning");
     loggedAtNanos = now;
     notLogged = 0;
   }

@@ -21,9 +21,7 @@ import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Component;
 
 /**
- * Authenticates a request by name and secret (HTTP Basic) or by a session cookie. A request that
- * uses the cookie and changes something must also carry a CSRF header, which pages of other sites
- * cannot send.
+ * Authenticates a request by name and secret (HTTP Basic) or by a session cookie. A modifying request that uses the cookie must also carry a CSRF header, which pages of other sites cannot send.
  */
 @Component
 record RestAuthenticator(LoginAttemptTracker logins, LoginSessionStore sessions) {
@@ -85,7 +83,7 @@ record RestAuthenticator(LoginAttemptTracker logins, LoginSessionStore sessions)
       throw new ApiException(
           HttpStatus.TOO_MANY_REQUESTS,
           "TOO_MANY_LOGINS",
-          "Too many log-ins with this name were refused from this address",
+          "Too many failed logins with this name from this address",
           "Correct the name and the secret, and try again in " + seconds + " s.");
     }
     Optional<Principal> user = login.user(authority);
@@ -119,8 +117,8 @@ record RestAuthenticator(LoginAttemptTracker logins, LoginSessionStore sessions)
       throw new ApiException(
           HttpStatus.FORBIDDEN,
           "NOT_CONFIRMED",
-          "A request that uses the session cookie and changes something needs the header " + CSRF,
-          "Send the member 'csrf' of GET " + SessionController.PATH + " in it.");
+          "A modifying request that is authenticated by the session cookie needs the header " + CSRF,
+          "Set the header to the 'csrf' value from GET " + SessionController.PATH + ".");
     }
   }
 

@@ -12,9 +12,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The dead letters whose unique id or one of whose keys equals the search text. The index finds
- * them immediately, even among a million, and the scan of the remaining dead letters skips them.
- *
+ * The dead letters whose unique id or key equals the search text. They are looked up in the index, which is fast even among a million, and the scan of the remaining dead letters skips them.
  * @param messages the dead letters, newest first; empty if more match than fit on a page
  */
 record KeyedDeadLetters(List<Message> messages) implements Predicate<Message> {

@@ -124,7 +124,7 @@ record LifeController(BrokerResolver doors) {
     String detail =
         transaction.flatMap(TransactionEntry::decided).map(LifeController::text).orElse(null);
     if (detail == null && DELAYS.stream().anyMatch(name -> message.property(name).isPresent())) {
-      detail = "when its delivery time had come";
+      detail = "at its scheduled delivery time";
     }
     steps.add(
         new StepView(Instant.ofEpochMilli(message.storeTimeMs()), What.STORED, null, null, detail));

@@ -92,7 +92,7 @@ record MessageController(BrokerResolver doors) {
   @GetMapping
   Messages find(MessageQuery request) {
     if (request.key() != null && request.id() != null) {
-      throw invalid("'key' and 'id' exclude each other");
+      throw invalid("'key' and 'id' are mutually exclusive");
     }
     if (request.search() != null && (request.key() != null || request.id() != null)) {
       throw invalid(
@@ -168,7 +168,7 @@ record MessageController(BrokerResolver doors) {
   private static MessageIndex.Query query(String topic, MessageQuery request) {
     int limit = request.limit() == null ? 32 : request.limit();
     if (limit < 1 || limit > MAX_LIMIT) {
-      throw invalid("'limit' is 1 to " + MAX_LIMIT + ", not " + limit);
+      throw invalid("'limit' must be from 1 to " + MAX_LIMIT + ", not " + limit);
     }
     return new MessageIndex.Query(
         topic,

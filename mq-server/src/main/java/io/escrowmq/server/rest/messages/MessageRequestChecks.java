@@ -22,7 +22,7 @@ final class MessageRequestChecks {
   static int limit(@Nullable Integer requested) {
     int limit = requested == null ? DEFAULT_LIMIT : requested;
     if (limit < 1 || limit > MAX_LIMIT) {
-      throw invalid("'limit' is 1 to " + MAX_LIMIT + ", not " + limit);
+      throw invalid("'limit' must be from 1 to " + MAX_LIMIT + ", not " + limit);
     }
     return limit;
   }
@@ -31,7 +31,7 @@ final class MessageRequestChecks {
   static void checkQueueAndOffset(int queue, long offset) {
     if (queue < 0 || offset < 0) {
       throw invalid(
-          "Queues and offsets begin at 0; there is no queue " + queue + " offset " + offset);
+          "Queue numbers and offsets must not be negative: queue " + queue + ", offset " + offset);
     }
   }
 }

@@ -132,11 +132,11 @@ record ResendController(BrokerResolver doors, RestCaller caller) {
     } else if (all != null && places == null) {
       result = all(request, all);
     } else {
-      throw MessageRequestChecks.invalid("Exactly one of 'messages' and 'all' is needed");
+      throw MessageRequestChecks.invalid("Exactly one of 'messages' and 'all' is required");
     }
     if (result.applied() && result.count() > 0) {
       LOG.info(
-          "{} dead letters of group {} were sent again to the {} by {}",
+          "{} dead letters of group {} were resent to the {} by {}",
           result.count(),
           group,
           result.to() == Target.GROUP ? "group" : "topic",
@@ -189,8 +189,8 @@ record ResendController(BrokerResolver doors, RestCaller caller) {
     if (before > 0 && !again) {
       throw ApiException.conflict(
           "RESENT_BEFORE",
-          before + " of these dead letters were sent again before; nothing was sent",
-          "Send them once more with \"again\":true (command line: --again), or leave them out.");
+          before + " of these dead letters were already resent; nothing was sent",
+          "To resend them anyway, set \"again\":true (command line: --again); otherwise" + " omit them.");
     }
     DeadLetterDesk.Outcome outcome = request.desk().resend(order(request, letters));
     return new Result(true, outcome.sent(), outcome.target(), null, outcome.before(), true, null);
@@ -200,12 +200,12 @@ record ResendController(BrokerResolver doors, RestCaller caller) {
     if (places.isEmpty() || places.size() > DeadLetterDesk.MAX_LETTERS) {
       int max = DeadLetterDesk.MAX_LETTERS;
       throw MessageRequestChecks.invalid(
-          "'messages' names 1 to " + max + " dead letters, not " + places.size());
+          "'messages' must list 1 to " + max + " dead letters, not " + places.size());
     }
     Set<Letter> letters = new LinkedHashSet<>();
     for (Place place : places) {
       if (place == null || place.queue() == null || place.offset() == null) {
-        throw MessageRequestChecks.invalid("Each of 'messages' needs 'queue' and 'offset'");
+        throw MessageRequestChecks.invalid("Each entry of 'messages' needs 'queue' and 'offset'");
       }
       int queue = place.queue();
       long offset = place.offset();
@@ -230,8 +230,8 @@ record ResendController(BrokerResolver doors, RestCaller caller) {
         body.cursor() == null
             ? ResendCursor.first(request.broker().offsets(), request.queues())
             : ResendCursor.parse(body.cursor(), request.queues().size());
-    // A cursor limits the request to the dead letters of the first request, so their number cannot
-    // have grown.
+    // A cursor limits the request to the dead letters that existed at the first request, so their
+    // number cannot have grown.
     if (body.isPreview() || (body.expected() != null && body.cursor() == null)) {
       boolean namesGroups = body.isPreview() && request.target() == Target.TOPIC;
       boolean reads = namesGroups || caller.isDeniedTopics();
@@ -328,7 +328,7 @@ record ResendController(BrokerResolver doors, RestCaller caller) {
           "MORE_THAN_EXPECTED",
           "There are "
               + count
-              + " dead letters by now, not "
+              + " dead letters now, more than the expected "
               + body.expected()
               + "; nothing was sent",
           "Run the preview again, and send the new number.");

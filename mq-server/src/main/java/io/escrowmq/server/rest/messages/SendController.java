@@ -72,7 +72,7 @@ record SendController(BrokerResolver doors, RestCaller caller) {
       throw MessageRequestChecks.invalid("A message needs a 'topic' and a 'body'");
     }
     if (input.keys() != null && input.keys().contains(null)) {
-      throw MessageRequestChecks.invalid("One of the 'keys' is null");
+      throw MessageRequestChecks.invalid("'keys' must not contain null");
     }
     BrokerServices broker = doors.current();
     if (broker.topics().configured(topic).isEmpty()) {

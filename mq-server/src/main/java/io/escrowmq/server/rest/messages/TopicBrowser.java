@@ -27,7 +27,7 @@ record TopicBrowser(BrokerServices broker) {
     if (query.offset() != null) {
       if (search.isPresent()) {
         throw MessageRequestChecks.invalid(
-            "'search' begins with the newest message, not at an 'offset'");
+            "'search' cannot be combined with 'offset': a search starts at the newest message");
       }
       return from(topic, query, query.offset(), limit);
     }
@@ -57,7 +57,7 @@ record TopicBrowser(BrokerServices broker) {
   private Messages from(TopicConfig topic, MessageQuery query, long offset, int limit) {
     Integer number = query.queue();
     if (number == null) {
-      throw MessageRequestChecks.invalid("An 'offset' needs its 'queue'");
+      throw MessageRequestChecks.invalid("'offset' requires 'queue'");
     }
     MessageRequestChecks.checkQueueAndOffset(number, offset);
     QueueId queue = queues(topic, number).getFirst();
@@ -81,7 +81,7 @@ record TopicBrowser(BrokerServices broker) {
     }
     if (only < 0 || only >= queues) {
       throw MessageRequestChecks.invalid(
-          "Topic " + topic.name() + " has the queues 0 to " + (queues - 1) + ", not " + only);
+          "Topic " + topic.name() + " has queues 0 to " + (queues - 1) + ", not " + only);
     }
     return List.of(new QueueId(topic.name(), only));
   }

@@ -150,8 +150,7 @@ record SagaController(BrokerResolver doors, RestCaller caller) {
   }
 
   /**
-   * Turns the saga back, as if its time limit had passed. If the four-eyes rule is enabled,
-   * proposes or confirms the action instead.
+   * Starts compensating the saga, as if its time limit had passed. If the four-eyes rule is enabled, proposes or confirms the action instead.
    */
   @RequiresRole(Role.SETTLE)
   @PostMapping("/{id}/turn-back")

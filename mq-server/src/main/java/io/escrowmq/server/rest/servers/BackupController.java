@@ -99,7 +99,7 @@ record BackupController(StoreBackups backups, ServerAuditRecorder records) {
               ApiException.conflict(
                   "BACKUP_NOT_POSSIBLE",
                   "Several servers share a database, and none of them can back up all of it",
-                  "Back the database up: docs/operating/backup.md."));
+                  "Use the database's own backup tools: docs/operating/backup.md."));
     } catch (BackupException e) {
       throw new ApiException(status(e), codeOf(e), String.valueOf(e.getMessage()), e.remedy());
     }
@@ -124,7 +124,7 @@ record BackupController(StoreBackups backups, ServerAuditRecorder records) {
             ApiException.notFound(
                 "BACKUP_NOT_FOUND",
                 "There is no backup " + id,
-                "Its id is the name of its folder in escrowmq.backup.dir."));
+                "A backup's id is the name of its folder in escrowmq.backup.dir."));
   }
 
   private static String codeOf(BackupException e) {

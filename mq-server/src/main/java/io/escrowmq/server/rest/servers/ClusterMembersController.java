@@ -83,7 +83,9 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
     return view(cluster);
   }
 
-  /** Removes a member. The other members first take over its shards, and then its votes. */
+  /**
+   * Removes a member. The other members first take over its shards, and then it loses its vote.
+   */
   @DeleteMapping("/{member}")
   @AnsweredBy(AnsweredBy.RouteTarget.FIRST_BROKER)
   @RequiresRole(Role.ADMIN)

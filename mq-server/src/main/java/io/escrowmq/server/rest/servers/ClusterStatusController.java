@@ -153,8 +153,7 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerAuditRecorder reco
       throw ApiException.conflict(
           "NO_OTHER_SERVER",
           "This server does not share its store, so no other server can take over",
-          "Just stop it: clients continue when it is back. With several servers, clients do"
-              + " not have to wait: docs/operating/cluster.md.");
+          "Stop the server without draining: clients continue after its restart. With" + " several servers, clients do not have to wait: docs/operating/cluster.md.");
     }
     // Recorded first, while this server still has a broker that can write the record.
     records.write(drained ? "server.drain" : "server.undrain", cluster.serverName(), Map.of());

@@ -25,7 +25,7 @@ record ServerAuditRecorder(BrokerResolver doors, RestCaller caller) {
     List<BrokerServices> brokers = doors.local();
     if (brokers.isEmpty()) {
       log.info(
-          "{} {} by {}: this server has no broker that could record it",
+          "{} {} by {}: not written to the audit log, because this server has no broker",
           action,
           subject,
           callerIdentity());

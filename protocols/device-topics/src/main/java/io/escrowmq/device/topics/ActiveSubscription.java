@@ -6,7 +6,9 @@ import io.escrowmq.spi.storage.QueueId;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A filter of a connected session. */
+/**
+ * A subscription of a connected session: one topic filter and its delivery state.
+ */
 final class ActiveSubscription {
 
   final ConnectedSession connectedSession;

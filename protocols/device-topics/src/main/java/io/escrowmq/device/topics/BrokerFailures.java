@@ -31,7 +31,7 @@ public final class BrokerFailures {
     return new BrokerException(
         ErrorCode.INTERNAL,
         "unexpected failure: " + cause,
-        "This is a defect of the server: see its log, and report it.",
+        "This is a server bug: check the server log, and report the bug.",
         cause);
   }
 

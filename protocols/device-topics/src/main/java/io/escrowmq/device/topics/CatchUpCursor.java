@@ -32,8 +32,7 @@ final class CatchUpCursor {
   }
 
   /**
-   * Advances the cursor. The session row may keep the earlier cursor, because any message delivered
-   * in between has already marked the row as stale.
+   * Advances the cursor, and ends the catch-up when the cursor reaches the head. Before that, the session row need not be marked as stale: any message that was delivered has already marked it.
    */
   void moveTo(long offset) {
     cursor = offset;

@@ -39,7 +39,9 @@ final class ConnectedSession {
   private long waitingBytes;
 
   private enum State {
-    /** The client must be sent a response before any message. */
+    /**
+     * Delivery is paused until the client has been sent the response to its connect or subscribe request.
+     */
     PAUSED,
     ATTACHED,
     DISMISSED,
@@ -117,7 +119,9 @@ final class ConnectedSession {
         && deviceConnection.hasRoom();
   }
 
-  /** Returns whether the reader offsets fully describe the position of the session. */
+  /**
+   * Returns whether the session has no lag, no in-flight messages and no retained messages left to send, so that the reader offsets fully describe its position.
+   */
   boolean isCaughtUp() {
     return catchUpCursors.isEmpty()
         && inFlightMessages.size() == 0

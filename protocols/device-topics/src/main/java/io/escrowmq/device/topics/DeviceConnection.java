@@ -20,7 +20,9 @@ public interface DeviceConnection {
   /** Writes any buffered messages. */
   default void flush() {}
 
-  /** Sends the release of the packet id of a QoS 2 message, after all earlier messages. */
+  /**
+   * Sends the release (PUBREL in MQTT) for the packet id of a QoS 2 message, after all earlier messages.
+   */
   void release(int packetId);
 
   /** Closes the connection. */

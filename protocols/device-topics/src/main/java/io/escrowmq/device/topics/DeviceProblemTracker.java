@@ -20,8 +20,7 @@ final class DeviceProblemTracker {
   private static final int MAX_ENTRIES = 1_000;
 
   /**
-   * A client that reconnects after a network failure takes over its own session, but not this many
-   * times in a row.
+   * The number of consecutive takeovers that suggests a shared client id. A client that reconnects after a network failure also takes over its own session, but less often.
    */
   private static final int SUSPICIOUS_TAKE_OVERS = 3;
 
@@ -58,8 +57,7 @@ final class DeviceProblemTracker {
   synchronized void elsewhere(String topic) {
     if (add(DeviceTrouble.Kind.TOPIC_ELSEWHERE, new SessionKey("", topic), 1, ELSEWHERE_MS) == 1) {
       LOG.warn(
-          "Devices receive only part of topic {}, because other brokers have it too. Delete"
-              + " it on those brokers",
+          "Devices receive only some messages of topic {}, because the topic also exists on" + " other brokers. Delete it on those brokers",
           topic);
     }
   }

@@ -106,8 +106,7 @@ final class DeviceSubscriptions {
   }
 
   /**
-   * Starts reading for the filter and returns its start offsets: the end offsets of the queues in
-   * which the session has not yet reached the end.
+   * Starts reading for the filter and returns its start offsets: the end offset of each queue that the session has not read to its end.
    */
   private Map<QueueId, Long> open(ConnectedSession connectedSession, TopicFilter topicFilter) {
     queueFeedRegistry.open(topicFilter);

@@ -50,10 +50,8 @@ public final class DeviceTopics implements AutoCloseable {
 
   /**
    * Creates the instance without starting it.
-   *
-   * @param place must have a local device broker
-   * @param maxStoredPerUser the maximum number of persistent sessions per user. Only one protocol
-   *     of a broker can have persistent sessions and wills; the others pass 0
+   * @param place the location of the device broker, which must be on this server
+   * @param maxStoredPerUser the maximum number of persistent sessions per user. Only one protocol of a broker can have persistent sessions and wills; the others pass 0
    */
   public DeviceTopics(String protocol, DevicePlace place, TimeSource time, int maxStoredPerUser) {
     DeviceServices services = place.here().orElseThrow();
@@ -140,8 +138,8 @@ public final class DeviceTopics implements AutoCloseable {
     if (!sessionContext.services().isReadable(topic)) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
-          "topic " + topic + " may not be read",
-          "Give it the read permission.");
+          "topic " + topic + " is not readable",
+          "Enable the topic's read permission.");
     }
     return sessionContext
         .services()
@@ -153,8 +151,7 @@ public final class DeviceTopics implements AutoCloseable {
   }
 
   /**
-   * Checks whether other brokers have acquired topics that devices subscribe to. Blocks; call
-   * periodically.
+   * Checks whether topics that devices subscribe to have also been created on other brokers. Blocks; call periodically.
    */
   public void watchCluster() {
     try {

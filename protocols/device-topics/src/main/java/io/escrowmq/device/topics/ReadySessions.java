@@ -12,15 +12,16 @@ import java.util.Set;
 final class ReadySessions {
 
   /**
-   * The limit, across all sessions, for messages that wait for row writes. These messages are
-   * decompressed, and no connection accounts for them yet.
+   * The maximum total size, across all sessions, of the messages that wait for row writes. These messages are decompressed, and do not yet count against any connection's memory limit.
    */
   private static final int MAX_WAITING_BYTES = 16 << 20;
 
   /** Sessions that may have room for more messages. */
   final Set<ConnectedSession> woken = new LinkedHashSet<>();
 
-  /** Sessions that wait for a condition without a notification. They are woken at the next tick. */
+  /**
+   * Sessions that wait for a condition whose change triggers no notification. They are woken at the next tick.
+   */
   final Set<ConnectedSession> polling = new LinkedHashSet<>();
 
   /**

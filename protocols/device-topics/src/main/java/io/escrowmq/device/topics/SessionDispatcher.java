@@ -204,7 +204,9 @@ final class SessionDispatcher {
     }
   }
 
-  /** Handles the client's receipt of a QoS 2 message. */
+  /**
+   * Handles the client's confirmation that it has received a QoS 2 message (PUBREC in MQTT).
+   */
   void received(ConnectedSession connectedSession, int packetId) {
     InFlightMessages.InFlightMessage inFlightMessage =
         connectedSession.inFlightMessages.find(packetId);
@@ -230,7 +232,9 @@ final class SessionDispatcher {
         () -> connectedSession.deviceConnection.release(inFlightMessage.id));
   }
 
-  /** Handles the client's confirmation that the packet id is released. */
+  /**
+   * Handles the client's confirmation that the packet id is released (PUBCOMP in MQTT).
+   */
   void completed(ConnectedSession connectedSession, int packetId) {
     InFlightMessages.InFlightMessage inFlightMessage =
         connectedSession.inFlightMessages.find(packetId);
@@ -284,8 +288,7 @@ final class SessionDispatcher {
   }
 
   /**
-   * Sends the newer retained message of the path if its QoS is 0. Such a message is not delivered
-   * from its queue, so the client would otherwise have no retained message.
+   * Sends the retained message that has replaced an unacknowledged one, if its QoS is 0. Such a message is not delivered from its queue, so the client would otherwise get no retained message for the path.
    */
   private void sendReplacement(
       ConnectedSession connectedSession, SessionRow.StoredDelivery flight) {

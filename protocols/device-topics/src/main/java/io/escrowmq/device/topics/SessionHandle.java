@@ -213,7 +213,7 @@ public final class SessionHandle {
     if (pendingTasks.incrementAndGet() > MAX_PENDING_TASKS) {
       connectedSession.deviceConnection.disconnect(
           DeviceConnection.DisconnectReason.BEYOND_A_LIMIT,
-          "the client acknowledges more than it was sent");
+          "the client sent more acknowledgements than it was sent messages");
       return;
     }
     sessionEventLoop

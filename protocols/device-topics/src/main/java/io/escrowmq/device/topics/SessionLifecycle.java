@@ -91,7 +91,7 @@ final class SessionLifecycle {
   }
 
   /**
-   * Rejects a session that cannot be persisted, and returns whether the connect requires a write.
+   * Rejects the connect if the session cannot be persisted, and returns whether the connect requires a write.
    */
   private boolean admit(ConnectRequest request, SessionRegistry.@Nullable Entry known) {
     SessionKey key = request.clientIdentity().key();
@@ -100,7 +100,7 @@ final class SessionLifecycle {
     if (wantsRow && !hasRow && sessionRegistry.storedOf(key.user()) >= maxPerUser) {
       throw new BrokerException(
           ErrorCode.THROTTLED,
-          maxPerUser + " sessions of this user are kept, which is the limit",
+          maxPerUser + " persistent sessions exist for this user, which is the limit",
           "End some with ./mq device end, or raise escrowmq.mqtt.max-sessions-per-user.");
     }
     boolean writes = hasRow || wantsRow || request.will().isPresent() || willPublisher.has(key);
@@ -208,8 +208,8 @@ final class SessionLifecycle {
     if (entry != null && entry.isStored()) {
       SessionWriter sessionWriter = sessionContext.sessionWriter();
       sessionWriter.delete(DeviceTable.SESSIONS, key.bytes());
-      // By then all writes of the session's connection are visible. Rows that a crash leaves behind
-      // are deleted at the next startup.
+      // Once the deletion is durable, all writes of the session's connection are visible. Rows that
+      // a crash leaves behind are deleted at the next startup.
       Bytes received = Bytes.wrap(key.childKey(entry.incarnation()).toArray());
       sessionWriter.whenDurable(() ->
           sessionWriter.scan(

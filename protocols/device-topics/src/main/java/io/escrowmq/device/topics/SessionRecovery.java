@@ -16,8 +16,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Recovers the state that the previous server left. For sessions that were connected at the time,
- * the reader offsets are copied into the session rows before any reader advances again.
+ * Recovers the session state that the previous server process left in the store. For sessions that were connected at the time, the reader offsets are copied into the session rows before any reader advances again.
  */
 record SessionRecovery(
     SessionContext sessionContext, SessionRegistry sessionRegistry, WillPublisher willPublisher) {
@@ -92,8 +91,7 @@ record SessionRecovery(
   }
 
   /**
-   * Returns the remaining expiry. The clock may be wrong at startup, so a session gets its full
-   * expiry again unless the store's own time shows that it has expired.
+   * Returns the time until the session expires. The clock may be wrong at startup, so a session gets its full expiry interval again unless the store's own time shows that it has expired.
    */
   private long remainingExpiryMs(SessionRow row, Map<Duration, Long> tooOld) {
     Duration expiry = Duration.ofSeconds(row.expirySeconds());

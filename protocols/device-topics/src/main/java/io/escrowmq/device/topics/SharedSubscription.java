@@ -143,8 +143,7 @@ final class SharedSubscription {
   }
 
   /**
-   * Delivers and fetches as far as the session has room. Returns false once the subscription is
-   * closed and has no unacknowledged messages.
+   * Delivers and fetches messages while the session has room. Returns false once the subscription is closed and has no unacknowledged messages.
    */
   boolean pump() {
     ConnectedSession connectedSession = activeSubscription.connectedSession;

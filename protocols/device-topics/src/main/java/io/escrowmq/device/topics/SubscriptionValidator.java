@@ -63,16 +63,16 @@ record SubscriptionValidator(SessionContext sessionContext, Optional<DeviceClust
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,
           "the filter '" + filter + "' covers all topics, and other brokers have some of them",
-          "Name the first level, with one subscription for each.");
+          "Subscribe to each topic separately, with the topic as the first level of the" + " filter.");
     }
     String topic = DevicePaths.topicOf(filter);
     if (cluster.isElsewhere(topic)) {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,
-          "other brokers have topic " + topic + " too, and devices would miss that part of it",
+          "other brokers have topic " + topic + " too, so devices would miss the messages stored there",
           "Create topics for devices on the first broker only.");
     }
-    // Otherwise the first producer could create the topic on any broker.
+    // Creates the topic here, because the first producer could otherwise create it on any broker.
     sessionContext.services().log().createIfAllowed(topic);
   }
 

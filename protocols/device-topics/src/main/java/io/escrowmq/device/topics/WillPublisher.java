@@ -85,7 +85,9 @@ final class WillPublisher {
         .add(new Pending(key, row, will.delaySeconds()));
   }
 
-  /** Schedules a will that the previous server left. */
+  /**
+   * Schedules a will that was recovered from the store at startup.
+   */
   void recovered(Bytes row, long delaySeconds) {
     Pending will = new Pending(SessionKey.of(row), row, delaySeconds);
     will.orphan = true;
@@ -220,7 +222,7 @@ final class WillPublisher {
     }
     BrokerException refusal = BrokerFailures.of(failure);
     if (BrokerFailures.isPermanent(refusal)) {
-      LOG.warn("The will of client {} is not sent: {}", will.session, refusal.describe());
+      LOG.warn("The will of client {} was not published: {}", will.session, refusal.describe());
       sessionContext.eventCounters().count(SessionContext.Event.WILLS_REFUSED);
       sessionContext.sessionWriter().delete(DeviceTable.WILLS, will.row);
     } else {

@@ -10,13 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message to add.
- *
- * @param sequence the caller's number of the message, 0 to 1023
- * @param keys a list, or one string with keys separated by blanks
- * @param tags another name for {@code tag}
- * @param body text; or {@code bodyBase64}, for bytes
- * @param deliverAt earliest visibility, in milliseconds since the epoch or as an ISO-8601 string
- * @param delayMs time until the earliest visibility; excludes {@code deliverAt}
+ * @param sequence the caller's sequence number of the message, 0 to 1023
+ * @param keys a list, or one string with keys separated by spaces
+ * @param tags an alias of {@code tag}
+ * @param body the body as text; use {@code bodyBase64} for binary data
+ * @param deliverAt the earliest time of visibility, in milliseconds since the epoch or as an ISO-8601 string
+ * @param delayMs the delay until the message becomes visible; cannot be combined with {@code deliverAt}
  */
 public record AddMessageRequest(
     @Nullable String group,
@@ -66,7 +65,9 @@ public record AddMessageRequest(
     return Optional.ofNullable(value);
   }
 
-  /** An empty string means that the member is absent, and a negative number means at once. */
+  /**
+   * Returns the delivery time as text. An empty string counts as absent, and a negative number means immediate delivery.
+   */
   private Optional<String> deliveryTime() {
     String text = String.valueOf(deliverAt).strip();
     return text.isEmpty() || text.equals("null")

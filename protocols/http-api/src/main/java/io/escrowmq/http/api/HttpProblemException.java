@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.spi.protocol.http.Undecided;
 
-/** Refuses an HTTP request. Both ports send the refusal as problem+json (RFC 9457). */
+/**
+ * Thrown to reject an HTTP request. The REST API and the HTTP protocol both send it as problem+json (RFC 9457).
+ */
 public class HttpProblemException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -27,17 +29,23 @@ public class HttpProblemException extends RuntimeException {
     this.hint = hint;
   }
 
-  /** Refuses a decision that conflicts with the transaction's state. */
+  /**
+   * Creates the error for a decision that conflicts with the transaction's state.
+   */
   HttpProblemException(Undecided why) {
     this(409, why.code(), why.detail(), why.hint());
   }
 
-  /** Refuses a parameter, a member or a header with an invalid value. */
+  /**
+   * Returns the error for a parameter, member or header with an invalid value.
+   */
   public static HttpProblemException invalid(String message, String hint) {
     return new HttpProblemException(400, "INVALID_PARAMETER", message, hint);
   }
 
-  /** Refuses a request that lacks a member or a parameter. */
+  /**
+   * Returns the error for a request that lacks a member or a parameter.
+   */
   public static HttpProblemException missing(String name) {
     return invalid("The request has no '" + name + "'", JsonRequests.HINT);
   }
@@ -50,7 +58,9 @@ public class HttpProblemException extends RuntimeException {
     return code;
   }
 
-  /** The message, without unpaired surrogates that it may quote from the request. */
+  /**
+   * Returns the message, with any unpaired surrogates quoted from the request replaced.
+   */
   public String detail() {
     return new String(String.valueOf(getMessage()).getBytes(UTF_8), UTF_8);
   }

@@ -23,8 +23,7 @@ public final class JsonRequests {
       "See docs/http.md and docs/operating/rest.md, or GET /api/v1/openapi.json of the REST API.";
 
   /**
-   * Each token becomes an object, so many short tokens would take about fifty times the memory of
-   * the body.
+   * The maximum number of JSON tokens. Each token becomes an object, so many short tokens would take about fifty times the memory of the body.
    */
   private static final long MAX_TOKENS = 1_000_000;
 
@@ -50,7 +49,9 @@ public final class JsonRequests {
     }
   }
 
-  /** The refusal for a body that could not be bound; the cause is null for an absent body. */
+  /**
+   * Returns the error for a body that could not be bound. The cause is null for an absent body.
+   */
   public static HttpProblemException refusal(@Nullable JacksonException cause) {
     return switch (cause) {
       case PropertyBindingException unknown -> unknownMember(unknown);
@@ -69,7 +70,7 @@ public final class JsonRequests {
         "The request has an unknown member '" + e.getPropertyName() + "'",
         SpellingSuggestions.nearest(e.getPropertyName(), known)
             .map(nearest -> "Did you mean '" + nearest + "'?")
-            .orElseGet(() -> "There are: " + String.join(", ", known) + "."));
+            .orElseGet(() -> "The valid members are: " + String.join(", ", known) + "."));
   }
 
   private static HttpProblemException wrongType(List<JacksonException.Reference> references) {
@@ -83,7 +84,9 @@ public final class JsonRequests {
         HINT);
   }
 
-  /** Refuses a request whose body has the wrong structure. */
+  /**
+   * Returns the error for a request whose body has the wrong structure.
+   */
   public static HttpProblemException malformed(String message, String hint) {
     return new HttpProblemException(400, "INVALID_REQUEST", message, hint);
   }

@@ -17,7 +17,9 @@ public final class MessageFields {
 
   private MessageFields() {}
 
-  /** The tag, which a request may call {@code tag} or {@code tags}; empty for none. */
+  /**
+   * Returns the tag from {@code tag} or its alias {@code tags}; empty if there is none.
+   */
   public static String tag(Optional<String> tag, Optional<String> tags) {
     if (tag.isPresent() && tags.isPresent()) {
       throw exclusive("tag", "tags");
@@ -25,7 +27,9 @@ public final class MessageFields {
     return tag.or(() -> tags).orElse("");
   }
 
-  /** The body, from exactly one of {@code body} and {@code bodyBase64}. */
+  /**
+   * Returns the body, from exactly one of {@code body} and {@code bodyBase64}.
+   */
   public static ByteBuffer body(Optional<String> text, Optional<String> base64) {
     if (text.isPresent() && base64.isPresent()) {
       throw exclusive("body", "bodyBase64");
@@ -37,7 +41,7 @@ public final class MessageFields {
     try {
       return ByteBuffer.wrap(Base64.getDecoder().decode(base64.get()));
     } catch (IllegalArgumentException e) {
-      throw HttpProblemException.invalid("'bodyBase64' is not Base64", "Or send text as 'body'.");
+      throw HttpProblemException.invalid("'bodyBase64' is not Base64", "Encode the body as Base64, or send text as 'body'.");
     }
   }
 
@@ -56,13 +60,13 @@ public final class MessageFields {
           : Instant.parse(text).toEpochMilli();
     } catch (NumberFormatException | DateTimeException | ArithmeticException e) {
       throw HttpProblemException.invalid(
-          "'deliverAt' is no time: " + text,
-          "Write it like 2026-11-23T08:30:00Z, or in milliseconds since 1970.");
+          "'deliverAt' is not a time: " + text,
+          "Use ISO-8601, for example 2026-11-23T08:30:00Z, or milliseconds since the epoch.");
     }
   }
 
   private static HttpProblemException exclusive(String name, String other) {
     return HttpProblemException.invalid(
-        "'" + name + "' and '" + other + "' exclude each other", "Send one of them.");
+        "'" + name + "' and '" + other + "' are mutually exclusive", "Send only one of them.");
   }
 }

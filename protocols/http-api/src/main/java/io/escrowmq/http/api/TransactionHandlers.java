@@ -25,11 +25,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The routes for transactions of several messages and for pulled check-backs, on behalf of one
- * caller. Every request may be repeated until it is answered. An invalid request fails with an
- * {@link HttpProblemException}.
- *
- * @param services the broker's services, restricted to the caller's rights
+ * Handles the routes for multi-message transactions and polled check-backs, on behalf of one caller. Every request may be retried until it gets a response. An invalid request fails with an {@link HttpProblemException}.
+ * @param services the broker's services, restricted to the caller's permissions
  * @param identity the caller's name in audit records
  * @param user the authenticated user, if the server has users
  */
@@ -77,7 +74,7 @@ public record TransactionHandlers(
         Optional.ofNullable(request.checkImmunitySeconds()).map(Duration::ofSeconds);
     if (immunity.filter(Duration::isNegative).isPresent()) {
       throw HttpProblemException.invalid(
-          "'checkImmunitySeconds' is 0 or more, not " + request.checkImmunitySeconds(),
+          "'checkImmunitySeconds' must be 0 or more, not " + request.checkImmunitySeconds(),
           JsonRequests.HINT);
     }
     String group = required("group", request.group());
@@ -144,7 +141,9 @@ public record TransactionHandlers(
         page.cursor().orElse(null));
   }
 
-  /** Refuses a parameter {@code limit} that is not an integer. */
+  /**
+   * Returns the error for a parameter {@code limit} that is not an integer.
+   */
   public static HttpProblemException invalidLimit() {
     return HttpProblemException.invalid(
         "'limit' must be an integer", "Correct the parameter, or omit it.");
@@ -158,7 +157,7 @@ public record TransactionHandlers(
           case "rollback" -> TransactionEntry.Decision.ROLLBACK;
           default ->
               throw HttpProblemException.invalid(
-                  "'decision' is commit or rollback", "Send one of them, or decide later.");
+                  "'decision' must be commit or rollback", "Send one of them, or decide later.");
         };
     String by = user.map(Principal::name).orElseGet(() -> address.getAddress().getHostAddress());
     return switch (checks().answer(handle, group, decision, by)) {
@@ -173,7 +172,7 @@ public record TransactionHandlers(
               404,
               "TRANSACTION_NOT_FOUND",
               "There is no transaction " + handle + " of this group",
-              "It may have been decided longer ago than decisions are kept.");
+              "Its decision may be older than the decision retention.");
     };
   }
 

@@ -16,7 +16,9 @@ import org.eclipse.californium.scandium.dtls.cipher.CipherSuite;
 /** Configures Californium without the settings file that it would write by default. Stateless. */
 final class CoapEndpointFactory {
 
-  /** The timeout of a block-wise transfer, which is longer than a client retransmits a block. */
+  /**
+   * The timeout of a block-wise transfer. It exceeds the time for which a client retransmits a block.
+   */
   static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(100);
 
   /** A block of this size and its options fit into the usual path MTU of 1,280 bytes. */

@@ -79,7 +79,7 @@ record CoapGroupHandler(CoapContext node) {
       Exchange exchange, ClientIdentity clientIdentity, List<String> levels) {
     if (levels.size() != 2) {
       throw CoapResponses.invalid(
-          "the request names no group and topic", "POST to /g/GROUP/TOPIC.");
+          "the request must name a group and a topic", "POST to /g/GROUP/TOPIC.");
     }
     CoapQuery coapQuery =
         CoapQuery.of(exchange.getRequest().getOptions().getUriQuery(), List.of(WAIT, LEASE));

@@ -34,8 +34,7 @@ final class CoapListener implements ProtocolServer {
   private static final long EXPIRY_CHECK_INTERVAL_SECONDS = 10;
 
   /**
-   * The time allowed for messages that are being stored. Long polls are answered when the broker
-   * stops.
+   * The maximum time to wait at shutdown for messages that are being stored. Long polls are answered when the broker stops.
    */
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 

@@ -135,7 +135,7 @@ final class CoapObservation extends CoapResource implements DeviceConnection {
     if (relation != null && relation.isCanceled()) {
       ended.complete(true);
     } else if (node.time().nanos() - beganNanos > MAX_LIFETIME.toNanos()) {
-      disconnect(DisconnectReason.BEYOND_A_LIMIT, "an observation lasts a day");
+      disconnect(DisconnectReason.BEYOND_A_LIMIT, "the observation has reached its maximum lifetime of one day");
     }
   }
 
@@ -177,6 +177,6 @@ final class CoapObservation extends CoapResource implements DeviceConnection {
             reason == DisconnectReason.NOT_AUTHORIZED
                 ? CoAP.ResponseCode.UNAUTHORIZED
                 : CoAP.ResponseCode.SERVICE_UNAVAILABLE,
-            text + ". Observe again."));
+            text + ". Register the observation again."));
   }
 }

@@ -26,7 +26,7 @@ record CoapPathHandler(CoapContext node) {
   static String of(List<String> levels) {
     if (levels.stream().anyMatch(level -> level.contains("/"))) {
       throw CoapResponses.invalid(
-          "a level of the path has a slash", "Send each level as an option of its own.");
+          "a path segment must not contain a slash", "Send each segment as a separate Uri-Path option.");
     }
     String path = String.join("/", levels);
     DevicePaths.checkPath(path);
@@ -105,7 +105,7 @@ record CoapPathHandler(CoapContext node) {
             .map(message -> CoapResponses.of(CoAP.ResponseCode.CONTENT, message))
             .orElseGet(() ->
                 CoapResponses.text(
-                    CoAP.ResponseCode.NOT_FOUND, "The path has no retained message. PUT one."));
+                    CoAP.ResponseCode.NOT_FOUND, "The path has no retained message. Use PUT to store one."));
     // Disables caching, because the retained message may be replaced at any time.
     response.getOptions().setMaxAge(0);
     return response;

@@ -30,7 +30,7 @@ record CoapQuery(Map<String, String> values, List<PublishProperties.Property> pr
       String[] pair = option.split("=", 2);
       if (pair.length < 2 || !option.codePoints().allMatch(DevicePaths::isPrintable)) {
         throw CoapResponses.invalid(
-            "a part of the query has no value, or a control character", "Write NAME=VALUE.");
+            "a query parameter has no value, or contains a control character", "Use the form NAME=VALUE.");
       }
       if (pair[0].startsWith(PROPERTY) && known.contains(PROPERTY)) {
         properties.add(
@@ -38,7 +38,7 @@ record CoapQuery(Map<String, String> values, List<PublishProperties.Property> pr
       } else if (!known.contains(pair[0]) || values.put(pair[0], pair[1]) != null) {
         throw CoapResponses.invalid(
             "the query has '" + pair[0] + "' twice, or this request has no such parameter",
-            "This request takes " + known + ".");
+            "The parameters of this request are " + known + ".");
       }
     }
     return new CoapQuery(values, properties);

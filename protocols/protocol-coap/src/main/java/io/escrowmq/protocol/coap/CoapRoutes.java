@@ -123,9 +123,9 @@ final class CoapRoutes extends ServerMessageDeliverer {
     if (open > MAX_OPEN_PER_PEER || node.requests().count() > MAX_OPEN) {
       throw new BrokerException(
           ErrorCode.THROTTLED,
-          "a device may have "
+          "too many open requests: the limit is "
               + MAX_OPEN_PER_PEER
-              + " requests open, and all devices together "
+              + " per device, and the limit for all devices is "
               + MAX_OPEN,
           "Wait for responses, and retry.");
     }
@@ -143,7 +143,7 @@ final class CoapRoutes extends ServerMessageDeliverer {
           CompletableFuture.completedFuture(
               CoapResponses.text(
                   CoAP.ResponseCode.NOT_FOUND,
-                  "The routes are /t/PATH, POST /g/GROUP/TOPIC and DELETE /r/RECEIPT."));
+                  "Unknown route. The routes are /t/PATH, POST /g/GROUP/TOPIC and DELETE" + " /r/RECEIPT."));
     };
   }
 

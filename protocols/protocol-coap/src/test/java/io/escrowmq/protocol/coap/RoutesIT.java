@@ -153,7 +153,7 @@ final class RoutesIT {
     "PUT, t/a?k=1, 4.00 the query has 'k'",
     "POST, t/EMQ_SAGA, 4.03 the topic EMQ_SAGA belongs to the system",
     "PATCH, t/a, 4.05",
-    "POST, g/only, 4.00 the request names no group and topic",
+    "POST, g/only, 4.00 the request must name a group and a topic",
     "POST, g/g/a?wait=61, 4.00 'wait' is 61",
     "POST, g/g/unknown, 4.04 topic unknown does not exist",
     "DELETE, r/g/a/1.2.3, 4.00 the receipt is invalid",

@@ -43,7 +43,7 @@ final class CallLifecycle<Q extends Message, A extends Message> {
   /** Counts a rejection, and converts it to the method's response type. */
   A refusal(@Nullable Throwable reason) {
     traffic.count(TrafficMetric.CALLS_REFUSED_TOTAL);
-    Throwable known = reason == null ? new IllegalStateException("no answer") : reason;
+    Throwable known = reason == null ? new IllegalStateException("the call completed with neither a result nor an error") : reason;
     return GrpcStatuses.statusResponse(
         prototype, GrpcStatuses.of(method.getFullMethodName(), known));
   }

@@ -27,8 +27,7 @@ final class CallMemory extends ServerStreamTracer {
   private static final Context.Key<CallMemory> CURRENT = Context.key("memory");
 
   /**
-   * Beyond this limit no more large responses are produced, because clients that do not read would
-   * exhaust the memory.
+   * The limit on unsent response bytes. Beyond it no more large responses are produced, because clients that do not read would exhaust the memory.
    */
   static final long MAX_UNSENT_BYTES = PlatformDependent.estimateMaxDirectMemory() / 4;
 
@@ -100,7 +99,7 @@ final class CallMemory extends ServerStreamTracer {
     if (!room) {
       throw new CallException(
           Code.TOO_MANY_REQUESTS,
-          "there is no memory for more calls, from this address or at all; try again");
+          "the memory limit for calls has been reached, for this address or for the whole" + " server; try again");
     }
   }
 
@@ -140,9 +139,8 @@ final class CallMemory extends ServerStreamTracer {
   }
 
   /**
-   * The rest of a rejected request can arrive before its call has ended.
-   *
-   * @throws CallException the reason, if the request was rejected while it arrived
+   * Checks that the request was not rejected while it arrived, because the rest of a rejected request can arrive before its call has ended.
+   * @throws CallException the reason for the rejection
    */
   synchronized void requireNotRefused() {
     if (refused != null) {
@@ -252,7 +250,7 @@ final class CallMemory extends ServerStreamTracer {
   /** Returns the error for a request that exceeds the given limit. */
   static CallException tooLong(String limit) {
     return new CallException(
-        Code.PAYLOAD_TOO_LARGE, "the request has more than " + limit + ". Send less at once");
+        Code.PAYLOAD_TOO_LARGE, "the request has more than " + limit + ". Send a smaller request");
   }
 
   /** Describes the size limit of a request. */

@@ -64,8 +64,8 @@ final class ClientSettingsFactory {
     }
     if (policy.hasCustomizedBackoff()
         && requested.getUserAgent().getLanguage() == Language.NODE_JS) {
-      // That client (1.0.8) ignores a list of delays, and then gives up on an ordered message
-      // immediately.
+      // The Node.js client (1.0.8) ignores a list of delays, and then gives up on an ordered
+      // message immediately.
       policy.setExponentialBackoff(LEVELS_AS_EXPONENTIAL);
     }
     response

@@ -22,13 +22,17 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class GrpcClientRegistry {
 
-  /** On this status, clients fail over to another server. */
+  /**
+   * The status with which streams end at shutdown. On this status, clients fail over to another server.
+   */
   private static final Status STOPPING = Status.UNAVAILABLE.withDescription("shutting down");
 
   /** The timeout for a client without a stream; the slowest clients send a heartbeat every 30 s. */
   static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(40);
 
-  /** More clients without a stream are treated as an attempt to exhaust memory. */
+  /**
+   * The maximum number of clients without a stream, which bounds their memory. Further clients are removed as soon as their stream ends.
+   */
   private static final int MAX_WITHOUT_STREAM = 10_000;
 
   private final GrpcListenerContext node;

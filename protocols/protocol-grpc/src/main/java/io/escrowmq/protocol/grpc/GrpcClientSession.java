@@ -28,7 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class GrpcClientSession implements ClientConnection {
 
-  /** The same limit as for the heartbeats of a remoting connection. */
+  /**
+   * The maximum total length of a client's topic names and filters, the same as for the heartbeats of a remoting connection.
+   */
   private static final long MAX_CHARACTERS = 1 << 20;
 
   private final GrpcCaller caller;
@@ -69,7 +71,9 @@ final class GrpcClientSession implements ClientConnection {
     return caller.description();
   }
 
-  /** A client can be open without a stream; it then receives no check-backs. */
+  /**
+   * Returns whether the client is still registered. A client can be open without a stream; it then receives no check-backs.
+   */
   @Override
   public boolean isOpen() {
     return !gone;
@@ -157,8 +161,7 @@ final class GrpcClientSession implements ClientConnection {
     if (number > maxTopics || characters(topics, consumers) > MAX_CHARACTERS) {
       throw new CallException(
           Code.BAD_REQUEST,
-          ("the client has %s topics with those that it named before. Allowed are %s"
-                  + " (%s.max-subscriptions-per-client), and %s characters of names and filters")
+          ("the client exceeds a limit: it has %s topics, including those that it declared" + " earlier. The limits are %s topics (%s.max-subscriptions-per-client) and %s" + " characters of names and filters")
               .formatted(number, maxTopics, GrpcSettings.PREFIX, MAX_CHARACTERS));
     }
   }
@@ -188,7 +191,9 @@ final class GrpcClientSession implements ClientConnection {
         : Optional.empty();
   }
 
-  /** Sends only check-backs, because for this protocol the server balances the messages itself. */
+  /**
+   * Sends only check-backs. Rebalance and offset reset notifications are unnecessary, because for this protocol the server distributes the messages itself.
+   */
   @Override
   public boolean push(ServerPush push) {
     return switch (push) {

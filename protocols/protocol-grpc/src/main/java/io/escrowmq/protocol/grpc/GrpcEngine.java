@@ -34,7 +34,9 @@ final class GrpcEngine {
   private static final Duration MIN_PING_INTERVAL = Duration.ofSeconds(5);
   private static final int MAX_HEADER_BYTES = 16 * 1024;
 
-  /** A client resets a call when it times out; a client that resets excessively is disconnected. */
+  /**
+   * The maximum number of stream resets per window; a client that exceeds it is disconnected. Clients normally reset a call when it times out.
+   */
   private static final int MAX_RESETS = 1_000;
 
   private static final int RESETS_WINDOW_SECONDS = 30;
@@ -200,7 +202,7 @@ final class GrpcEngine {
       ServerServiceDefinition.Builder service, MethodDescriptor<Q, A> method, String feature) {
     CompletionStage<A> refusal =
         CompletableFuture.failedFuture(
-            new CallException(Code.NOT_IMPLEMENTED, "this server has no " + feature));
+            new CallException(Code.NOT_IMPLEMENTED, "this server does not support " + feature));
     addNonBlocking(service, method, (_, _) -> refusal);
   }
 
@@ -208,7 +210,7 @@ final class GrpcEngine {
   boolean drain(Duration timeout) {
     Server _ = server.shutdown();
     Status nothing =
-        GrpcStatuses.status(Code.MESSAGE_NOT_FOUND, "there is no new message; the server stops");
+        GrpcStatuses.status(Code.MESSAGE_NOT_FOUND, "there is no new message; the server is shutting down");
     receives.endWaiting(nothing);
     pulls.endWaiting(nothing);
     grpcClientRegistry.closeAll();

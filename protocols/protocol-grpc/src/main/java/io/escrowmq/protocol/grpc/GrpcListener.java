@@ -108,7 +108,7 @@ final class GrpcListener implements ProtocolServer {
               if (ready != null) {
                 ready.admit(connection);
               } else {
-                LOG.error("gRPC cannot serve its clients", failure);
+                LOG.error("the gRPC server failed to start; closing the client's connection", failure);
                 connection.unsafe().closeForcibly();
               }
             });

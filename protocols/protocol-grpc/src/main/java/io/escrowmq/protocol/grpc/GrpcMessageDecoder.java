@@ -36,7 +36,7 @@ final class GrpcMessageDecoder {
     if (type == MessageType.LITE || type == MessageType.PRIORITY) {
       throw new CallException(
           Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
-          "this server has no messages of the type " + type);
+          "this server does not support messages of the type " + type);
     }
     Map<String, String> properties = userProperties(message);
     if (system.getMessageId().isBlank()) {
@@ -67,7 +67,7 @@ final class GrpcMessageDecoder {
     if (message.getUserPropertiesCount() > MAX_PROPERTIES) {
       throw new CallException(
           Code.MESSAGE_PROPERTIES_TOO_LARGE,
-          "the message has %s properties, allowed are %s"
+          "the message has %s properties, but the limit is %s"
               .formatted(message.getUserPropertiesCount(), MAX_PROPERTIES));
     }
     Map<String, String> properties = new LinkedHashMap<>();
@@ -93,7 +93,7 @@ final class GrpcMessageDecoder {
       String tag = system.getTag();
       if (tag.isBlank() || tag.indexOf('|') >= 0 || hasControl(tag)) {
         throw new CallException(
-            Code.ILLEGAL_MESSAGE_TAG, "a tag cannot be empty nor have '|' or control characters");
+            Code.ILLEGAL_MESSAGE_TAG, "a tag must not be blank or contain '|' or control characters");
       }
       properties.put(MessageProperties.TAGS, tag);
     }
@@ -101,7 +101,7 @@ final class GrpcMessageDecoder {
       for (String key : system.getKeysList()) {
         if (key.isBlank() || hasControl(key)) {
           throw new CallException(
-              Code.ILLEGAL_MESSAGE_KEY, "a key cannot be empty nor have control characters");
+              Code.ILLEGAL_MESSAGE_KEY, "a key must not be blank or contain control characters");
         }
       }
       properties.put(MessageProperties.KEYS, String.join(" ", system.getKeysList()));
@@ -114,7 +114,7 @@ final class GrpcMessageDecoder {
       if (group.isBlank() || hasControl(group)) {
         throw new CallException(
             Code.ILLEGAL_MESSAGE_GROUP,
-            "a message group cannot be empty nor have control characters");
+            "a message group must not be blank or contain control characters");
       }
       properties.put(PropertyNames.ORDERING_KEY, group);
     }
@@ -125,7 +125,7 @@ final class GrpcMessageDecoder {
   }
 
   /**
-   * gRPC clients have no producer groups, so any producer of the topic can receive the check-back.
+   * Adds the properties of a half message. gRPC clients have no producer groups, so the topic serves as the group, and any producer of the topic can receive the check-back.
    */
   private static void addTransaction(
       Map<String, String> properties, SystemProperties system, String topic) {
@@ -149,7 +149,7 @@ final class GrpcMessageDecoder {
         || value.indexOf(MessageProperties.VALUE_END) >= 0) {
       throw new CallException(
           Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
-          "the property " + name + " has a character below 3, which cannot be stored");
+          "the property " + name + " contains U+0001 or U+0002, which cannot be stored");
     }
     if (!value.isEmpty()) {
       properties.put(name, value);

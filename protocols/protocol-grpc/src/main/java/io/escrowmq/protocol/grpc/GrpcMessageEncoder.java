@@ -127,9 +127,7 @@ final class GrpcMessageEncoder {
   }
 
   /**
-   * Clients treat a body whose digest differs as corrupt. All clients compute MD5 the same way, and
-   * Apache RocketMQ sends MD5 too, whereas CRC-32 is decimal in the Node.js client and hexadecimal
-   * in others.
+   * Returns the body, and sets its encoding and digest. Clients treat a body whose digest differs as corrupt. The digest is MD5, as in Apache RocketMQ, because all clients compute it the same way, whereas CRC-32 is decimal in the Node.js client and hexadecimal in others.
    */
   private static ByteString body(
       SystemProperties.Builder system, io.escrowmq.spi.storage.Message message, CallMemory memory) {
@@ -174,7 +172,7 @@ final class GrpcMessageEncoder {
       digest.update(body);
       return HexFormat.of().withUpperCase().formatHex(digest.digest());
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java has no MD5, which gRPC clients expect", e);
+      throw new IllegalStateException("this Java runtime does not provide MD5, which gRPC clients expect", e);
     }
   }
 

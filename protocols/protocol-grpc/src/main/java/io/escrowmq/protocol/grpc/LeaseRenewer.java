@@ -38,7 +38,9 @@ final class LeaseRenewer {
    */
   private static final Duration RENEW_THRESHOLD = Duration.ofSeconds(15);
 
-  /** A consumer that takes longer has most likely lost the message. */
+  /**
+   * The maximum total time for which a lease is renewed. A consumer that takes longer has most likely lost the message.
+   */
   private static final Duration MAX_RENEWAL_TIME = Duration.ofHours(3);
 
   private final GrpcListenerContext node;

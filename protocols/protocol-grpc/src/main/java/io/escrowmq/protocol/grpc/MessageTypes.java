@@ -14,7 +14,9 @@ final class MessageTypes {
 
   private MessageTypes() {}
 
-  /** The broker accepts normal messages on every topic for ordered or delayed messages. */
+  /**
+   * Returns the types that the topic accepts. FIFO and DELAY topics also accept normal messages.
+   */
   static List<MessageType> acceptedBy(TopicConfig topic) {
     return switch (topic.attributes().getOrDefault(ATTRIBUTE, "")) {
       case "NORMAL" -> List.of(MessageType.NORMAL);

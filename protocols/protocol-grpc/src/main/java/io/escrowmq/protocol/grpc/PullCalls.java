@@ -67,7 +67,7 @@ final class PullCalls {
 
   static UpdateOffsetResponse update(UpdateOffsetRequest call, GrpcCaller from) {
     if (call.getOffset() < 0) {
-      throw new CallException(Code.ILLEGAL_OFFSET, "there is no offset " + call.getOffset());
+      throw new CallException(Code.ILLEGAL_OFFSET, "the offset must not be negative: " + call.getOffset());
     }
     from.services()
         .offsets()
@@ -123,8 +123,7 @@ final class PullCalls {
       case OFFSET_MOVED ->
           GrpcStatuses.status(
               Code.ILLEGAL_OFFSET,
-              ("the offset is outside the queue, which has %s to %s; continue at the next"
-                      + " offset in the response")
+              ("the offset is outside the queue, whose offsets range from %s to %s; continue" + " at the next offset in the response")
                   .formatted(found.bounds().min(), found.bounds().max()));
     };
   }

@@ -70,7 +70,7 @@ final class RawGrpcRequest<Q extends Message> {
       implements Marshaller<RawGrpcRequest<Q>> {
     @Override
     public InputStream stream(RawGrpcRequest<Q> rawGrpcRequest) {
-      throw new UnsupportedOperationException("a server sends no requests");
+      throw new UnsupportedOperationException("a server does not serialize requests");
     }
 
     @Override

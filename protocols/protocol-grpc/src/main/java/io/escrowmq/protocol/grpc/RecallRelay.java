@@ -74,8 +74,7 @@ final class RecallRelay {
           .setStatus(
               GrpcStatuses.status(
                   Code.INTERNAL_SERVER_ERROR,
-                  ("the broker at %s, which may have the message, does not answer (%s):"
-                          + " whether it was recalled is not known. Try again")
+                  ("the broker at %s, which may have the message, does not answer (%s), so" + " it is unknown whether the message was recalled. Try again")
                       .formatted(broker, e.getStatus().getCode())))
           .build();
     } finally {
@@ -98,7 +97,7 @@ final class RecallRelay {
           .overrideAuthority("broker")
           .build();
     } catch (SSLException e) {
-      throw new IllegalStateException("this Java cannot encrypt", e);
+      throw new IllegalStateException("this Java runtime cannot create a TLS client context", e);
     }
   }
 

@@ -38,7 +38,7 @@ final class ReceiptCalls {
     String group = ResourceNames.group(call.getGroup());
     String topic = ResourceNames.topic(call.getTopic());
     if (call.getEntriesCount() == 0) {
-      throw new CallException(Code.BAD_REQUEST, "the call names no message");
+      throw new CallException(Code.BAD_REQUEST, "the call contains no message to acknowledge");
     }
     // An invalid handle must not prevent the others from being acknowledged.
     List<Optional<Delivery>> parsed = new ArrayList<>(call.getEntriesCount());
@@ -79,7 +79,7 @@ final class ReceiptCalls {
     Status whole =
         done > 0 && done < parsed.size()
             ? GrpcStatuses.status(
-                Code.MULTIPLE_RESULTS, done + " of " + parsed.size() + " are acknowledged")
+                Code.MULTIPLE_RESULTS, done + " of " + parsed.size() + " messages were acknowledged")
             : response.getEntries(0).getStatus();
     return response.setStatus(whole).build();
   }
@@ -90,14 +90,14 @@ final class ReceiptCalls {
       case STALE ->
           GrpcStatuses.status(
               Code.INVALID_RECEIPT_HANDLE,
-              "message %s is no longer this consumer's: its lease expired or was"
+              "message %s is no longer leased to this consumer: its lease expired or was"
                       .formatted(messageId)
-                  + " changed, and it is delivered again");
+                  + " changed, and it will be delivered again");
       case UNKNOWN ->
           GrpcStatuses.status(
               Code.INVALID_RECEIPT_HANDLE,
-              "message %s was never given to this group with that handle; send".formatted(messageId)
-                  + " the handle as it came with the message");
+              "message %s was never delivered to this group with that handle; send".formatted(messageId)
+                  + " the handle exactly as it was delivered with the message");
     };
   }
 

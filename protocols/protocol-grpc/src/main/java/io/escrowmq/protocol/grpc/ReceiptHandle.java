@@ -54,6 +54,6 @@ final class ReceiptHandle {
         Code.INVALID_RECEIPT_HANDLE,
         "this is not a receipt handle of this server: "
             + handle.substring(0, Math.min(handle.length(), 80))
-            + "; send the handle as it came with the message");
+            + "; send the handle exactly as it was delivered with the message");
   }
 }

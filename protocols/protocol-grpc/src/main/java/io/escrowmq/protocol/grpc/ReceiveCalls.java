@@ -86,7 +86,7 @@ final class ReceiveCalls {
     if (wantedMs < minMs || wantedMs > MAX_INVISIBLE_MS) {
       throw new CallException(
           Code.ILLEGAL_INVISIBLE_TIME,
-          "a message cannot be invisible for %s ms, only for %s to %s"
+          "an invisible duration of %s ms is out of range: the allowed range is %s to %s ms"
               .formatted(wantedMs, minMs, MAX_INVISIBLE_MS));
     }
     return wantedMs;
@@ -107,7 +107,7 @@ final class ReceiveCalls {
         found.close();
         waiter.refuse(
             new CallException(
-                Code.TOO_MANY_REQUESTS, "there is no message, and too many consumers are waiting"));
+                Code.TOO_MANY_REQUESTS, "no message is available, and too many consumers are waiting"));
       }
       case FOUND -> {
         if (renewed) {
@@ -142,13 +142,15 @@ final class ReceiveCalls {
             .whenComplete((_, failure) -> {
               if (failure != null) {
                 LOG.debug(
-                    "the messages will be redelivered when their leases expire: {}",
+                    "failed to release undelivered messages; they will be redelivered when" + " their leases expire: {}",
                     failure.toString());
               }
             });
   }
 
-  /** The last part carries the delivery timestamp. */
+  /**
+   * Builds the streamed response: the status, the messages, and a last part with the delivery timestamp.
+   */
   private static MessageResponseStream<ReceiveMessageResponse> responseStream(
       PopAnswer found, CallMemory memory) {
     PopLease lease = found.lease();

@@ -11,9 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * The memory that a request will need, estimated without parsing it, because two bytes can expand
- * to an object of a hundred.
- *
+ * The memory that a request will need, estimated without parsing it, because two bytes on the wire can expand to an object of a hundred bytes.
  * @param bytes the size of the decompressed request
  * @param values the number of fields present, including those of nested messages
  */
@@ -82,7 +80,7 @@ record RequestSize(int bytes, int values) {
           }
         }
         case WireFormat.WIRETYPE_START_GROUP, WireFormat.WIRETYPE_END_GROUP ->
-            throw new InvalidProtocolBufferException("this protocol has no groups");
+            throw new InvalidProtocolBufferException("protobuf groups are not used in this protocol");
         default -> {
           boolean _ = in.skipField(tag);
         }

@@ -32,12 +32,12 @@ final class ResourceNames {
   private static String full(Resource resource, Code refusal, String kind) {
     String name = resource.getName();
     if (name.isBlank()) {
-      throw new CallException(refusal, "the call names no " + kind);
+      throw new CallException(refusal, "the call does not specify a " + kind);
     }
     String namespace = resource.getResourceNamespace();
     if (name.length() + namespace.length() > MAX_CHARACTERS) {
       throw new CallException(
-          refusal, "the name of a " + kind + " has at most " + MAX_CHARACTERS + " characters");
+          refusal, "the name of a " + kind + " may have at most " + MAX_CHARACTERS + " characters");
     }
     if (namespace.isEmpty()) {
       return name;

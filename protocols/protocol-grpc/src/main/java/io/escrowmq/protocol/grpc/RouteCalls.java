@@ -26,7 +26,9 @@ import java.util.Optional;
 /** The calls that return topic routes and the assignments of push consumers. Blocks. */
 final class RouteCalls {
 
-  /** The template topic, whose route is returned for a topic that sends create automatically. */
+  /**
+   * The template topic, whose route is returned for an unknown topic if sending creates topics automatically.
+   */
   private static final String TEMPLATE = "TBW102";
 
   /** Stands for any queue of a broker that has messages. */
@@ -102,8 +104,8 @@ final class RouteCalls {
         routes.size() == 1
                 && clientEndpoints.getAddressesCount() > 0
                 && isHere(routes.getFirst(), from)
-            // The client has reached the only broker at these endpoints, so they work across any
-            // network.
+            // The client has already reached the only broker at these endpoints, so they are known
+            // to work from the client's network.
             ? List.of(served(routes.getFirst(), clientEndpoints))
             : routes.stream()
                 .flatMap(route -> endpoints(route.broker()).map(at -> served(route, at)).stream())
@@ -118,7 +120,9 @@ final class RouteCalls {
     return found;
   }
 
-  /** Returns whether the broker is behind this listener, which may be only a name server. */
+  /**
+   * Returns whether the route's broker is served by this listener. The listener may instead be only a name server.
+   */
   private static boolean isHere(Route route, GrpcCaller from) {
     return route
         .broker()

@@ -193,18 +193,18 @@ final class SendCalls {
       case Ended.Conflict conflict ->
           GrpcStatuses.status(
               Code.PRECONDITION_FAILED,
-              "%s was decided before as %s; a decision is final, nothing was changed"
+              "%s was already decided as %s; a decision is final, nothing was changed"
                   .formatted(transaction, conflict.recorded()));
       case Ended.NotFound _ ->
           GrpcStatuses.status(
               Code.INVALID_TRANSACTION_ID,
               "the server has no record of "
                   + transaction
-                  + ", or it was decided longer ago than decisions are kept; nothing was changed");
+                  + ", or it was decided so long ago that the decision is no longer retained;" + " nothing was changed");
       case Ended.WrongGroup _ ->
           GrpcStatuses.status(
               Code.INVALID_TRANSACTION_ID,
-              transaction + " is of another topic; nothing was changed");
+              transaction + " belongs to another topic; nothing was changed");
     };
   }
 }

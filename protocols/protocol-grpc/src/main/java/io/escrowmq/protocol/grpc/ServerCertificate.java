@@ -87,14 +87,13 @@ final class ServerCertificate {
       } catch (GeneralSecurityException | SSLException e) {
         throw new BrokerException(
             ErrorCode.INTERNAL,
-            "this Java cannot make a certificate: " + e.getMessage(),
+            "failed to create a self-signed certificate: " + e.getMessage(),
             "Set " + GrpcSettings.PREFIX + ".tls-certificate and tls-key",
             e);
       }
       selfSigned = made;
       LOG.info(
-          "gRPC clients that use TLS are shown a self-signed certificate; set"
-              + " {}.tls-certificate and tls-key for one that they can verify",
+          "gRPC clients that use TLS are shown a self-signed certificate; set" + " {}.tls-certificate and tls-key to use a certificate that clients can verify",
           GrpcSettings.PREFIX);
     }
     return made;

@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class StreamingCalls<Q extends Message, A extends Message>
     implements ServerCallHandler<RawGrpcRequest<Q>, A> {
 
-  /** The response must arrive before the client's deadline, even if both sides are busy. */
+  /**
+   * The maximum time by which a long poll ends before the client's deadline, so that the response arrives in time even if both sides are busy.
+   */
   private static final long MAX_MARGIN_MS = 2_000;
 
   private final CallLifecycle<Q, A> ends;
@@ -136,7 +138,7 @@ final class StreamingCalls<Q extends Message, A extends Message>
       if (rawGrpcRequest == null) {
         rawGrpcRequest = message;
       } else {
-        misused("this call takes one request");
+        misused("this call takes exactly one request, but received more");
       }
     }
 
@@ -150,7 +152,7 @@ final class StreamingCalls<Q extends Message, A extends Message>
     /** Returns the request, if it has arrived and the call has not ended. */
     private synchronized @Nullable RawGrpcRequest<Q> receivedRequest() {
       if (rawGrpcRequest == null) {
-        misused("this call takes a request");
+        misused("this call takes a request, but received none");
       }
       return finished ? null : rawGrpcRequest;
     }

@@ -127,8 +127,7 @@ final class TelemetryCalls
   }
 
   /**
-   * The Node.js client (1.0.8) misses settings that arrive while it is still fetching its topic
-   * routes, and then waits for further settings before it starts.
+   * Sends the settings, and for the Node.js client repeats them later. That client (1.0.8) misses settings that arrive while it is still fetching its topic routes, and then waits for further settings before it starts.
    */
   private static void respond(GrpcClientSession grpcClientSession, TelemetryCommand settings) {
     if (settings.getSettings().getUserAgent().getLanguage() == Language.NODE_JS) {
@@ -138,7 +137,9 @@ final class TelemetryCalls
     }
   }
 
-  /** A stream can end only with gRPC's own status. */
+  /**
+   * Converts a failure to gRPC's own status, the only kind of status with which a stream can end.
+   */
   private Status status(Throwable failure) {
     io.escrowmq.protocol.grpc.v2.Status protocolStatus = GrpcStatuses.of("Telemetry", failure);
     node.traffic().count(TrafficMetric.CALLS_REFUSED_TOTAL);
@@ -193,7 +194,8 @@ final class TelemetryCalls
     Set<String> left =
         grpcClientSession.describe(topics, consumers, node.settings().limits().subscriptions());
     GrpcCaller from = grpcClientSession.origin();
-    // Else the broker would keep whatever group a client ever named.
+    // On a broker, leave the groups that the client no longer names; otherwise the client would
+    // stay in every group that it ever named.
     if (from.services().isNameServer()) {
       return;
     }

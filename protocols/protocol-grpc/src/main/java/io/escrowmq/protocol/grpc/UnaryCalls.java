@@ -73,7 +73,7 @@ final class UnaryCalls<Q extends Message, A extends Message>
         rawGrpcRequest = message;
       } else if (finished.compareAndSet(false, true)) {
         call.close(
-            io.grpc.Status.INVALID_ARGUMENT.withDescription("this call takes one request"),
+            io.grpc.Status.INVALID_ARGUMENT.withDescription("this call takes exactly one request, but received more"),
             new Metadata());
       }
     }
@@ -86,7 +86,7 @@ final class UnaryCalls<Q extends Message, A extends Message>
       RawGrpcRequest<Q> received = rawGrpcRequest;
       if (received == null) {
         call.close(
-            io.grpc.Status.INVALID_ARGUMENT.withDescription("this call takes a request"),
+            io.grpc.Status.INVALID_ARGUMENT.withDescription("this call takes a request, but received none"),
             new Metadata());
         return;
       }

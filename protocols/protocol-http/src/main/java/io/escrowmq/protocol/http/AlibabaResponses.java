@@ -52,8 +52,7 @@ final class AlibabaResponses implements ReceiveRoutes.ResponseFormat {
   }
 
   /**
-   * The SDKs show the request id to their users; a timestamp tells an operator where to look in the
-   * log.
+   * Uses the time as the request id. The SDKs show the id to their users, and an operator can then find the matching log lines.
    */
   private static String requestId(long nowMs) {
     return Instant.ofEpochMilli(nowMs).toString();
@@ -85,7 +84,9 @@ final class AlibabaResponses implements ReceiveRoutes.ResponseFormat {
             .toList());
   }
 
-  /** Returns the response with the half messages that their producer must decide. */
+  /**
+   * Returns the response with the half messages that their producer must commit or roll back.
+   */
   RouteResponse half(List<HalfMessagePoller.Half> found, String broker) {
     PopLease lease = new PopLease(time.nowMs(), HalfMessagePoller.LEASE_DURATION.toMillis(), 0);
     BodyDecompressor bodyDecompressor = new BodyDecompressor();

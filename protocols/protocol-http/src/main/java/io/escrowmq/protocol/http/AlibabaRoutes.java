@@ -100,7 +100,7 @@ final class AlibabaRoutes {
   private static HttpProblemException unknown(String kind) {
     return HttpProblemException.invalid(
         "'trans' is '" + kind + "', which is not supported",
-        "Consumers send order, or leave it out; producers send pop, commit or rollback.");
+        "Consumers omit 'trans' or set it to 'order'; producers set it to 'pop', 'commit'" + " or 'rollback'.");
   }
 
   private static PopRequest pop(
@@ -138,8 +138,8 @@ final class AlibabaRoutes {
     HttpCaller caller = routedRequest.caller();
     BrokerServices services = caller.services();
     String topic = routedRequest.pathVariable("topic");
-    // Otherwise an unauthorized caller would poll forever, because transactions that it may not
-    // decide are filtered out.
+    // Check the permission up front. Otherwise an unauthorized caller would poll forever, because
+    // transactions that it may not decide are filtered out.
     services.authority().require(new Need(Resource.topic(topic), Action.PUB));
     HalfMessagePoller.PollRequest query =
         new HalfMessagePoller.PollRequest(
@@ -155,7 +155,7 @@ final class AlibabaRoutes {
                 response.complete(given);
               } else {
                 response.completeExceptionally(
-                    failure == null ? new IllegalStateException("no answer") : failure);
+                    failure == null ? new IllegalStateException("the operation completed with neither a result nor an error") : failure);
               }
             });
     return response;

@@ -73,7 +73,7 @@ final class ClosedStreamHeaderCheck extends Http2FrameLogger {
       if (headers.method() != null && connection.remote().mayHaveCreatedStream(streamId)) {
         throw Http2Exception.connectionError(
             Http2Error.PROTOCOL_ERROR,
-            "a request on stream %d, which is not above stream %d",
+            "request on stream %d, whose id is not greater than that of the last stream, %d",
             streamId,
             connection.remote().lastStreamCreated());
       }

@@ -36,15 +36,14 @@ final class HttpChannelInitializer extends ChannelInitializer<Channel> {
   private static final int MAX_STREAMS = 100;
 
   /**
-   * The normal stream limit applies only once the client has acknowledged it, which the client may
-   * delay.
+   * The stream limit until the client acknowledges the server's settings. {@link #MAX_STREAMS} applies only after that acknowledgement, which the client may delay.
    */
   private static final int MAX_UNCONFIRMED_STREAMS = 1_000;
 
   private static final int WINDOW_BYTES = 1024 * 1024;
 
   /**
-   * A client resets a request when it times out; a client that resets excessively is disconnected.
+   * The maximum number of stream resets per window; a client that exceeds it is disconnected. Clients normally reset a request when it times out.
    */
   private static final int MAX_RESETS = 1_000;
 
@@ -132,8 +131,8 @@ final class HttpChannelInitializer extends ChannelInitializer<Channel> {
                       .initialWindowSize(WINDOW_BYTES)
                       // In HTTP/2 the request target counts as a header.
                       .maxHeaderListSize(2 * MAX_HEADER_BYTES))
-              // Otherwise some requests would be mistaken for the end of another request, and never
-              // answered.
+              // Without this validation, some requests would be mistaken for the end of another
+              // request, and never answered.
               .validateRequiredPseudoHeaders(true)
               .frameLogger(new ClosedStreamHeaderCheck())
               .decoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESETS_WINDOW_SECONDS)

@@ -9,8 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Like {@link SecondaryListenerRules}. By default, browsers may use the same host names as for the
- * operator console.
+ * The listener rules of {@link SecondaryListenerRules}, with one more default: browsers may use the same host names as for the operator console.
  */
 final class HttpListenerRules implements ListenerRules {
 

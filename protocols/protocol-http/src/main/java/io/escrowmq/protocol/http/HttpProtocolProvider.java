@@ -21,7 +21,9 @@ public final class HttpProtocolProvider implements SecondaryProtocolProvider {
   /** The name of the protocol. */
   static final String ID = "http";
 
-  /** Shared by all listeners of the process. */
+  /**
+   * The memory for request bodies, shared by all listeners of the process.
+   */
   private final FrameMemory requests = new FrameMemory();
 
   /** For {@link java.util.ServiceLoader}. */

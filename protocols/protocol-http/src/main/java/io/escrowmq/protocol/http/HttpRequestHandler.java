@@ -44,7 +44,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
 
-  /** Shorter than the usual timeout of clients. */
+  /**
+   * The time limit for a response, which is shorter than the usual timeout of clients.
+   */
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(12);
 
   /**
@@ -114,7 +116,9 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
     return current != null && current.isComplete();
   }
 
-  /** A request waits until the previous one has been answered and the connection is writable. */
+  /**
+   * Returns whether the next input must be queued. A request waits until the previous one has been answered and the connection is writable.
+   */
   private boolean hasToWait(ChannelHandlerContext context, HttpObject next) {
     return isResponding() || (next instanceof HttpRequest && !context.channel().isWritable());
   }
@@ -248,7 +252,7 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
 
   private RouteResponse problem(IncomingRequest incomingRequest, @Nullable Throwable failure) {
     return ProblemResponses.answer(
-        failure == null ? new IllegalStateException("no answer") : failure,
+        failure == null ? new IllegalStateException("the operation completed with neither a result nor an error") : failure,
         incomingRequest.head(),
         node.context().time().nowMs());
   }
@@ -406,7 +410,7 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
     }
     HttpRequestException httpRequestException =
         switch (cause) {
-          case TooLongHttpLineException _ -> unreadable(414, "its first line is too long");
+          case TooLongHttpLineException _ -> unreadable(414, "its request line is too long");
           case TooLongHttpHeaderException _ -> unreadable(431, "its headers are too long");
           default -> unreadable(400, reason);
         };
@@ -421,8 +425,7 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
         status,
         "INVALID_REQUEST",
         "The request cannot be read: " + reason,
-        "A request has up to 16 KiB in its first line, and as much in its headers. Send longer"
-            + " texts as JSON.");
+        "The request line and the headers are each limited to 16 KiB. Send longer values in" + " a JSON body.");
   }
 
   @Override
@@ -449,7 +452,7 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
                       + " s ("
                       + HttpSettings.PREFIX
                       + ".request-timeout)",
-                  "Repeat it, over a faster connection or with less in it."));
+                  "Retry over a faster connection, or with a smaller request."));
     }
   }
 

@@ -20,7 +20,9 @@ import org.slf4j.LoggerFactory;
 /** The HTTP listener and its connections. Thread-safe. */
 final class HttpServer implements ProtocolServer {
 
-  /** The role of this listener; {@code http} is already used by the operators' REST API. */
+  /**
+   * The name under which this listener's endpoint is reported; {@code http} is already used by the operators' REST API.
+   */
   static final String ROLE = "httpMessages";
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
@@ -89,8 +91,8 @@ final class HttpServer implements ProtocolServer {
 
   private void connect(Channel channel, HttpChannelInitializer httpChannelInitializer) {
     if (Epoll.isAvailable()) {
-      // A consumer that loses power sends nothing; without this timeout, messages would keep being
-      // pushed to it.
+      // A consumer whose host loses power never closes its connection; without this timeout,
+      // messages would keep being pushed to it.
       int idleMs = (int) Math.min(Integer.MAX_VALUE, node.settings().limits().idle().toMillis());
       channel.config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, idleMs);
     }

@@ -17,9 +17,8 @@ final class IdempotencyKeyHeader {
   private IdempotencyKeyHeader() {}
 
   /**
-   * The key of a request, if it has one.
-   *
-   * @throws HttpProblemException if the key is invalid, or it would be ignored
+   * Returns the request's idempotency key, if it has one.
+   * @throws HttpProblemException if the key is invalid, or the route does not support keys
    */
   static Optional<SendKey> of(HttpHeaders headers, HttpRoute httpRoute) {
     List<String> all = headers.getAll(HEADER);
@@ -28,22 +27,20 @@ final class IdempotencyKeyHeader {
     }
     if (!httpRoute.takesKey()) {
       throw HttpProblemException.invalid(
-          "Only messages that are sent can have an " + HEADER + "; nothing was done",
-          "Leave it out: requests of transactions, receipts and decisions can be repeated without"
-              + " one.");
+          "Only requests that send messages can have an " + HEADER + "; the request was not processed",
+          "Omit the header: transaction, receipt and decision requests can be retried" + " without it.");
     }
     String text = all.getFirst().strip();
     if (all.size() > 1 || !text.chars().allMatch(it -> it >= ' ' && it <= '~')) {
       throw HttpProblemException.invalid(
-          "The " + HEADER + " is there more than once, or has characters that are not ASCII",
-          "Send one, for example a UUID.");
+          "The " + HEADER + " header occurs more than once, or has characters that are not printable ASCII",
+          "Send a single key, for example a UUID.");
     }
     return Optional.of(SendKey.of(unquote(text)));
   }
 
   /**
-   * The draft requires a quoted string with backslash escapes, but most clients send the key
-   * unquoted.
+   * Removes the quotes and escapes, if there are any. The draft requires a quoted string with backslash escapes, but most clients send the key unquoted.
    */
   private static String unquote(String text) {
     boolean quoted = text.length() > 1 && text.startsWith("\"") && text.endsWith("\"");

@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class IncomingRequest {
 
-  /** A client that sends more than this after a rejection is disconnected. */
+  /**
+   * The maximum number of bytes that are discarded after a rejection. A client that sends more is disconnected.
+   */
   private static final int MAX_DROPPED_BYTES = 8 << 20;
 
   private static final int INITIAL_BUFFER_BYTES = 256;
@@ -89,9 +91,7 @@ final class IncomingRequest {
   }
 
   /**
-   * Returns whether a client that expects 100 Continue is sent the rejection instead. Alibaba's
-   * Java SDK always expects it, and sometimes reports only the connection close that follows such a
-   * response, so that SDK may send a short body and receives the rejection afterwards.
+   * Returns whether a client that expects 100 Continue is sent the rejection instead. Alibaba's Java SDK is an exception: it always expects 100 Continue, and after an early rejection it sometimes reports only that the connection closed. That SDK may therefore send a short body first, and is rejected afterwards.
    */
   boolean isRefusedAtOnce() {
     return refusal != null

@@ -65,9 +65,8 @@ final class ProblemResponses {
           new Problem(
               503,
               "OUTCOME_UNKNOWN",
-              "The store did not answer in time: the request may have been carried out, or will be",
-              "Requests of transactions, receipts and decisions can be repeated, and messages with"
-                  + " an Idempotency-Key. Any other message that is sent again may arrive twice.");
+              "The store did not respond in time: the request may have been carried out, or" + " may still be",
+              "It is safe to retry transaction, receipt and decision requests, and sends" + " with an Idempotency-Key. Any other message that is sent again may arrive" + " twice.");
       default -> {
         LOG.error("A request failed inside the server", failure);
         yield new Problem(
@@ -95,7 +94,9 @@ final class ProblemResponses {
     return cause;
   }
 
-  /** The message may quote client input with unpaired surrogates, which JSON cannot contain. */
+  /**
+   * Returns the failure's message with unpaired surrogates replaced. The message may quote client input, and JSON cannot contain such characters.
+   */
   private static String text(Throwable failure) {
     String text = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
     return new String(text.getBytes(UTF_8), UTF_8);

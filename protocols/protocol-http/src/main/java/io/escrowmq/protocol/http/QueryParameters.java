@@ -21,7 +21,9 @@ import java.util.TreeSet;
  */
 final class QueryParameters {
 
-  /** A request that needs more parameters must use JSON. */
+  /**
+   * The maximum number of parameters. A request that needs more must use JSON.
+   */
   private static final int MAX_PARAMETERS = 256;
 
   private final Map<String, List<String>> values;
@@ -31,10 +33,9 @@ final class QueryParameters {
   }
 
   /**
-   * Reads them.
-   *
-   * @param text as it came, a character for each byte
-   * @throws HttpProblemException if that is not possible
+   * Parses a query string.
+   * @param text the raw query string, with one character per byte
+   * @throws HttpProblemException if the query string is malformed or has too many parameters
    */
   static QueryParameters parse(String text) {
     Map<String, List<String>> values = new LinkedHashMap<>();
@@ -96,10 +97,9 @@ final class QueryParameters {
 
   private static HttpProblemException unreadable(String text) {
     return HttpProblemException.invalid(
-        "The address has a part that cannot be read: "
+        "The URL has a part that cannot be decoded: "
             + text.substring(0, Math.min(text.length(), 80)),
-        "Write it in UTF-8, and other characters than letters and digits as % with two hexadecimal"
-            + " digits; curl does that with --url-query.");
+        "Use UTF-8, and percent-encode all characters other than letters and digits; curl" + " does that with --url-query.");
   }
 
   boolean has(String name) {
@@ -111,7 +111,7 @@ final class QueryParameters {
     List<String> all = all(name);
     if (all.size() > 1) {
       throw HttpProblemException.invalid(
-          "'" + name + "' is there " + all.size() + " times", "Send one of them.");
+          "'" + name + "' occurs " + all.size() + " times", "Send the parameter only once.");
     }
     return all.stream().findFirst();
   }
@@ -139,15 +139,15 @@ final class QueryParameters {
 
   private static HttpProblemException range(String name, String text, long min, long max) {
     return HttpProblemException.invalid(
-        "'" + name + "' is '" + text + "', and has to be a whole number from " + min + " to " + max,
-        "Correct it, or leave it out.");
+        "'" + name + "' is '" + text + "', but must be a whole number from " + min + " to " + max,
+        "Correct the parameter, or omit it.");
   }
 
   boolean flag(String name) {
     String text = one(name).orElse("false");
     if (!text.equals("true") && !text.equals("false")) {
       throw HttpProblemException.invalid(
-          "'" + name + "' is '" + text + "'", "It is true or false.");
+          "'" + name + "' is '" + text + "'", "Use true or false.");
     }
     return text.equals("true");
   }
@@ -174,7 +174,7 @@ final class QueryParameters {
       if (!fits && !known.contains(name)) {
         throw HttpProblemException.invalid(
             "The request has a parameter '" + name + "' that is not supported here",
-            "There are: "
+            "Supported parameters: "
                 + String.join(", ", new TreeSet<>(known))
                 + (prefix.isEmpty() ? "." : ", " + prefix + "NAME."));
       }

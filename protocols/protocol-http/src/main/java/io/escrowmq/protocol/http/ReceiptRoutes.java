@@ -151,9 +151,9 @@ final class ReceiptRoutes {
       throw HttpProblemException.invalid(
           "The request has "
               + receipts.size()
-              + " 'receipts', and has to have 1 to "
+              + " 'receipts', but must have 1 to "
               + MAX_RECEIPTS,
-          "Send them as they came with the messages.");
+          "Send the receipts exactly as they were delivered with the messages.");
     }
     String broker = caller.services().identity().name();
     List<Optional<Delivery>> parsed = new ArrayList<>();
@@ -165,12 +165,12 @@ final class ReceiptRoutes {
             "OTHER_BROKER",
             "The receipt "
                 + text
-                + " is of broker "
+                + " was issued by broker "
                 + httpReceipt.get().broker()
-                + ", and this is "
+                + ", but this is broker "
                 + broker
-                + "; nothing was done",
-            "Send it to where the message came from.");
+                + "; the request was not processed",
+            "Send the receipt to the broker that delivered the message.");
       }
       // An invalid receipt must not prevent the others from being acknowledged.
       parsed.add(httpReceipt.map(HttpReceipt::delivery));
@@ -200,8 +200,7 @@ final class ReceiptRoutes {
             done
                 + " of "
                 + outcomes.size()
-                + " messages were this consumer's; nothing changed for"
-                + " the others",
+                + " messages were leased to this consumer; the others are unchanged",
             "STALE: the lease has expired, and the message will be redelivered. UNKNOWN:"
                 + " the group never received a message with this receipt.",
             outcomes);

@@ -168,7 +168,7 @@ final class ReceiveRoutes {
     String type = filterType.orElse(Subscription.TAG);
     if (!type.equals(Subscription.TAG) && !type.equals(Subscription.SQL92)) {
       throw HttpProblemException.invalid(
-          "'filterType' is '" + type + "'", "It is TAG or SQL92; TAG if you leave it out.");
+          "'filterType' is '" + type + "'", "Use TAG (the default) or SQL92.");
     }
     return filter.map(text -> new Subscription(topic, type, text, 0));
   }
@@ -191,7 +191,7 @@ final class ReceiveRoutes {
               .whenComplete((_, failure) -> {
                 if (failure != null) {
                   LOG.debug(
-                      "the messages will be redelivered when their leases expire: {}",
+                      "failed to release undelivered messages; they will be redelivered" + " when their leases expire: {}",
                       failure.toString());
                 }
               });
@@ -205,7 +205,7 @@ final class ReceiveRoutes {
       CompletableFuture<RouteResponse> routeResponse) {
     if (found == null) {
       routeResponse.completeExceptionally(
-          failure == null ? new IllegalStateException("no answer") : failure);
+          failure == null ? new IllegalStateException("the operation completed with neither a result nor an error") : failure);
       return;
     }
     try (found) {
@@ -216,7 +216,7 @@ final class ReceiveRoutes {
                 new HttpRequestException(
                         429,
                         "OVERLOADED",
-                        "There is no message, and too many consumers are waiting",
+                        "No message is available, and too many consumers are waiting",
                         "Retry later, or without 'waitMs'.")
                     .with("Retry-After", "1"));
         case FOUND -> deliver(from, found, routeResponse);

@@ -47,10 +47,9 @@ final class RequestRouter {
   }
 
   /**
-   * What the request is.
-   *
+   * Authenticates and validates the request, and finds its route.
    * @param open false once the client no longer waits for the response
-   * @throws HttpProblemException if it is not answered
+   * @throws HttpProblemException if the request is rejected
    */
   RoutedRequest receive(HttpRequest head, HttpConnection connection, BooleanSupplier open) {
     if (node.traffic().requests().isClosed()) {
@@ -75,17 +74,17 @@ final class RequestRouter {
       throw new HttpRequestException(
           400,
           "INVALID_REQUEST",
-          "The request has " + hosts.size() + " headers 'Host', and has to have one",
-          "Send the name by which you call the server.");
+          "The request has " + hosts.size() + " 'Host' headers, but must have exactly one",
+          "Send one Host header with the server's host name.");
     }
     if (!hasKnownLength(head)) {
       throw new HttpRequestException(
           501,
           "ENCODING_NOT_SUPPORTED",
-          "The body is transferred as "
+          "The body has the transfer encoding "
               + String.join(", ", head.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING))
               + ", which this server does not decode",
-          "Send it as it is, with its length or chunked.");
+          "Send the body unencoded, either with a Content-Length or chunked.");
     }
   }
 
@@ -120,8 +119,7 @@ final class RequestRouter {
     }
 
     /**
-     * Hides the navigation header: this port serves no page that a link could lead to, so a
-     * navigation comes from a foreign site.
+     * Hides the header {@code Sec-Fetch-Mode}, so that navigations get no exemption. This port serves no page that a link could lead to, so a navigation must come from a foreign site.
      */
     @Override
     public @Nullable String header(String name) {
@@ -137,7 +135,7 @@ final class RequestRouter {
           415,
           "ENCODING_NOT_SUPPORTED",
           "The body is compressed with " + encoding + ", which this server does not decompress",
-          "Send it as it is.");
+          "Send the body uncompressed.");
     }
     long maxBytes = node.settings().limits().requestBytes();
     if (HttpUtil.getContentLength(head, 0L) > maxBytes) {
@@ -154,7 +152,7 @@ final class RequestRouter {
             + " bytes that are allowed ("
             + HttpSettings.PREFIX
             + ".max-request-size)",
-        "Send less at once.");
+        "Send a smaller request.");
   }
 
   private HttpCaller caller(HttpRequest head, HttpConnection connection, BooleanSupplier open) {
@@ -190,8 +188,7 @@ final class RequestRouter {
   }
 
   /**
-   * The rate limit also applies to a correct secret; otherwise an immediate success would reveal
-   * that the secret is correct.
+   * Completes a login, subject to the rate limit on failed logins. The limit also applies to a correct secret; otherwise an immediate success would reveal that the secret is correct.
    */
   private Principal login(String name, Optional<Principal> user, InetSocketAddress from) {
     Duration pause = name.isEmpty() ? Duration.ZERO : pace.pause(from.getAddress(), name);

@@ -20,9 +20,8 @@ final class RouteTable {
   }
 
   /**
-   * The request in the words of its route.
-   *
-   * @param address path and parameters, with or without the server before them
+   * Finds the route that matches a request.
+   * @param address the request target: path and query string, optionally preceded by scheme and host
    * @throws HttpProblemException if there is no such route
    */
   RoutedRequest find(String method, String address, HttpCaller caller) {
@@ -51,7 +50,9 @@ final class RouteTable {
         .toList();
   }
 
-  /** Clients send an absolute URL when they treat the server as a proxy. */
+  /**
+   * Strips the scheme and host. Clients send an absolute URL when they treat the server as a proxy.
+   */
   private static String withoutServer(String address) {
     if (address.startsWith("/")) {
       return address;
@@ -65,8 +66,8 @@ final class RouteTable {
     return new HttpRequestException(
         404,
         "NO_SUCH_ROUTE",
-        "There is nothing at " + path.substring(0, Math.min(path.length(), 200)),
-        "docs/http.md lists the routes of this port. Operators use the REST API, on another one.");
+        "No route matches the path " + path.substring(0, Math.min(path.length(), 200)),
+        "See docs/http.md for the routes of this port. The REST API for operators is on a" + " different port.");
   }
 
   private static HttpRequestException otherMethod(String method, Set<String> methods) {
@@ -74,8 +75,8 @@ final class RouteTable {
     return new HttpRequestException(
             405,
             "METHOD_NOT_ALLOWED",
-            "This route does not take " + method,
-            "Send " + allowed + ".")
+            "This route does not support the method " + method,
+            "Use " + allowed + ".")
         .with("Allow", allowed);
   }
 }

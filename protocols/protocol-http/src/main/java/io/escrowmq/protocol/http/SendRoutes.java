@@ -62,8 +62,8 @@ final class SendRoutes {
     }
     if (batch.isEmpty() || batch.size() > MAX_MESSAGES) {
       throw HttpProblemException.invalid(
-          "The request has " + batch.size() + " messages, and has to have 1 to " + MAX_MESSAGES,
-          "Send them with several requests.");
+          "The request has " + batch.size() + " messages, but must have 1 to " + MAX_MESSAGES,
+          "Split a larger number of messages into several requests.");
     }
     // All messages are parsed before the first is sent, so a malformed request sends nothing.
     List<SendRequestBody> messages = new ArrayList<>();
@@ -93,8 +93,7 @@ final class SendRoutes {
   }
 
   /**
-   * A partial failure gets a distinct status, so that a client that checks only the status does not
-   * mistake it for success.
+   * Builds the response to an array of messages. A partial failure gets a distinct status, so that a client that checks only the status does not mistake it for success.
    */
   private static RouteResponse batchResponse(List<Object> results) {
     List<Problem> problems =
@@ -154,10 +153,10 @@ final class SendRoutes {
           throw new HttpRequestException(
               422,
               "IDEMPOTENCY_KEY_REUSED",
-              "Another message has this key, with the unique id "
+              "This key was already used for a different message, with the unique id "
                   + other.uniqueKey()
-                  + "; this one was not stored",
-              "Send a new message with a new key, and an earlier one exactly as before.");
+                  + "; this message was not stored",
+              "Use a new key for a new message. To retry an earlier message, send it" + " exactly as before.");
       case SentOnce.Deleted _ ->
           throw new HttpRequestException(
               409,

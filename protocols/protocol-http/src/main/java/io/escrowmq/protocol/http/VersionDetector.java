@@ -19,10 +19,14 @@ final class VersionDetector extends ByteToMessageDecoder {
   /** Adds the handlers for the detected version. */
   interface Versions {
 
-    /** HTTP/1.1. */
+    /**
+     * Adds the handlers for HTTP/1.1.
+     */
     void http1(ChannelPipeline pipeline);
 
-    /** HTTP/2. */
+    /**
+     * Adds the handlers for HTTP/2.
+     */
     void http2(ChannelPipeline pipeline);
   }
 

@@ -65,6 +65,6 @@ final class WebSocketCommands {
     }
     throw HttpProblemException.invalid(
         "The frame contains no known command",
-        "There are: " + String.join(", ", new TreeSet<>(routes.keySet())) + ", " + CREDITS + ".");
+        "Supported commands: " + String.join(", ", new TreeSet<>(routes.keySet())) + ", " + CREDITS + ".");
   }
 }

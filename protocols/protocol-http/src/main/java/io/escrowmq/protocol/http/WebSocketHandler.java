@@ -74,9 +74,8 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
   }
 
   /**
-   * Begins to speak WebSocket.
-   *
-   * @throws HttpProblemException if the client does not want to, or cannot
+   * Performs the WebSocket handshake and returns the frame encoder.
+   * @throws HttpProblemException if the request is not a version 13 WebSocket upgrade over HTTP/1.1
    */
   static StreamingResponse.Encoder open(ChannelHandlerContext context, HttpRequest head) {
     HttpHeaders headers = head.headers();
@@ -89,8 +88,8 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
       throw new HttpRequestException(
               426,
               "WEBSOCKET_NEEDED",
-              "This route speaks WebSocket, version 13, over HTTP/1.1",
-              "Use a client for WebSocket, or the route 'events'.")
+              "This route requires WebSocket, version 13, over HTTP/1.1",
+              "Use a WebSocket client, or the route 'events'.")
           .with("Upgrade", "websocket");
     }
     var _ =

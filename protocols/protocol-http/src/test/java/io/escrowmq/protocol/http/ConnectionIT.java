@@ -199,7 +199,7 @@ final class ConnectionIT {
     String close = "Connection: close\r\n\r\n";
     assertThat(say("GET /api/v1/checks/g HTTP/1.1\r\n" + close))
         .startsWith("HTTP/1.1 400")
-        .contains("0 headers 'Host'");
+        .contains("0 'Host' headers");
     assertThat(say(send("t") + "Host: elsewhere\r\n" + close)).startsWith("HTTP/1.1 400");
     assertThat(say("GET /api/v1/checks/g HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 200");
   }

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class InboundByteCounter extends ChannelInboundHandlerAdapter {
 
-  /** Enough for a CONNECT and the handshakes before it. */
+  /**
+   * The maximum number of bytes buffered before authentication: enough for a CONNECT and the handshakes before it.
+   */
   private static final int MAX_UNAUTHENTICATED_BYTES = 2 * PacketDecoder.MAX_CONNECT_BYTES;
 
   private final MqttContext node;

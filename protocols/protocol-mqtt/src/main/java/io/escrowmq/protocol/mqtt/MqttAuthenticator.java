@@ -76,11 +76,11 @@ record MqttAuthenticator(
     if (id.getBytes(UTF_8).length > ClientIdentity.MAX_ID_BYTES) {
       throw new MqttException(
           ReasonCode.CLIENT_ID_INVALID,
-          "a client id has at most " + ClientIdentity.MAX_ID_BYTES + " bytes");
+          "a client id must not be longer than " + ClientIdentity.MAX_ID_BYTES + " bytes");
     }
     if (id.isEmpty() && connect.mqttVersion() == MqttVersion.V3_1_1 && !connect.cleanStart()) {
       throw new MqttException(
-          ReasonCode.CLIENT_ID_INVALID, "a session that outlives its connection needs a client id");
+          ReasonCode.CLIENT_ID_INVALID, "a client id is required for a persistent session");
     }
     return id.isEmpty() ? "emq" + HexFormat.of().formatHex(random.bytes(ASSIGNED_BYTES)) : id;
   }

@@ -182,7 +182,7 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
   }
 
   private Connected connected() {
-    return Objects.requireNonNull(connected, "the decoder accepts no packet before CONNECT");
+    return Objects.requireNonNull(connected, "a packet was processed before CONNECT");
   }
 
   private <T> void await(CompletionStage<T> stage, Consumer<T> then) {
@@ -378,7 +378,7 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
           .report(
               PeerFaultLog.Kind.LIMIT,
               mqttClientState.address,
-              "it is not reading its messages, and other connections are waiting for memory ("
+              "the client is not reading its messages, and other connections are waiting" + " for memory ("
                   + MqttSettings.PREFIX
                   + ".max-unsent-size)");
       var _ = channel.close();

@@ -5,7 +5,9 @@ import io.escrowmq.protocol.net.PeerFaultLog;
 import io.escrowmq.protocol.net.TrafficMetrics;
 import io.escrowmq.spi.storage.TimeSource;
 
-/** What all connections of a listener share. */
+/**
+ * The settings and services that all connections of an MQTT listener share.
+ */
 record MqttContext(
     MqttSettings settings,
     TimeSource time,

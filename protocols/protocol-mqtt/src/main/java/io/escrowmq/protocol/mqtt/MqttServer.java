@@ -84,7 +84,7 @@ final class MqttServer implements ProtocolServer {
                 ErrorCode.NOT_SERVING,
                 "the key with which the servers of the cluster authenticate each other"
                     + " cannot be read yet",
-                "The shard is opened again in a moment."));
+                "The server reopens the shard shortly."));
   }
 
   static MqttServer start(MqttSettings settings, ProtocolContext context, FrameMemory memory) {

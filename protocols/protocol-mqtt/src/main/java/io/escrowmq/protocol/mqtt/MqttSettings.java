@@ -92,9 +92,8 @@ record MqttSettings(PortSettings port, int eventLoops, Limits limits) {
       Duration connect) {}
 
   /**
-   * The settings of the listener.
-   *
-   * @param relayed whether its connections come from other servers, which count them by address
+   * Returns the settings of the TCP listener.
+   * @param relayed whether the connections are relayed by other servers, which enforce the per-address limit themselves
    */
   TcpListener.ListenerConfig listener(boolean relayed) {
     return new TcpListener.ListenerConfig(

@@ -84,7 +84,7 @@ final class PublishHandler {
     }
     if (packet.alias() > TOPIC_ALIAS_MAXIMUM) {
       throw new MqttException(
-          ReasonCode.ALIAS_INVALID, "the highest topic alias is " + TOPIC_ALIAS_MAXIMUM);
+          ReasonCode.ALIAS_INVALID, "the topic alias exceeds the maximum of " + TOPIC_ALIAS_MAXIMUM);
     }
     String path = message.path();
     if (!path.isEmpty()) {

@@ -87,8 +87,8 @@ final class WebSocketStreamAdapter extends ChannelDuplexHandler {
 
   private void open(ChannelHandlerContext context, FullHttpRequest request) {
     UpgradeRequest upgradeRequest = new UpgradeRequest(request);
-    // With authentication, a web page must know a password, because a browser adds no credentials
-    // to a CONNECT.
+    // With authentication, the origin is not checked: a web page must know a password, because a
+    // browser adds no credentials to a CONNECT.
     Optional<PageRules.Refusal> foreign =
         pages.asksUsers()
             ? Optional.empty()
@@ -102,7 +102,7 @@ final class WebSocketStreamAdapter extends ChannelDuplexHandler {
       refuse(
           context,
           HttpResponseStatus.BAD_REQUEST,
-          "This port speaks MQTT: open a WebSocket of version 13 with the subprotocol mqtt.");
+          "This port serves only MQTT: open a WebSocket (version 13) with the subprotocol" + " mqtt.");
     } else {
       WebSocketDecoderConfig frames =
           WebSocketDecoderConfig.newBuilder()

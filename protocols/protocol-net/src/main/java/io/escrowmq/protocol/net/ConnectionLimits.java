@@ -57,8 +57,7 @@ public final class ConnectionLimits extends ChannelInboundHandlerAdapter {
       faults.report(
           PeerFaultLog.Kind.LIMIT,
           channel.remoteAddress(),
-          ("%s connections are open, %s of them from this address; raise"
-                  + " %s.max-connections or max-connections-per-address if these are wanted")
+          ("%s connections are open, %s of them from this address; to allow more, raise" + " %s.max-connections or max-connections-per-address")
               .formatted(now - 1, here - 1, prefix));
       var _ = context.close();
       return;

@@ -27,9 +27,8 @@ public final class ListenerThreads implements AutoCloseable {
   private final ExecutorService blocking;
 
   /**
-   * Threads that do nothing yet.
-   *
-   * @param protocol what they are called after
+   * Creates the event loops and the executor for blocking tasks.
+   * @param protocol the prefix of the thread names
    */
   ListenerThreads(int eventLoops, String protocol) {
     this.blocking =

@@ -28,7 +28,7 @@ public record ProtocolOptions(String prefix, Map<String, String> values) {
         throw new BrokerException(
             ErrorCode.INVALID_PARAMETER,
             "there is no setting " + prefix + "." + key,
-            "Known are: " + String.join(", ", known));
+            "Valid settings are: " + String.join(", ", known));
       }
     }
   }
@@ -122,9 +122,9 @@ public record ProtocolOptions(String prefix, Map<String, String> values) {
         return value;
       }
     } catch (DateTimeParseException | NumberFormatException e) {
-      throw invalidValue(key, "a time such as 120s, 2m or 500ms", e);
+      throw invalidValue(key, "a duration such as 120s, 2m or 500ms", e);
     }
-    throw invalidValue(key, "a time above zero");
+    throw invalidValue(key, "a duration above zero");
   }
 
   /** Returns the TLS mode. */

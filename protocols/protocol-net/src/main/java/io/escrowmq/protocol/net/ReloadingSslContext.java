@@ -71,12 +71,10 @@ public final class ReloadingSslContext {
     switch (contexts.refresh()) {
       case SAME -> {}
       case RENEWED ->
-          LOG.info("TLS certificate read again from {}: it changed", files.certificate());
+          LOG.info("Reloaded the changed TLS certificate from {}", files.certificate());
       case REFUSED ->
           LOG.warn(
-              "The changed TLS certificate {} or its key {} cannot be used ({}); new connections"
-                  + " get the old one. Put matching PEM files there, the key in PKCS#8 without a"
-                  + " password",
+              "The changed TLS certificate {} or its key {} cannot be used ({}); new" + " connections still use the previous certificate. Provide a matching pair of" + " PEM files, with the key in PKCS#8 without a password",
               files.certificate(),
               files.key(),
               contexts.problem().orElse(""));

@@ -179,9 +179,8 @@ public final class TcpListener implements AutoCloseable {
   }
 
   /**
-   * Periodically closes connections while their unread responses together exceed the bound.
-   *
-   * @param unsentBytes returns the unread bytes of one of the given connections
+   * Periodically closes connections while the total size of their unsent responses exceeds the limit.
+   * @param unsentBytes returns the unsent bytes of one of the given connections
    */
   public UnsentResponseLimiter limitUnsentBytes(
       Iterable<Channel> watched,

@@ -67,12 +67,12 @@ public final class TlsDetector extends ByteToMessageDecoder {
       refuse(
           context,
           in,
-          "it speaks TLS, but TLS is off here; set "
+          "the client uses TLS, but TLS is off on this port; set "
               + prefix
               + ".tls-certificate and tls-key, or turn TLS off in the client");
       return;
     } else if (required) {
-      refuse(context, in, "it does not speak TLS, which " + prefix + ".tls=enforced demands");
+      refuse(context, in, "the client does not use TLS, which " + prefix + ".tls=enforced requires");
       return;
     }
     context.pipeline().remove(this);

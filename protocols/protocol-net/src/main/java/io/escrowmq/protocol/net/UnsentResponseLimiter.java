@@ -98,8 +98,7 @@ public final class UnsentResponseLimiter {
     faults.report(
         PeerFaultLog.Kind.LIMIT,
         backlog.channel().remoteAddress(),
-        ("it has not read %s bytes of responses, and the unsent responses of all connections"
-                + " exceed %s bytes (%s)")
+        ("the client has not read %s bytes of responses, and the unsent responses of all" + " connections exceed %s bytes (%s)")
             .formatted(backlog.bytes(), limit.maxBytes(), limit.source()));
     var _ = backlog.channel().close();
   }

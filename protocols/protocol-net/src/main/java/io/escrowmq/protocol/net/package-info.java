@@ -1,10 +1,5 @@
 /**
- * What every protocol over TCP needs and none has for itself: TLS with certificates that change,
- * limits on connections and their memory, few log lines about peers however many there are, and
- * options that are read with a good word about each mistake.
- *
- * <p>Start at {@link io.escrowmq.protocol.net.ProtocolOptions}, then accept connections with a
- * {@link io.escrowmq.protocol.net.TcpListener}.
+ * Code that the TCP protocols share: TLS with reloadable certificates, limits on connections and their memory, rate-limited logging of peer faults, and option parsing with errors that name the setting. <p>Start at {@link io.escrowmq.protocol.net.ProtocolOptions}, then accept connections with a {@link io.escrowmq.protocol.net.TcpListener}.
  */
 @NullMarked
 package io.escrowmq.protocol.net;

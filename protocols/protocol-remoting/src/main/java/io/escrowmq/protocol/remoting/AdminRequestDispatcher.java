@@ -52,8 +52,7 @@ final class AdminRequestDispatcher {
   }
 
   /**
-   * Requires at least one of the given permissions on the cluster. For requests that call no broker
-   * service that would check a permission.
+   * Requires at least one of the given permissions on the cluster. For requests whose permission no broker service checks.
    */
   static void requireClusterPermission(BrokerServices services, Action... anyOf) {
     Resource cluster = Resource.cluster(services.identity().cluster());

@@ -6,8 +6,7 @@ import io.escrowmq.protocol.remoting.wire.RemotingCommand;
 import io.escrowmq.spi.protocol.ClientSoftware;
 
 /**
- * What the client has reported about itself.
- *
+ * The identity and software that the client has reported.
  * @param authenticated whether a known user has signed a request, or authentication is disabled
  */
 record ClientProfile(

@@ -88,8 +88,8 @@ final class ClientStateHandler {
   }
 
   RemotingResponse consumerList(ConsumerList list, RemotingConnection from) {
-    // Must come first: the client computes its queue assignment without knowing of any change after
-    // this point.
+    // Must be called before the members are read: the client computes its queue assignment from
+    // this response, and sees no later change.
     services.consuming().handover().shares(list.group(), from.clientId());
     List<String> members = services.groups().members(list.group());
     if (members.isEmpty()) {

@@ -130,7 +130,7 @@ final class MultiMessageTxHandler {
           case "UNKNOWN" -> Decision.UNKNOWN;
           default ->
               throw invalidField(
-                  "decision", "is '" + text + "', but only COMMIT, ROLLBACK and UNKNOWN exist");
+                  "decision", "is '" + text + "'; it must be COMMIT, ROLLBACK or UNKNOWN");
         };
     String messages = request.textOr("messages", "");
     if (decision == Decision.COMMIT && messages.isEmpty()) {

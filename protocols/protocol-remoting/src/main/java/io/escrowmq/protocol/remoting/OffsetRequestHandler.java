@@ -51,8 +51,7 @@ final class OffsetRequestHandler {
   }
 
   /**
-   * A member that takes over a queue waits for the previous owner. Other requests on the connection
-   * are not delayed by this wait.
+   * Returns the committed offset. A member that takes over a queue first waits for the previous owner; other requests on the connection are not delayed by this wait.
    */
   private CompletionStage<RemotingResponse> committed(
       RequestFields request, RemotingConnection from) {
@@ -141,8 +140,7 @@ final class OffsetRequestHandler {
     if (found.isEmpty()) {
       return RemotingResponse.error(
           ResponseCodes.QUERY_NOT_FOUND,
-          ("can not find message, maybe time range not correct: no visible message of %s"
-                  + " has this %s in the time asked for")
+          ("can not find message, maybe time range not correct: no visible message of %s has" + " this %s in the requested time range")
               .formatted(query.topic(), byId ? "id" : "key"));
     }
     Message newest = found.getFirst();

@@ -41,7 +41,7 @@ final class PopHandleParser {
           Long.parseLong(handle[POP_TIME]),
           Integer.parseInt(handle[GENERATION]));
     } catch (NumberFormatException e) {
-      throw badHandle("has no number where pop time and revive queue are expected", e);
+      throw badHandle("has a pop time or a revive queue that is not a number", e);
     }
   }
 

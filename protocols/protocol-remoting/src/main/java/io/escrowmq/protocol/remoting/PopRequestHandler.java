@@ -158,7 +158,9 @@ final class PopRequestHandler {
         : emptyResponse(found, ResponseCodes.PULL_NOT_FOUND);
   }
 
-  /** The client reads these fields regardless of the outcome. */
+  /**
+   * Returns the response header fields, which the client reads regardless of the outcome.
+   */
   private static Map<String, String> fields(PopLease lease, long rest) {
     Map<String, String> fields = HashMap.newHashMap(7);
     fields.put("popTime", Long.toString(lease.popTimeMs()));

@@ -168,7 +168,7 @@ final class SendRequestHandler {
                       Fault.BAD_FIELD,
                       "request 37 refused: the header field 'commitOrRollback' is "
                           + decision
-                          + ", but only 0 (unknown), 8 (commit) and 12 (rollback) exist");
+                          + "; it must be 0 (unknown), 8 (commit) or 12 (rollback)");
             },
             header.flag("fromTransactionCheck", false),
             !header.oneWay());

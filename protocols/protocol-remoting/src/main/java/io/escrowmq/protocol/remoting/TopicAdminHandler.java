@@ -143,7 +143,7 @@ final class TopicAdminHandler {
     if (topic.isEmpty() || number < 0 || number >= queues(topic.get())) {
       return RemotingResponse.error(
           ResponseCodes.SYSTEM_ERROR,
-          number + "@" + name + " is not exist! Ask for the topic's route");
+          number + "@" + name + " is not exist! Check the topic's route");
     }
     QueueId queue = new QueueId(name, number);
     QueueBounds bounds = services.offsets().bounds(queue);

@@ -66,8 +66,7 @@ final class TopicRouteHandler {
   }
 
   /**
-   * False for a broker that is in the route only so that admin tools can query it, and has no
-   * queues.
+   * Whether the route's broker has queues. A broker without queues is in the route only so that admin tools can query it.
    */
   private static boolean hasQueues(Route route) {
     return route.topic().readQueues() > 0 || route.topic().writeQueues() > 0;

@@ -88,7 +88,7 @@ record DemoOptions(
     }
     if (cluster && settings.stream().anyMatch(set -> set.startsWith("--escrowmq.storage.type="))) {
       throw new UsageException(
-          "--cluster has its own storage engine, raft; leave --storage out, or --cluster.");
+          "--cluster always uses the storage engine raft; omit either --storage or --cluster.");
     }
     if (address.isPresent() && (cluster || !settings.isEmpty())) {
       throw new UsageException(

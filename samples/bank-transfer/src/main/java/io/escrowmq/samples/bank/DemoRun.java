@@ -102,18 +102,18 @@ final class DemoRun implements DemoCommand.Run {
       return runOn(nameServers);
     } catch (IOException | UncheckedIOException e) {
       throw new DemoFailure(
-          "A process cannot be run: " + e,
+          "A process could not be started: " + e,
           "Check --java and --server-jar, and the space on disk.",
           e);
     } catch (SQLException | JdbiException e) {
       throw new DemoFailure(
           "The demo's own database failed: " + firstLine(e),
-          "Check the space on disk and run it again.",
+          "Check the free disk space and run the demo again.",
           e);
     } catch (MQClientException e) {
       throw new DemoFailure(
           "The client failed to use the server: " + e.getMessage(),
-          "Check that the server runs and is reachable.",
+          "Check that the server is running and reachable.",
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

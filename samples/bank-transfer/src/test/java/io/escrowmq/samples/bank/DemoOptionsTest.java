@@ -79,7 +79,7 @@ final class DemoOptionsTest {
     assertThat(DemoOptions.parse(cluster).cluster()).isTrue();
     assertThatThrownBy(() -> DemoOptions.parse(both))
         .isInstanceOf(UsageException.class)
-        .hasMessageContaining("--cluster has its own storage engine");
+        .hasMessageContaining("--cluster always uses the storage engine raft");
   }
 
   @ParameterizedTest

@@ -111,7 +111,7 @@ public final class DemoArguments {
             .map(Path::of)
             .orElseGet(() -> Path.of(System.getProperty("java.home"), "bin", "java"));
     if (!Files.isExecutable(java)) {
-      throw new UsageException("--java: '" + java + "' is not a program that can be run.");
+      throw new UsageException("--java: '" + java + "' is not an executable program.");
     }
     return java;
   }

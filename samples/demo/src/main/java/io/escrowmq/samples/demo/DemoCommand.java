@@ -73,7 +73,7 @@ public record DemoCommand(String usage, PrintStream out, PrintStream err) {
     try {
       folder = Files.createTempDirectory("escrowmq-bank-");
     } catch (IOException e) {
-      err.println("Cannot make a folder for the demo's data: " + e);
+      err.println("Cannot create a folder for the demo's data: " + e);
       err.println(
           "What to do: check the space and the permissions of "
               + System.getProperty("java.io.tmpdir")
@@ -114,7 +114,7 @@ public record DemoCommand(String usage, PrintStream out, PrintStream err) {
       err.println(e.getMessage());
     } catch (IOException | UncheckedIOException | SQLException e) {
       err.println("The demo cannot continue: " + e);
-      err.println("What to do: check the space on disk and run it again.");
+      err.println("What to do: check the free disk space and run the demo again.");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

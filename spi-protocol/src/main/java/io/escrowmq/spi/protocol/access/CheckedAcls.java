@@ -26,7 +26,7 @@ record CheckedAcls(Acls acls, PermissionChecker permissionChecker) implements Ac
 
   @Override
   public void put(Acl acl) {
-    permissionChecker.requireRole(Role.ADMIN, "change what users may do");
+    permissionChecker.requireRole(Role.ADMIN, "change access control lists");
     acls.put(acl);
   }
 }

@@ -17,14 +17,14 @@ record CheckedAuditLog(AuditLog log, PermissionChecker permissionChecker) implem
 
   @Override
   public Page entries(Query query) {
-    permissionChecker.requireRole(Role.LOOK, "see what operators changed");
+    permissionChecker.requireRole(Role.LOOK, "read the audit log");
     Page page = log.entries(query);
     return new Page(permissionChecker.filterAllowed(page.entries(), this::denial), page.cursor());
   }
 
   @Override
   public void note(String action, String subject, Map<String, ?> what) {
-    permissionChecker.requireRole(Role.ADMIN, "record what is done to the server");
+    permissionChecker.requireRole(Role.ADMIN, "write to the audit log");
     log.note(action, subject, what);
   }
 

@@ -40,12 +40,12 @@ record CheckedAuthority(Authority authority, PermissionChecker permissionChecker
   @Deprecated
   @Override
   public void requireSuperUser() {
-    permissionChecker.requireSuperUser("do this");
+    permissionChecker.requireSuperUser("perform this operation");
   }
 
   @Override
   public void requireRole(Role role) {
-    permissionChecker.requireRole(role, "do this");
+    permissionChecker.requireRole(role, "perform this operation");
   }
 
   @Override

@@ -72,7 +72,7 @@ record CheckedOffsets(OffsetServices offsets, PermissionChecker permissionChecke
 
   static void requireToRead(PermissionChecker permissionChecker, Message message) {
     permissionChecker.requireWithoutNamingTopic(
-        message, PermissionChecker.READ, "look at the message at this address");
+        message, PermissionChecker.READ, "read the message at this address");
   }
 
   /**

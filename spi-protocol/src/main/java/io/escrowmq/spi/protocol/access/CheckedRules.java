@@ -11,12 +11,12 @@ record CheckedRules(CheckRulesDesk rules, PermissionChecker permissionChecker)
 
   private void requireViewRole() {
     permissionChecker.requireRole(
-        Role.LOOK, "see when producers are asked about their transactions");
+        Role.LOOK, "view check-back rules");
   }
 
   private void requireToSettle(Scope scope, String name) {
     permissionChecker.requireRole(
-        Role.SETTLE, "change when producers are asked about their transactions");
+        Role.SETTLE, "change check-back rules");
     if (scope == Scope.TOPIC) {
       permissionChecker.requireNotDenied(Resource.topic(name), PermissionChecker.PUB);
     }
@@ -40,8 +40,7 @@ record CheckedRules(CheckRulesDesk rules, PermissionChecker permissionChecker)
     if (wanted.onGiveUp().filter(OnGiveUp.ROLLBACK::equals).isPresent()
         && permissionChecker.isDeniedTopics()) {
       throw permissionChecker.rejection(
-          ("user %s may not let transactions of group %s be rolled back automatically: they"
-                  + " may concern a topic that an entry denies the user")
+          ("user %s may not enable automatic rollback for the transactions of group %s: they" + " may involve a topic to which an ACL entry denies the user access")
               .formatted(permissionChecker.user().name(), name));
     }
     rules.put(scope, name, wanted, operator);

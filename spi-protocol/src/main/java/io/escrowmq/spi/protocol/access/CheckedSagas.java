@@ -22,7 +22,9 @@ import java.util.Set;
  */
 record CheckedSagas(SagaDesk desk, PermissionChecker permissionChecker) implements SagaDesk {
 
-  /** Rejects a saga start or a composed command for a topic to which the caller may not send. */
+  /**
+   * Rejects a saga start or a composed command if the caller may not send to one of its step topics.
+   */
   static void requireStepTopics(
       BrokerServices broker, PermissionChecker permissionChecker, SendRequest request) {
     if (request.topic().equals(TOPIC)) {
@@ -65,7 +67,7 @@ record CheckedSagas(SagaDesk desk, PermissionChecker permissionChecker) implemen
   @Override
   public Verdict steer(String id, SagaWish wish, String operator, String reason) {
     permissionChecker.requireRole(
-        wish.kind() == SagaWish.Kind.RETRY ? Role.OPERATE : Role.SETTLE, "steer sagas in this way");
+        wish.kind() == SagaWish.Kind.RETRY ? Role.OPERATE : Role.SETTLE, "perform this action on sagas");
     if (permissionChecker.isDeniedTopics()) {
       desk.find(id)
           .map(SagaDetails::entry)
@@ -84,7 +86,7 @@ record CheckedSagas(SagaDesk desk, PermissionChecker permissionChecker) implemen
   }
 
   private void requireViewRole() {
-    permissionChecker.requireRole(Role.LOOK, "see sagas");
+    permissionChecker.requireRole(Role.LOOK, "view sagas");
   }
 
   private Optional<String> denial(SagaEntry saga, Set<Action> anyOf) {

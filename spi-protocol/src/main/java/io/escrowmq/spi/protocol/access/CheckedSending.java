@@ -59,8 +59,8 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
     return PermissionChecker.checkThenCall(
         () -> {
           Need need = new Need(Resource.topic(request.topic()), PermissionChecker.PUB);
-          // A step's reply decides a saga, which operators must do under the four-eyes rule
-          // instead.
+          // A role does not permit sending to the saga topic: a step's reply decides a saga, and
+          // would bypass the four-eyes rule.
           if (request.topic().equals(SagaDesk.TOPIC)
               || !permissionChecker.allowsByRole(Role.OPERATE, need)) {
             permissionChecker.require(need);
@@ -137,9 +137,7 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
   }
 
   /**
-   * Consumers treat a message in their retry topic as coming from the origin topic that the message
-   * names. To prevent forgery, either the sender may send to the origin topic, or the stored
-   * original message is sent instead.
+   * Sends a message to a retry topic. Consumers treat such a message as coming from the origin topic that the message names. To prevent forgery, the request is stored as sent only if the sender may send to the origin topic; otherwise its contents are replaced by those of the stored original message.
    */
   private CompletionStage<SendReceipt> sendToRetry(SendRequest request, Resource group) {
     List<String> origins = origins(request);
@@ -155,8 +153,7 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
     if (origins.isEmpty()) {
       return CompletableFuture.failedFuture(
           permissionChecker.rejection(
-              ("a message for the retry topic %s does not say which topic it came from"
-                      + " (property %s), and user %s may not Pub %s")
+              ("the message for retry topic %s does not name its origin topic (property %s)," + " and user %s may not Pub %s")
                   .formatted(
                       request.topic(),
                       MessageProperties.RETRY_TOPIC,
@@ -181,8 +178,7 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
 
   private RuntimeException notStored(String origin, Need publishPermissions) {
     return permissionChecker.rejection(
-        ("a consumer gives back a message of topic %s that is not stored there, and user %s"
-                + " may not Pub %s")
+        ("the message that was sent back is not stored in its origin topic %s, and user %s" + " may not Pub %s")
             .formatted(
                 origin, permissionChecker.user().name(), publishPermissions.resource().text()));
   }
@@ -211,12 +207,11 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
     Optional<Message> found = broker.offsets().at(request.position());
     found.ifPresent(message ->
         permissionChecker.requireWithoutNamingTopic(
-            message, PermissionChecker.SUB, "give back the message at this address"));
+            message, PermissionChecker.SUB, "send back the message at this address"));
   }
 
   /**
-   * A reply goes to the client that it names regardless of its topic, so the cluster's reply topic
-   * is checked.
+   * A reply is delivered to the client that it names, regardless of its topic, so the permission is checked on the cluster's reply topic.
    */
   @Override
   public CompletionStage<SendReceipt> reply(SendRequest request) {
@@ -234,7 +229,7 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
           permissionChecker.requireTopic(topic, PermissionChecker.PUB);
           if (MessageOrigin.holdsFailed(topic)) {
             // The message may come from any topic, and recalling it would lose it for the group.
-            permissionChecker.requireSuperUser("take back a message that a group failed at");
+            permissionChecker.requireSuperUser("recall a message from a retry or dead-letter topic");
           }
         },
         () -> broker.sending().recall(topic, recallHandle));

@@ -20,13 +20,13 @@ record CheckedStreamDesk(StreamDesk desk, PermissionChecker permissionChecker)
 
   @Override
   public List<StreamApplication> list() {
-    permissionChecker.requireRole(Role.LOOK, "see stream applications");
+    permissionChecker.requireRole(Role.LOOK, "view stream applications");
     return permissionChecker.filterAllowed(desk.list(), it -> denial(it, PermissionChecker.READ));
   }
 
   @Override
   public Optional<StreamApplication> find(String application) {
-    permissionChecker.requireRole(Role.LOOK, "see stream applications");
+    permissionChecker.requireRole(Role.LOOK, "view stream applications");
     Optional<StreamApplication> found = desk.find(application);
     permissionChecker.throwIfRejected(found.flatMap(it -> denial(it, PermissionChecker.READ)));
     return found;

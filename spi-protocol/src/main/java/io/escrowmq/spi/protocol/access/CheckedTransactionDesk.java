@@ -26,7 +26,7 @@ record CheckedTransactionDesk(
   private static final String JOINT = JointServices.TOPIC;
 
   private void requireViewRole() {
-    permissionChecker.requireRole(Role.LOOK, "see the register of transactions");
+    permissionChecker.requireRole(Role.LOOK, "view transactions");
   }
 
   /**
@@ -34,7 +34,7 @@ record CheckedTransactionDesk(
    * to their topics also apply.
    */
   private void requireToSettle(String handle) {
-    permissionChecker.requireRole(Role.SETTLE, "decide transactions by hand");
+    permissionChecker.requireRole(Role.SETTLE, "decide transactions manually");
     if (permissionChecker.isDeniedTopics()) {
       List<String> topics = topics().of(handle);
       permissionChecker.throwIfRejected(

@@ -37,14 +37,13 @@ record CheckedTransactions(TransactionServices transactions, PermissionChecker p
   private void requireToDecide(String topic, String producerGroup) {
     boolean may =
         topic.isEmpty()
-            // Nothing is left to decide, but a user that may not send anywhere must not learn the
-            // result.
+            // The topic is no longer known, so only the recorded decision can be returned. Reveal
+            // it only to a user that has some Pub permission.
             ? permissionChecker.user().mayAnywhere(Action.PUB)
             : permissionChecker.allows(ProducerRights.toDecide(topic, producerGroup));
     if (!may) {
       throw permissionChecker.rejection(
-          ("user %s may not decide this transaction: that requires the right to Pub on the"
-                  + " message's topic, for several messages on their producer group")
+          ("user %s may not decide this transaction: that requires the Pub permission on the" + " message's topic or, for a multi-message transaction, on the producer group")
               .formatted(permissionChecker.user().name()));
     }
   }

@@ -68,8 +68,7 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
                 caller
                     .user()
                     .map(user ->
-                        ("user %s is not known here: it was deleted or disabled, or has"
-                                + " another secret")
+                        ("user %s is no longer authenticated: the user was deleted or" + " disabled, or its secret was changed")
                             .formatted(user.name()))
                     .orElse("this operation requires an authenticated user")));
   }
@@ -89,7 +88,7 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
   void requireTopic(String topic, Set<Action> anyOf) {
     require(Resource.topic(topic), anyOf);
     if (topic.equals(SagaDesk.TOPIC) && anyOf.equals(SUB)) {
-      requireMessages(topic, anyOf); // saga messages belong to other topics
+      requireMessages(topic, anyOf); // The saga topic contains commands for other topics, so their denials apply too.
     }
   }
 
@@ -109,10 +108,8 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
   }
 
   /**
-   * Checks a permission on a message without revealing the message's topics, which the caller did
-   * not name.
-   *
-   * @param operation the operation, for example "look at the message at this address"
+   * Checks a permission on a message without revealing the message's topics, which the caller did not name.
+   * @param operation the operation, for example "read the message at this address"
    */
   void requireWithoutNamingTopic(Message message, Set<Action> anyOf, String operation) {
     MessagePermissions rights = messages(anyOf);
@@ -125,7 +122,7 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
               + ": "
               + denyingEntry(message, anyOf)
                   .map(entry -> "its entry for " + entry.resources().text() + " denies it")
-                  .orElse("it has no right to do so with messages of its topic"));
+                  .orElse("the user lacks the required permission on the message's topic"));
     }
   }
 
@@ -139,7 +136,7 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
   void requireSuperUser(String operation) {
     Principal user = user();
     if (!user.superUser()) {
-      throw rejection("user " + user.name() + " may not " + operation + ": only super users may");
+      throw rejection("user " + user.name() + " may not " + operation + ": only super users are allowed to");
     }
   }
 
@@ -148,7 +145,7 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
     Principal user = user();
     if (!user.has(role)) {
       throw rejection(
-          "user %s may not %s: only super users and those with the role %s may"
+          "user %s may not %s: only super users and users with the role %s are allowed to"
               .formatted(user.name(), operation, role));
     }
   }

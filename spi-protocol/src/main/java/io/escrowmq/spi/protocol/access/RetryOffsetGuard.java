@@ -48,7 +48,7 @@ record RetryOffsetGuard(OffsetServices offsets, PermissionChecker permissionChec
 
   /** Explains why a group cannot advance past a message. */
   static String blockedReason(Message message, String refusal) {
-    return "message %s of %s came from another topic, and %s"
+    return "message %s of %s originates from another topic, and %s"
         .formatted(message.queueOffset(), message.queueId(), refusal);
   }
 }

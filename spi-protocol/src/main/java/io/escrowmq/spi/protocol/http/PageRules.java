@@ -51,13 +51,12 @@ public record PageRules(KnownHosts hosts, boolean asksUsers) {
     return Optional.of(
         new Refusal(
             "HOST_NOT_ALLOWED",
-            "This server does not know itself as "
+            "This server does not recognize the host name "
                 + name
-                + ", and requires no authentication, so the request could come from another"
-                + " site's page",
-            "If the name is yours, allow it with escrowmq.security.allowed-hosts="
+                + ". Authentication is disabled, so the request could be a DNS rebinding" + " attack from another site",
+            "If the name belongs to this server, allow it with" + " escrowmq.security.allowed-hosts="
                 + name
-                + ", or let users log in: docs/operating/security.md."));
+                + ", or enable authentication: docs/operating/security.md."));
   }
 
   /** Returns a rejection if the request comes from a page of another site. */
@@ -82,8 +81,7 @@ public record PageRules(KnownHosts hosts, boolean asksUsers) {
   }
 
   /**
-   * Whether the request has a custom header. Browsers let a page set one only for its own server,
-   * whatever name a proxy gives that server.
+   * Whether the request has the header {@code X-Requested-With}. Browsers let a page set a custom header only in requests to the page's own origin, so this check also works behind a proxy that rewrites the host name.
    */
   private static boolean hasCustomHeader(Asked request) {
     return request.header("X-Requested-With") != null;
@@ -121,10 +119,9 @@ public record PageRules(KnownHosts hosts, boolean asksUsers) {
     String name = origin == null ? "" : KnownHosts.nameOf(authority(origin));
     return new Refusal(
         "FOREIGN_PAGE",
-        "A page %s sent this request through the browser; nothing was done"
+        "Rejected a cross-site browser request sent by a page %s; nothing was done"
             .formatted(name.isEmpty() ? "of another site" : "from " + name),
-        ("Use the console or a program. To allow requests from the pages of a trusted site,"
-                + " list it: escrowmq.security.allowed-hosts=%s.")
+        ("Use the console or a client other than a browser. To allow requests from a trusted" + " site, set escrowmq.security.allowed-hosts=%s.")
             .formatted(name.isEmpty() ? "NAME" : name));
   }
 }

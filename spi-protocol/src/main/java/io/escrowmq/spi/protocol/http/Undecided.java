@@ -18,17 +18,15 @@ public record Undecided(String code, String detail, String hint) {
       case Ended.Conflict it ->
           new Undecided(
               CONFLICT,
-              "Transaction %s was decided before as %s; nothing was changed"
+              "Transaction %s was already decided as %s; nothing was changed"
                   .formatted(id, it.recorded()),
               "A decision is final. Compare your journal with the audit topic.");
       case Ended.OtherMessages it ->
           new Undecided(
               CONFLICT,
-              ("Transaction %s was committed before with the messages %s, and this commit"
-                      + " names others; nothing was changed")
+              ("Transaction %s was already committed with the messages %s, but this commit" + " lists different messages; nothing was changed")
                   .formatted(id, it.committed()),
-              "A decision is final. Repeat a commit with the same messages; if you did, see in the"
-                  + " audit topic who else decides under this key.");
+              "A decision is final. Repeat a commit only with the same messages. If you" + " did, check the audit topic for another producer that uses this key.");
       case Ended.Incomplete it ->
           new Undecided(
               "TRANSACTION_INCOMPLETE",
@@ -43,7 +41,7 @@ public record Undecided(String code, String detail, String hint) {
   public static Undecided of(String handle, Verdict.Conflict conflict) {
     return new Undecided(
         "TRANSACTION_DECIDED",
-        "Transaction " + handle + " was decided " + conflict.recorded() + " before",
+        "Transaction " + handle + " was already decided as " + conflict.recorded() + "; nothing was changed",
         "A decision is never reversed; compare your journal with the audit trail.");
   }
 }

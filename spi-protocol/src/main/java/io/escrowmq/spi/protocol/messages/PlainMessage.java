@@ -47,7 +47,7 @@ public record PlainMessage(
         .ifPresent(name -> {
           throw new BrokerException(
               ErrorCode.INVALID_PARAMETER,
-              "a property cannot be called " + name + ", which is reserved by the server",
+              "a property cannot be called " + name + ", because the server reserves that name",
               "Choose another name.");
         });
   }
@@ -144,9 +144,9 @@ public record PlainMessage(
     if (name.isBlank() || (name + value).chars().anyMatch(Character::isISOControl)) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          "the property '%s' has no name, or control characters in it"
+          "the property '%s' has a blank name or contains control characters"
               .formatted(name.replaceAll("\\p{Cntrl}", "?")),
-          "Put such text into the body.");
+          "Give every property a name, and put text with control characters in the body.");
     }
   }
 

@@ -231,6 +231,6 @@ public final class PushSubscription implements AutoCloseable {
     return cause instanceof BrokerException refusal
         ? refusal
         : new BrokerException(
-            ErrorCode.INTERNAL, "messages cannot be read: " + cause, "The server's log says why.");
+            ErrorCode.INTERNAL, "could not deliver messages: " + cause, "See the server's log for details.");
   }
 }

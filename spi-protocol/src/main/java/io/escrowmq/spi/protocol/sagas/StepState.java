@@ -11,7 +11,7 @@ public enum StepState {
   /** The step's command was sent. */
   DOING,
   /**
-   * The pivot did not reply in time, and has been asked to report "done" or to close permanently.
+   * The pivot did not reply in time. Its service has been asked to report that the step is done, or else to block the step permanently.
    */
   SETTLING,
   /** The step has taken effect. */

@@ -32,8 +32,7 @@ public interface Authority {
   default void require(Need... needs) {}
 
   /**
-   * Refuses a caller that is not a super user, as {@link #require} does.
-   *
+   * Like {@link #require}, but checks that the caller is a super user.
    * @deprecated use {@link #requireRole} or {@link #require}; super users pass both checks
    */
   @Deprecated

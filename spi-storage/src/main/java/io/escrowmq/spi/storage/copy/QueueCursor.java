@@ -62,7 +62,7 @@ final class QueueCursor {
     try (MessageBatch batch = log.read(queue, next, page)) {
       for (Message message : batch.messages()) {
         if (message.queueOffset() != next) {
-          throw unreadable("has offset " + message.queueOffset() + " where " + next + " should be");
+          throw unreadable("returned offset " + message.queueOffset() + " where offset " + next + " was expected");
         }
         if (next < end) {
           loaded.add(message.copy());
@@ -71,13 +71,13 @@ final class QueueCursor {
       }
     }
     if (loaded.isEmpty()) {
-      throw unreadable("has nothing at offset " + next + ", its messages end at " + end);
+      throw unreadable("has no message at offset " + next + ", although its end offset is " + end);
     }
   }
 
   private CopyFailure unreadable(String what) {
     return new CopyFailure(
         "queue " + queue + " " + what,
-        "If nothing writes to the store, verify it and restore it from a backup or a replica.");
+        "Make sure that no process is writing to the store. If none is, verify the store" + " and restore it from a backup or a replica.");
   }
 }

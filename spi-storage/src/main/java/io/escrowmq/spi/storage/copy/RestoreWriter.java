@@ -104,8 +104,8 @@ final class RestoreWriter {
                   || outcome.queueOffset() == visible.message().queueOffset());
       if (!asWanted) {
         throw new CopyFailure(
-            "the target answered " + outcome + " to " + mutation,
-            "The target was not empty, or something else writes to it: copy into a new one.");
+            "the target store gave the unexpected response " + outcome + " to " + mutation,
+            "The target was not empty, or another process is writing to it. Copy into a new" + " target.");
       }
     }
   }

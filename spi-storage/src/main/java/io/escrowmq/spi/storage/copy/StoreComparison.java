@@ -63,7 +63,7 @@ public final class StoreComparison {
     for (HoldKind kind : HoldKind.values()) {
       holds += sameHolds(kind);
     }
-    same("counts of holds", source.escrow().counts(), target.escrow().counts());
+    same("the number of holds", source.escrow().counts(), target.escrow().counts());
     long decisions =
         sameAll(
             "decisions",
@@ -76,7 +76,7 @@ public final class StoreComparison {
   private List<QueueId> sameQueues() {
     List<QueueId> expected = PagedScans.queues(source).sorted().toList();
     List<QueueId> actual = PagedScans.queues(target).sorted().toList();
-    same("number of queues", expected.size(), actual.size());
+    same("the number of queues", expected.size(), actual.size());
     for (int i = 0; i < expected.size(); i++) {
       same("queue", expected.get(i), actual.get(i));
     }
@@ -149,11 +149,11 @@ public final class StoreComparison {
   private static void sameRow(String table, TableRow row, TableRow copy) {
     same("key in table " + table, row.key(), copy.key());
     if (!row.value().equals(copy.value())) {
-      // Values may be secrets.
+      // Values may be secrets, so report only their sizes.
       throw difference(
           "the value of key " + row.key() + " in table " + table,
           row.value().size() + " bytes",
-          copy.value().size() + " other bytes");
+          copy.value().size() + " bytes with different content");
     }
   }
 
@@ -167,7 +167,7 @@ public final class StoreComparison {
       comparison.accept(expected.next(), actual.next());
       length++;
     }
-    same("more " + subject, expected.hasNext(), actual.hasNext());
+    same("the presence of further " + subject, expected.hasNext(), actual.hasNext());
     return length;
   }
 
@@ -184,7 +184,6 @@ public final class StoreComparison {
   private static CopyFailure difference(String subject, Object expected, Object actual) {
     return new CopyFailure(
         subject + " differs: the source has " + expected + ", the target has " + actual,
-        "Do not use the target. Copy again into a new one while nothing writes to the source; if"
-            + " the difference comes back, keep both and report it.");
+        "Do not use the target. Stop all writes to the source and copy again into a new" + " target. If the difference recurs, keep both stores and report a bug.");
   }
 }

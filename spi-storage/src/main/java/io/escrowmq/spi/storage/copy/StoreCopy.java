@@ -47,12 +47,16 @@ public final class StoreCopy {
   private long decisions;
   private long rows;
 
-  /** Creates a copy of a store that has no writers. */
+  /**
+   * Prepares to copy a store that has no writers.
+   */
   public StoreCopy(Storage source, Storage target, CopyListener listener) {
     this((StoreReads) source, target, listener);
   }
 
-  /** Creates a copy of a read-only view, such as a snapshot. */
+  /**
+   * Prepares to copy a read-only view, such as a snapshot.
+   */
   public StoreCopy(StoreReads source, Storage target, CopyListener listener) {
     this.source = source;
     this.target = target;
@@ -195,8 +199,8 @@ public final class StoreCopy {
         .get(entry.id())
         .orElseThrow(() ->
             new CopyFailure(
-                "hold " + entry.id() + " has no message any more",
-                "Stop whatever writes to the store, and copy into a new target."));
+                "hold " + entry.id() + " no longer has a message",
+                "Stop all writes to the store, and copy into a new target."));
   }
 
   static long totalMessages(StoreReads storage) {

@@ -71,7 +71,7 @@ public final class DiskPressure {
   /** Returns the error for messages that are rejected while a checkpoint waits for space. */
   public StorageException noCheckpoint() {
     DiskUse last = use;
-    return last.full("has no room for a checkpoint, " + last.usableBytes() + " bytes");
+    return last.full("has no room for a checkpoint: only " + last.usableBytes() + " bytes are free");
   }
 
   void checkNewSegment(long capacity) throws IOException {
@@ -82,7 +82,7 @@ public final class DiskPressure {
     long usable = disk.usableBytes(directory);
     if (usable < capacity) {
       throw new StorageException.Full(
-          directory + " has room for " + usable + " bytes, a segment needs " + capacity);
+          directory + " has only " + usable + " bytes free, but a new segment needs " + capacity);
     }
   }
 

@@ -62,7 +62,7 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
           new LogOp.MoveVisible(
               recordAt, visible.fromPosition(), visible.queueUid(), visible.queueOffset(), where);
     } else {
-      throw new IllegalArgumentException("not a move: " + move);
+      throw new IllegalArgumentException("expected a move operation, but got " + move);
     }
     putMessage(at + where.offset(), body);
     sealRecord(at, length, RecordType.ofCode(target.get(at + FrameLayout.RECORD_TYPE)));
@@ -263,6 +263,6 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
   }
 
   private static IllegalStateException noRecord(Mutation mutation) {
-    return new IllegalStateException("a precondition has no record: " + mutation);
+    return new IllegalStateException("a precondition cannot be encoded as a log record: " + mutation);
   }
 }

@@ -8,8 +8,7 @@ import java.util.Optional;
 /** Reads complete frames in their stored form, for a member that lacks them. Thread-safe. */
 public record FrameReader(LogSegments logSegments) {
   /**
-   * Consecutive frames of one segment in their stored form, and the log position after them. There
-   * are no frames if the requested position is before the first.
+   * Consecutive frames of one segment in their stored form, and the log position after them.
    */
   public record Extent(LogSegment logSegment, ByteBuffer bytes, long end) {}
 

@@ -46,7 +46,7 @@ public record LogCopy(LogSegments logSegments, DiskPressure pressure) {
 
   private static void copyBeginning(LogSegment logSegment, long end, Path copy) throws IOException {
     if (!logSegment.acquire()) {
-      throw new IllegalStateException(logSegment.path() + " was deleted while it was copied");
+      throw new IllegalStateException(logSegment.path() + " was deleted while it was being copied");
     }
     try (FileChannel channel =
         FileChannel.open(copy, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {

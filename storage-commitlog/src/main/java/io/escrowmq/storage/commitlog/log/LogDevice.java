@@ -74,7 +74,7 @@ public final class LogDevice {
       StorageException error = failureOf(cause);
       failure = error;
       LOG.error(
-          "the store is read-only now, {} bytes of log are durable: {} {}",
+          "the store is read-only now; the log is durable up to position {}: {} {}",
           durable,
           error.getMessage(),
           error.remedy(),
@@ -89,7 +89,7 @@ public final class LogDevice {
         ? known
         : StorageException.fatal(
             "writing to the store failed: " + cause.getMessage(),
-            "Check the device; then restart the server, which recovers the data on it.",
+            "Check the device; then restart the server, which recovers the stored data.",
             cause);
   }
 

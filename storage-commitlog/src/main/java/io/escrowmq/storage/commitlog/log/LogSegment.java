@@ -132,7 +132,7 @@ public final class LogSegment {
     while (target.hasRemaining()) {
       int count = file.read(target, at);
       if (count < 0) {
-        throw new EOFException(path + " ends at " + at + ", it should have " + header.capacity());
+        throw new EOFException(path + " ends at byte " + at + ", but its expected size is " + header.capacity());
       }
       at += count;
     }
@@ -169,7 +169,7 @@ public final class LogSegment {
     try {
       file.close();
     } catch (IOException e) {
-      throw new UncheckedIOException("closing " + path, e);
+      throw new UncheckedIOException("cannot close " + path, e);
     }
   }
 }

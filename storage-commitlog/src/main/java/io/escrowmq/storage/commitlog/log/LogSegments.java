@@ -24,8 +24,7 @@ public final class LogSegments implements AutoCloseable {
   private static final String SUFFIX = ".seg";
 
   /**
-   * The size of one write of zeros. Each is synced unless the segment is urgent, which bounds the
-   * delay for the log's own syncs.
+   * The size of each write that zero-fills a new segment. Each write is synced unless the segment is needed urgently, which bounds the delay for the log's own syncs.
    */
   private static final int ZERO_CHUNK_BYTES = 256 * 1024;
 
@@ -66,7 +65,9 @@ public final class LogSegments implements AutoCloseable {
     return logSegments;
   }
 
-  /** Returns whether the log is replicated. */
+  /**
+   * Returns the kind of this log: single-node or replicated.
+   */
   public LogKind kind() {
     return kind;
   }
@@ -226,7 +227,7 @@ public final class LogSegments implements AutoCloseable {
   public void add(LogSegment logSegment) {
     if (!byBase.isEmpty() && last().end() != logSegment.base()) {
       throw new IllegalStateException(
-          "segment " + logSegment.path() + " does not continue " + last().path());
+          "segment " + logSegment.path() + " does not start at the end of " + last().path());
     }
     byBase.put(logSegment.base(), logSegment);
   }
@@ -336,8 +337,7 @@ public final class LogSegments implements AutoCloseable {
   }
 
   /**
-   * Renames files that a server with another locale named in that locale's digits, which the parser
-   * accepts.
+   * Renames segment files whose names a server wrote in the non-ASCII digits of its locale. {@code Long.parseLong} accepts such digits.
    */
   private void renameToAsciiDigits() throws IOException {
     boolean renamed = false;

@@ -67,7 +67,7 @@ public record RecordReader(LogSegments logSegments) {
   }
 
   /**
-   * Returns the record at a position, if that is the position of a message. Any value is allowed.
+   * Returns the append or release record at a position, or empty if there is no valid one. The position may be any value.
    */
   public Optional<Found> at(long position) {
     int length = announcedLength(position, type -> type.isAppend() || type == RecordType.RELEASE);

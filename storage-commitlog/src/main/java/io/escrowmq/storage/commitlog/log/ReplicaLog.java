@@ -67,7 +67,7 @@ public final class ReplicaLog {
       return existing.get().firstFrame();
     }
     if (base != device.written()) {
-      throw mismatch("a segment of " + capacity + " bytes begins", base);
+      throw mismatch("an unexpected segment of " + capacity + " bytes begins", base);
     }
     // Such segments were prepared with this member's own size settings, or were started by this
     // member and never replicated.
@@ -124,10 +124,10 @@ public final class ReplicaLog {
             });
     if (end > written) {
       if (logSegments.endBefore(first[0]) != written) {
-        throw mismatch("a frame starts", first[0]);
+        throw mismatch("a non-contiguous frame starts", first[0]);
       }
       LogSegment logSegment =
-          logSegments.at(position).orElseThrow(() -> mismatch("no segment has room", position));
+          logSegments.at(position).orElseThrow(() -> mismatch("there is no segment", position));
       device.write(logSegment, frames.duplicate().position(start[0]), first[0], end);
       if (end - device.durable() > maxUnsyncedBytes) {
         device.forceWritten();
@@ -182,7 +182,7 @@ public final class ReplicaLog {
 
   private StorageException.Corrupt mismatch(String problem, long position) {
     return new StorageException.Corrupt(
-        "the replicated data does not fit this log, which ends at %s: %s at position %s"
+        ("the replicated data does not fit this member's log, which ends at %s: %s at" + " position %s")
             .formatted(device.written(), problem, position));
   }
 }

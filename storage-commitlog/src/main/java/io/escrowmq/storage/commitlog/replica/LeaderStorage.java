@@ -39,7 +39,9 @@ final class LeaderStorage extends AssembledStorage {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeaderStorage.class);
 
-  /** Longer than a write can wait for its outcome after the leadership is lost. */
+  /**
+   * The maximum time that closing waits for writes in flight. Longer than a write can wait for its outcome after the leadership is lost.
+   */
   private static final long CLOSE_TIMEOUT_SECONDS = 10;
 
   private final ReplicaEngine engine;
@@ -118,9 +120,9 @@ final class LeaderStorage extends AssembledStorage {
     try {
       idle.get(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
-      LOG.warn("{} writes are still in flight", inFlight.get());
+      LOG.warn("timed out closing the leader's view of the store: {} writes are still in flight", inFlight.get());
     } catch (ExecutionException e) {
-      throw new IllegalStateException("this future never fails", e);
+      throw new IllegalStateException("unexpected failure while awaiting the writes in flight", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

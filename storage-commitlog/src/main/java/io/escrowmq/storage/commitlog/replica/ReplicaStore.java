@@ -65,7 +65,7 @@ public final class ReplicaStore implements AutoCloseable {
   private long steppedDownNanos;
 
   /**
-   * Whether such writes may be pending, so that an idle engine thread need not be woken to check.
+   * Whether writes of the ended leadership may still be pending. While this is false, an idle engine thread is not woken to check for timeouts.
    */
   private volatile boolean awaitsOutcomes;
 
@@ -186,11 +186,11 @@ public final class ReplicaStore implements AutoCloseable {
   public void lead(long epoch, LogConsensus logConsensus) {
     if (epoch <= last.epoch()) {
       throw new IllegalArgumentException(
-          "epoch " + epoch + " is not above " + last.epoch() + ", that of the last entry");
+          "epoch " + epoch + " is not higher than " + last.epoch() + ", the epoch of the last entry");
     }
     if (end() != last.end()) {
       throw new StorageException.Corrupt(
-          "the log ends at " + end() + ", the agreed entries left it at " + last.end());
+          "the log ends at " + end() + ", but the committed entries end at " + last.end());
     }
     onEngine(() -> {
       engine.dropAfter(NOTHING, ReplicatingOutput.notLeading());
@@ -249,7 +249,7 @@ public final class ReplicaStore implements AutoCloseable {
     checkWorking();
     if (piece.from() > end()) {
       throw new IllegalArgumentException(
-          "the log chunk begins at " + piece.from() + ", this log ends at " + end());
+          "the log chunk begins at " + piece.from() + ", beyond the end of this log at " + end());
     }
     onEngine(this::settle);
     List<LogFrame> logFrames = write(piece, true);
@@ -263,7 +263,7 @@ public final class ReplicaStore implements AutoCloseable {
    */
   public void loaded(ReplicaCheckpoint other) {
     if (other.end() > end()) {
-      throw new IllegalArgumentException("the log ends at " + end() + ", before " + other);
+      throw new IllegalArgumentException("the log ends at " + end() + ", before the end of checkpoint " + other);
     }
     EntryId entry = other.entry();
     LogViews.AppliedEntry appliedEntry =
@@ -327,7 +327,9 @@ public final class ReplicaStore implements AutoCloseable {
     }
   }
 
-  /** Nothing may be written after a failure, because recovery would truncate the log at the gap. */
+  /**
+   * Throws if the log has failed. Nothing may be written after a failure, because recovery would truncate the log at the gap.
+   */
   private void checkWorking() {
     Optional<StorageException> failure = output.failure();
     if (failure.isPresent()) {
@@ -403,8 +405,7 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /**
-   * Another member is the leader, so the locally decided batches that have not been committed never
-   * will be.
+   * Drops the locally decided batches that are not committed. Another member is the leader, so they can never be committed.
    */
   private void settle() {
     if (output.isUnsettled()) {

@@ -30,8 +30,7 @@ final class ReplicatingOutput implements LogOutput {
   private static final long NONE = -1;
 
   /**
-   * A smaller group waits for the group in flight. Each group costs CPU time on every member
-   * regardless of its size, and the wait is no longer than the next group would take.
+   * While one group is in flight, a second group is proposed only if the ring holds at least this many bytes. Each group costs CPU time on every member regardless of its size, and the wait is no longer than the next group would take.
    */
   private static final int MIN_PIPELINED_BYTES = 128 << 10;
 
@@ -124,7 +123,7 @@ final class ReplicatingOutput implements LogOutput {
   void written(long end, boolean own) {
     if (own && end > lost) {
       throw new IllegalStateException(
-          "a log chunk was committed up to " + end + ", and refused from " + lost + " on");
+          "a log chunk was committed up to " + end + ", although proposals were refused from position " + lost + " on");
     }
     agreed = end;
     if (own && inFlight > 0) {
@@ -215,15 +214,14 @@ final class ReplicatingOutput implements LogOutput {
   }
 
   /**
-   * To a broker that served clients, a member that lost and regained the leadership counts as a
-   * different leader.
+   * Returns a fencing error unless this member is leading in the given epoch. For a broker, a member that lost and regained the leadership counts as a different leader.
    */
   private Optional<StorageException> epochEnded(long epoch) {
     Leadership now = leadership;
     return epoch == ANY || (now != null && now.epoch() == epoch)
         ? Optional.empty()
         : Optional.of(
-            new StorageException.Fenced("epoch " + epoch + " of this member's leadership is over"));
+            new StorageException.Fenced("epoch " + epoch + " of this member's leadership has ended"));
   }
 
   @Override
@@ -233,7 +231,7 @@ final class ReplicatingOutput implements LogOutput {
 
   /** Returns the error with which a member that is not the leader rejects requests. */
   static StorageException notLeading() {
-    return new StorageException.Fenced("this member of the replicated store does not lead");
+    return new StorageException.Fenced("this member of the replicated store is not the leader");
   }
 
   private List<LogWriter.WriteRequest> nextGroup() {

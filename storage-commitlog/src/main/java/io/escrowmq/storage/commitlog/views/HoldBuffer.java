@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class HoldBuffer {
 
-  /** A checkpoint writes all buffered holds at once, which takes about 15 ms for this many. */
+  /**
+   * The maximum number of buffered holds. A checkpoint writes them all at once, which takes about 15 ms at this limit.
+   */
   static final int MAX_HOLDS = 8192;
 
   private final ConcurrentHashMap<HoldId, HoldRow> published = new ConcurrentHashMap<>();

@@ -378,8 +378,8 @@ public final class HoldsView {
 
   private void put(HoldId id, HoldRow row, ViewWriteBatch viewWriteBatch) {
     HoldKind kind = row.entry().kind();
-    // Counted before the row is written, so that a reader that finds the hold neither in memory nor
-    // in this count can safely skip the database.
+    // Increment before writing the row: a reader that does not find the hold in memory skips the
+    // database if this count is 0.
     stored(kind).rows.incrementAndGet();
     viewWriteBatch.put(ViewFamily.HOLDS, RowKeys.ofKind(kind, id), row.encode());
     if (row.entry().wakeAtMs() != Mutation.Hold.NEVER) {

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 /** Encodes the named single values in the database. Stateless. */
 final class MetadataRows {
 
-  // The last checkpoint, see Views.Checkpoint.
+  // The last checkpoint; see LogViews.Checkpoint.
   static final String STORE_ID = "store-id";
   static final String POSITION = "position";
   static final String STORE_TIME = "store-time";

@@ -31,7 +31,9 @@ public final class QueueState {
   private Change change = Change.IN_DATABASE;
   private boolean touched;
 
-  /** Whether the queue has changed since the last checkpoints. */
+  /**
+   * The state of the queue's changes relative to the last two checkpoints.
+   */
   private enum Change {
     /** The queue has changes that are not in the database. */
     DIRTY,
@@ -163,7 +165,9 @@ public final class QueueState {
     change = Change.IN_DATABASE;
   }
 
-  /** Returns whether nothing has changed since the previous checkpoint. Call at each checkpoint. */
+  /**
+   * Returns whether the queue was already marked idle, and marks it idle unless it is dirty. Call once at each checkpoint.
+   */
   boolean isIdle() {
     boolean wasIdle = change == Change.IDLE;
     change = change == Change.DIRTY ? change : Change.IDLE;

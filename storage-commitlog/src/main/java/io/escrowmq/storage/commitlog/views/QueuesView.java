@@ -25,12 +25,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueuesView {
 
-  /** The memory of a queue apart from its index entries: names, numbers and map entries. */
+  /**
+   * The estimated heap size of a cached queue, excluding its index entries.
+   */
   private static final long QUEUE_BYTES = 400;
 
   /**
-   * The heap size divided by this number is the memory that queues may use before a checkpoint
-   * evicts them.
+   * Cached queues may use the heap size divided by this number before a checkpoint evicts them.
    */
   private static final int HEAP_SHARE = 8;
 

@@ -63,14 +63,12 @@ public final class ViewStore implements AutoCloseable {
   private static final long MAX_INFO_LOG_BYTES = 1L << 20;
 
   /**
-   * Files may pile up in a family that cannot be compacted for lack of space, but must never stall
-   * writers.
+   * A level-0 file count that is never reached. Files may accumulate in a family that cannot be compacted for lack of space, but must never stall writers.
    */
   private static final int NO_STOP = 1 << 20;
 
   /**
-   * For families with scattered keys. Each additional file is another Bloom filter to check, and
-   * each compaction rewrites all files.
+   * The number of files that triggers a compaction in a family with random keys. Each additional file is another Bloom filter to check, but each compaction rewrites all files.
    */
   private static final int FILES_BEFORE_COMPACTION = 10;
 
@@ -167,7 +165,7 @@ public final class ViewStore implements AutoCloseable {
   private static StorageException openFailure(Path directory, Exception e) {
     return StorageException.fatal(
         "the views in " + directory + " cannot be opened: " + e.getMessage(),
-        "Check that the directory is readable and writable and has room; then start again.",
+        "Check that the directory is readable and writable and has free space; then start" + " the server again.",
         e);
   }
 

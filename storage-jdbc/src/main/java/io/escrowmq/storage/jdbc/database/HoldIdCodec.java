@@ -34,7 +34,7 @@ public final class HoldIdCodec {
         ByteBuffer halves = ByteBuffer.wrap(bytes);
         yield new HoldId(halves.getLong(), halves.getLong());
       }
-      case null, default -> throw new SQLException("column " + column + " holds no id");
+      case null, default -> throw new SQLException("column " + column + " does not contain a valid hold id");
     };
   }
 }

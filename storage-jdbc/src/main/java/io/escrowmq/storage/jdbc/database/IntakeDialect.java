@@ -33,7 +33,9 @@ public sealed interface IntakeDialect {
    */
   String defect();
 
-  /** Returns the SQL condition that a row belongs to a part. */
+  /**
+   * Returns the SQL condition that a row belongs to the scope's part of the table.
+   */
   String inPart(IntakeScope scope);
 
   /**
@@ -170,7 +172,7 @@ public sealed interface IntakeDialect {
       for (String role :
           handle.select(EXCESS_PRIVILEGES, intake, intake).mapTo(String.class).list()) {
         advice.add(
-            "The role %1$s may choose the ids of its rows, and stop the messages of other applications with them. Let an administrator run: revoke insert on %2$s from %1$s; grant insert (%3$s) on %2$s to %1$s;"
+            ("The role %1$s may choose the ids of its rows, and can thereby block the" + " messages of other applications. Have an administrator run: revoke insert on" + " %2$s from %1$s; grant insert (%3$s) on %2$s to %1$s;")
                 .formatted(role, intake, MESSAGE_COLUMNS));
       }
       String function =
@@ -178,13 +180,12 @@ public sealed interface IntakeDialect {
               "escrow_intake$", "escrowmq_send(text, bytea, text, text, jsonb, text, timestamptz)");
       if (handle.select(OLD_FUNCTIONS, function).mapTo(boolean.class).findFirst().orElse(false)) {
         advice.add(
-            "Its functions are older than this server: they break prepared transactions (XA) and take messages that cannot be sent. Let an administrator run the script of ./mq intake ddl again; tables and rows stay.");
+            "The intake's functions are older than this server: they break prepared" + " transactions (XA) and accept messages that cannot be sent. Have an" + " administrator run the script of ./mq intake ddl again; tables and rows are" + " kept.");
       }
       String index = table.apply("_by_tx");
       if (handle.select(OLD_INDEX, index).mapTo(boolean.class).one()) {
         advice.add(
-            ("The index %1$s is no longer needed, and it makes each insert slower. Let an"
-                    + " administrator run: drop index %1$s;")
+            ("The index %1$s is no longer needed, and it makes each insert slower. Have an" + " administrator run: drop index %1$s;")
                 .formatted(index));
       }
       return advice;
@@ -211,7 +212,7 @@ public sealed interface IntakeDialect {
 
     @Override
     public String inPart(IntakeScope scope) {
-      throw new IllegalArgumentException("an intake in this database cannot be divided");
+      throw new IllegalArgumentException("an intake in this database cannot be divided among shards");
     }
 
     @Override

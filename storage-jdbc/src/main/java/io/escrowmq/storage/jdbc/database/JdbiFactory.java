@@ -16,7 +16,9 @@ import org.jdbi.v3.core.statement.StatementExceptions.MessageRendering;
  */
 public final class JdbiFactory {
 
-  /** Leaves only an ellipsis and a brace. With less, statements fail during a flight recording. */
+  /**
+   * Truncates the recorded arguments to an ellipsis and a brace. With a lower value, statements fail during a flight recording.
+   */
   private static final int MIN_RECORDED_ARGUMENTS_LENGTH = 2;
 
   private JdbiFactory() {}

@@ -19,7 +19,7 @@ public record LeasedShard(String schema, String cluster, ShardLease lease) {
         .findFirst()
         .isEmpty()) {
       throw new StoreTakenOver(
-          "lease " + lease.epoch() + " of shard " + lease.shard() + " is over");
+          "lease " + lease.epoch() + " of shard " + lease.shard() + " is no longer valid");
     }
   }
 }

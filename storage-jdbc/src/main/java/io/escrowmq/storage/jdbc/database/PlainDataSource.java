@@ -24,7 +24,7 @@ record PlainDataSource(ConnectionFactory connectionFactory, String role) impleme
 
   @Override
   public Connection getConnection(String username, String password) throws SQLException {
-    throw new SQLFeatureNotSupportedException("the user is part of the settings");
+    throw new SQLFeatureNotSupportedException("the user and password come from the settings and cannot be passed here");
   }
 
   @Override
@@ -50,7 +50,7 @@ record PlainDataSource(ConnectionFactory connectionFactory, String role) impleme
 
   @Override
   public Logger getParentLogger() throws SQLFeatureNotSupportedException {
-    throw new SQLFeatureNotSupportedException("no java.util.logging here");
+    throw new SQLFeatureNotSupportedException("java.util.logging is not used");
   }
 
   @Override

@@ -144,7 +144,7 @@ record PostgresDialect() implements SqlDialect {
     for (String setting : List.of("fsync", "full_page_writes")) {
       if (show(handle, setting).equals("off")) {
         return Optional.of(
-            "the database runs with " + setting + " = off: a power cut can lose what it committed");
+            "the database runs with " + setting + " = off: a power cut can lose committed data");
       }
     }
     return Optional.empty();

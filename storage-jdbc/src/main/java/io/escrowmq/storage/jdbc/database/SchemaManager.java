@@ -78,7 +78,7 @@ public final class SchemaManager {
   public static String sharedScript(String vendor, String schema, int shards) {
     String store = script(vendor);
     if (vendor.equals("h2")) {
-      throw new IllegalArgumentException("servers cannot share H2; leave the shards out");
+      throw new IllegalArgumentException("servers cannot share H2; do not specify shards");
     }
     UnaryOperator<String> enter =
         vendor.equals("mariadb") ? SchemaManager::inDatabase : SchemaManager::inSchema;
@@ -106,17 +106,16 @@ public final class SchemaManager {
   }
 
   /**
-   * Makes sure that the tables are the ones this engine knows.
-   *
-   * @param handle without a transaction
-   * @throws StorageException.Unavailable if they are not, with what to do about it
+   * Creates or upgrades the tables if the schema policy allows it, and otherwise verifies their version.
+   * @param handle a connection that is not in a transaction
+   * @throws StorageException.Unavailable if the tables cannot be used; the exception includes a remedy
    */
   public void prepare(Handle handle) throws SQLException {
     int found = checkServerAndReadVersion(handle);
     if (found > VERSION) {
       throw StorageException.fatal(
           "the tables have version " + found + ", this server knows up to " + VERSION,
-          "Start the newer server that upgraded them, or restore a backup from before.");
+          "Start the newer server that upgraded them, or restore a backup from before the" + " upgrade.");
     }
     if (found == VERSION) {
       return;
@@ -126,7 +125,7 @@ public final class SchemaManager {
           found == NONE
               ? "the database has no EscrowMQ tables"
               : "the tables have version " + found + ", this server needs " + VERSION,
-          "Let an administrator run what './mq storage ddl --vendor "
+          "Have an administrator run the script that './mq storage ddl --vendor "
               + connectionFactory.sqlDialect().vendor()
               + "' prints, or set escrowmq.storage.jdbc.schema=migrate.");
     }
@@ -207,8 +206,7 @@ public final class SchemaManager {
   }
 
   private String grantOrScript() {
-    return "Grant the right to create tables in the schema, or let an administrator run what"
-        + " './mq storage ddl --vendor "
+    return "Grant the right to create tables in the schema, or have an administrator run the" + " script that './mq storage ddl --vendor "
         + connectionFactory.sqlDialect().vendor()
         + "' prints.";
   }
@@ -221,7 +219,7 @@ public final class SchemaManager {
           .mapTo(boolean.class)
           .one();
     } catch (SQLException | JdbiException e) {
-      LOG.debug("whether a migration was half applied cannot be read", e);
+      LOG.debug("could not determine whether a migration was partly applied", e);
       return false;
     }
   }
@@ -233,15 +231,13 @@ public final class SchemaManager {
     if (limitation.isPresent() && found == NONE) {
       throw StorageException.fatal(
           limitation.get()
-              + ", which has no room for every text: some messages could not be stored",
-          "Make one for the messages with: create database ... template template0 encoding 'UTF8'"
-              + " locale 'C.UTF-8'");
+              + ", which cannot represent all characters, so some messages could not be stored",
+          "Create a UTF8 database for the messages: create database ... template template0" + " encoding 'UTF8' locale 'C.UTF-8'");
     }
     if (limitation.isPresent()) {
       LOG.warn(
           OwnCommand.in(
-              "{}: messages with texts that it does not know are refused. Move the store to a"
-                  + " database with the encoding UTF8 (./mq storage copy)"),
+              "{}: messages with characters outside that encoding are refused. Move the" + " store to a database with the encoding UTF8 (./mq storage copy)"),
           limitation.get());
     }
     return found;
@@ -272,7 +268,7 @@ public final class SchemaManager {
       if (SqlFailure.isMissingPrivilege(e)) {
         throw StorageException.fatal(
             "the server's role may not read its tables: " + SqlFailure.firstLine(e),
-            "Grant it the rights that docs/operating/databases.md names.");
+            "Grant the role the privileges that docs/operating/databases.md lists.");
       }
       throw e;
     }

@@ -189,9 +189,8 @@ public enum SqlFailure {
         StorageException.retriable(
             "the database did not answer within "
                 + waited.toMillis()
-                + " ms: whether this was written is not known",
-            "Check what the database is busy with (pg_stat_activity, its disk); the engine"
-                + " recovers automatically."));
+                + " ms, so the outcome of this write is not known",
+            "Check the database's load (pg_stat_activity, its disk); the engine recovers" + " automatically."));
   }
 
   /**
@@ -208,8 +207,7 @@ public enum SqlFailure {
     Throwable cause = withoutJdbi(thrown);
     String message = description + ": " + firstLine(cause);
     String remedy =
-        "Check that the database is up and reachable with the configured URL; the engine reconnects"
-            + " by itself.";
+        "Check that the database is up and reachable with the configured URL; the engine" + " reconnects automatically.";
     if (cause instanceof SQLException failure && of(failure) == LOST) {
       LOG.debug("the database is unavailable", failure);
       return withoutStack(StorageException.retriable(message, remedy));

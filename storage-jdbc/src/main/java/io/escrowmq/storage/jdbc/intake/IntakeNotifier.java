@@ -89,7 +89,7 @@ public final class IntakeNotifier {
       try {
         markAsleep(false);
       } catch (StorageException e) {
-        LOG.debug("applications keep notifying until the mover's next sleep has ended", e);
+        LOG.debug("could not mark the mover as awake; applications keep notifying until its next" + " sleep has ended", e);
       }
     }
   }

@@ -106,8 +106,8 @@ public final class IntakeRows {
               .orElseThrow();
       if (found.version != VERSION) {
         throw StorageException.fatal(
-            "the intake tables have version " + found.version + ", this server knows " + VERSION,
-            "Start a server that knows them, or drop them while they are empty and make them anew: "
+            "the intake tables have version " + found.version + ", but this server supports version " + VERSION,
+            "Start a server that supports that version, or drop the tables while they are" + " empty and create them again: "
                 + ddl());
       }
       readerPool
@@ -115,7 +115,7 @@ public final class IntakeRows {
           .ifPresent(missing -> {
             throw StorageException.fatal(
                 "the server's role may not use the intake: " + missing,
-                "Let an administrator grant what the end of this script names: " + ddl());
+                "Have an administrator grant the privileges listed at the end of this" + " script: " + ddl());
           });
       claim(found.store);
       advise();
@@ -154,7 +154,7 @@ public final class IntakeRows {
     if (claimed == 0) {
       throw StorageException.fatal(
           "the rows of " + table("") + " are moved by another store: " + store,
-          "Let one store move them. To hand them over, stop the other server, then: update "
+          "Only one store may move them. To hand them over, stop the other server, then" + " run: update "
               + table("_state")
               + " set store = ''.");
     }
@@ -316,18 +316,18 @@ public final class IntakeRows {
       String state = sql.getSQLState();
       if (state.startsWith("28")) {
         return StorageException.fatal(
-            "the database of the intake does not let the server in: " + SqlFailure.firstLine(sql),
+            "the database of the intake rejected the server's login: " + SqlFailure.firstLine(sql),
             "Correct the username and password of the intake's settings, or create the role.");
       }
       if (state.equals("42501")) {
         return StorageException.fatal(
             "the server's role may not read the intake: " + SqlFailure.firstLine(sql),
-            "Let an administrator grant what the end of this script names: " + ddl());
+            "Have an administrator grant the privileges listed at the end of this script: " + ddl());
       }
       if (state.startsWith("42") || state.startsWith("3F") || state.equals("90079")) {
         return StorageException.fatal(
             "there is no intake: " + SqlFailure.firstLine(sql),
-            "Let an administrator run what " + ddl() + " prints, or correct the intake's schema.");
+            "Have an administrator run the script that " + ddl() + " prints, or correct the intake's schema.");
       }
     }
     return failure;

@@ -21,8 +21,7 @@ public final class JdbcStoreIntake extends JdbcIntakeTable implements StoreIntak
   private final BiConsumer<PreparedBatch, CompletableFuture<WriteReceipt>> writer;
 
   /**
-   * Creates the table of an owner.
-   *
+   * Creates the intake of an open store.
    * @param writer accepts a batch and the future that receives its receipt
    */
   public JdbcStoreIntake(

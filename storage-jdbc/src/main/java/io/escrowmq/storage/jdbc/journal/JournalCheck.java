@@ -129,7 +129,7 @@ public final class JournalCheck implements AutoCloseable {
 
     private static void requireName(String what, String name) {
       if (!NAME.matcher(name).matches()) {
-        throw new IllegalArgumentException("the " + what + " of a journal is a name, not " + name);
+        throw new IllegalArgumentException("the " + what + " of a journal must be a plain SQL identifier, not " + name);
       }
     }
   }
@@ -185,15 +185,14 @@ public final class JournalCheck implements AutoCloseable {
   private Verdict verdict(ResultSet row, String key) throws SQLException {
     if (lenientCollation && !key.equals(row.getString(2))) {
       throw new SQLException(
-          ("the journal takes the key %s for that of another transaction, %s: its key column"
-                  + " needs the collation utf8mb4_nopad_bin")
+          ("the journal treats the key %s as equal to the key of another transaction, %s:" + " its key column needs the collation utf8mb4_nopad_bin")
               .formatted(key, row.getString(2)));
     }
     String state = String.valueOf(row.getString(1)).strip();
     return switch (state) {
       case COMMITTED -> Verdict.COMMITTED;
       case ROLLED_BACK -> Verdict.ROLLED_BACK;
-      default -> throw new SQLException("the journal row of " + key + " says " + state);
+      default -> throw new SQLException("the journal row of " + key + " has the unknown state " + state);
     };
   }
 

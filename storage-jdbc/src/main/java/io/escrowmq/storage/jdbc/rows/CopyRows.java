@@ -71,7 +71,7 @@ public final class CopyRows {
                 .putLong(id.getLeastSignificantBits());
         case String text -> addSized(text.getBytes(UTF_8));
         case byte[] raw -> addSized(raw);
-        default -> throw new IllegalArgumentException("no column is a " + value.getClass());
+        default -> throw new IllegalArgumentException("unsupported column value of " + value.getClass());
       }
     }
   }

@@ -74,7 +74,7 @@ public final class JsonProperties {
     if (text.indexOf(MessageProperties.NAME_END) >= 0
         || text.indexOf(MessageProperties.VALUE_END) >= 0) {
       throw new IllegalArgumentException(
-          "a property has a character that ends properties (U+0001 or U+0002)");
+          "a property contains a reserved separator character (U+0001 or U+0002)");
     }
     return text;
   }

@@ -52,8 +52,7 @@ public record PreparedBatch(
   public static void requireKnown(Durability durability) {
     if (durability == Durability.REPLICATED) {
       throw new IllegalArgumentException(
-          "the jdbc engine does not know of replicas: let the database replicate, and choose"
-              + " durability written or durable");
+          "the jdbc engine does not manage replicas: let the database replicate, and choose" + " durability written or durable");
     }
   }
 
@@ -84,7 +83,7 @@ public record PreparedBatch(
   private static MessageRow row(Message message) {
     if (message.topic().indexOf('\0') >= 0) {
       throw new IllegalArgumentException(
-          "a topic name without NUL characters is needed: databases do not store them");
+          "a topic name must not contain NUL characters, because databases cannot store them");
     }
     return MessageRow.of(message);
   }

@@ -46,7 +46,7 @@ public final class RecordAssembler {
       QueueId queue =
           queueHeadCache
               .name(id)
-              .orElseThrow(() -> new SQLException("a message of unknown queue " + id));
+              .orElseThrow(() -> new SQLException("a message refers to the unknown queue " + id));
       return recordAssembler.read(row, 5, queue, Stamp.read(row, 2));
     };
   }
@@ -82,7 +82,7 @@ public final class RecordAssembler {
     }
     if (record.limit() != row.getInt(first)) {
       throw new SQLException(
-          "the columns of a message give %s bytes, its row says %s"
+          "a message rebuilt from its columns has %s bytes, but its row records %s"
               .formatted(record.limit(), row.getInt(first)));
     }
     Message.stamp(record, stamp.queueOffset, stamp.position, stamp.storeMs);

@@ -146,7 +146,7 @@ final class BucketRotation {
       if (!warned) {
         warned = true;
         LOG.warn(
-            "table {} cannot be made; messages go on in {} and this is tried again: {}",
+            "table {} cannot be created; messages are still written to {}, and the creation" + " will be retried: {}",
             next.messages(),
             current.messages(),
             SqlFailure.firstLine(e));

@@ -35,7 +35,7 @@ public final class DueTimeLowerBounds {
   public LowerBound of(HoldKind kind) {
     LowerBound lowerBound = lowerBounds.get(kind);
     if (lowerBound == null) {
-      throw new IllegalStateException("no floor for " + kind);
+      throw new IllegalStateException("no lower bound for " + kind);
     }
     return lowerBound;
   }

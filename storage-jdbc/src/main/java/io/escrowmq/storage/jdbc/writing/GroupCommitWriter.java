@@ -92,7 +92,7 @@ public final class GroupCommitWriter implements Runnable {
         last.leave();
       } catch (SQLException | JdbiException e) {
         LOG.info(
-            "the next server will wait a few seconds for the store: {}", SqlFailure.firstLine(e));
+            "could not release the store, so the next server will wait a few seconds for" + " it: {}", SqlFailure.firstLine(e));
       }
       close(last);
     }
@@ -228,7 +228,7 @@ public final class GroupCommitWriter implements Runnable {
         fail(
             group,
             new StorageException.Full(
-                "the database has no room: " + SqlFailure.firstLine(failure), failure));
+                "the database is out of space: " + SqlFailure.firstLine(failure), failure));
       }
       case UNABLE, REFUSED -> split(group, failure);
     }
@@ -242,7 +242,7 @@ public final class GroupCommitWriter implements Runnable {
     String reason = SqlFailure.firstLine(failure);
     if (!reason.equals(lastRejection)) {
       lastRejection = reason;
-      LOG.warn("the database refused a batch, and perhaps more for the same reason: {}", reason);
+      LOG.warn("the database refused a batch (repeats of this reason are not logged): {}", reason);
     }
     fail(
         group,
@@ -252,8 +252,7 @@ public final class GroupCommitWriter implements Runnable {
   }
 
   /**
-   * Determines from the number of the last group whether a commit succeeded whose connection was
-   * lost.
+   * Determines, from the number of the last group, whether a commit succeeded although its connection was lost.
    */
   private void resolveInDoubtCommit(
       PreparedGroup preparedGroup, WriterSession lost, SQLException failure, int attempt) {

@@ -74,7 +74,7 @@ record GroupLog(Handle handle, boolean guarded) {
         .select(READ)
         .map((row, _) -> read(row))
         .findFirst()
-        .orElseThrow(() -> new SQLException("table mq_group has lost its rows"));
+        .orElseThrow(() -> new SQLException("table mq_group is unexpectedly empty"));
   }
 
   private static Newest read(ResultSet row) throws SQLException {
@@ -96,7 +96,7 @@ record GroupLog(Handle handle, boolean guarded) {
    */
   void add(long epoch, StoreCounters storeCounters) throws SQLException {
     if (!insert(epoch, storeCounters)) {
-      throw new StoreTakenOver("group " + storeCounters.lastGroup + " is not of epoch " + epoch);
+      throw new StoreTakenOver("group " + storeCounters.lastGroup + " cannot be written with epoch " + epoch);
     }
     if (storeCounters.lastGroup % TRIM_STEP == 0) {
       handle.execute(

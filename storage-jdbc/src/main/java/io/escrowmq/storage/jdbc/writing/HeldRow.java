@@ -24,7 +24,7 @@ public record HeldRow(
     QueueId queue =
         queueHeadCache
             .name(id)
-            .orElseThrow(() -> new SQLException("a hold of unknown queue " + id));
+            .orElseThrow(() -> new SQLException("a hold refers to the unknown queue " + id));
     return new HoldEntry(
         HoldIdCodec.read(row, "hold_id"),
         queue,

@@ -143,9 +143,7 @@ public final class JdbcRetentionTask {
     lastWarnedBucket = jdbcBucket;
     if (SqlFailure.of(reason) != SqlFailure.RETRY) {
       LOG.warn(
-          "table {} is past the retention but cannot be dropped: {}. Remove what is in the way;"
-              + " this is tried again at every run of the retention, and messages that wait too"
-              + " long are deleted one by one",
+          "table {} is past the retention but cannot be dropped: {}. Fix the cause; every" + " retention run retries the drop, and overdue messages are deleted one by one",
           jdbcBucket.messages(),
           SqlFailure.firstLine(reason));
       return;
@@ -166,9 +164,7 @@ public final class JdbcRetentionTask {
                     .findFirst())
             .orElse("a session that has ended meanwhile");
     LOG.warn(
-        "table {} is past the retention but cannot be dropped while it is in use by {}; this is"
-            + " tried again at every run of the retention. End a session that stays in a"
-            + " transaction: select pg_terminate_backend(pid)",
+        "table {} is past the retention but cannot be dropped while it is in use by {};" + " every retention run retries the drop. To end a session that stays in a" + " transaction: select pg_terminate_backend(pid)",
         jdbcBucket.messages(),
         blocker);
   }

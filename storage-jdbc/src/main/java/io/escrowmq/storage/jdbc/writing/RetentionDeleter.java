@@ -230,7 +230,7 @@ public final class RetentionDeleter {
     if (!rows.isEmpty()
         && session.sqlDialect().execute(session.handle(), BulkStatement.TRIM_QUEUE, rows)
             != rows.size()) {
-      throw new StoreTakenOver("the retention found other heads than its own");
+      throw new StoreTakenOver("the stored queue heads differ from those that retention expected");
     }
     return raised;
   }

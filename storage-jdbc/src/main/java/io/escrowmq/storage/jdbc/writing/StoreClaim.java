@@ -81,7 +81,7 @@ public final class StoreClaim {
     } else if (newest.epoch() < ownEpoch || newest.epoch() > triedEpoch) {
       // Fails even if the other server is gone, because this server has cached topics and users
       // from before.
-      throw new StoreTakenOver("the newest group is not of this server");
+      throw new StoreTakenOver("the newest group was not written by this server");
     }
   }
 
@@ -117,7 +117,7 @@ public final class StoreClaim {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_INTERVAL_MS));
       newest = SerializationFailures.withRetries(groups::newest);
       if (newest.number() != first.number() && !isFree(newest)) {
-        throw new StoreTakenOver("the store's owner is writing");
+        throw new StoreTakenOver("the store's current owner is still writing");
       }
     }
     silentGroup = newest.number();

@@ -69,17 +69,16 @@ public final class StoreCondition {
         new StorageHealth(
             StorageHealth.State.DOWN,
             "the database has not answered for " + silence.toMillis() + " ms",
-            "Check what it is busy with (pg_stat_activity, its disk) and the network to it;"
-                + " the engine resumes automatically when it responds.");
+            "Check the database's load (pg_stat_activity, its disk) and the network; the" + " engine resumes automatically when the database responds.");
     if (changed) {
-      LOG.warn("{}; writes are refused until it does", health().reason());
+      LOG.warn("{}; writes are refused until it responds", health().reason());
     }
   }
 
   /** Records that the database responded, or that its connection was abandoned. */
   public void onResponse() {
     if (hanging != null) {
-      LOG.info("the database does not hang any more");
+      LOG.info("the database no longer hangs");
       hanging = null;
     }
   }
@@ -99,7 +98,7 @@ public final class StoreCondition {
   /** Records that the writer is connected to a database with the given durability. */
   public void up(CommitDurability found) {
     if (!health.writable()) {
-      LOG.info("the database is back; writing goes on");
+      LOG.info("the database is back; writes resume");
     }
     durability = found;
     health = whenUp(found);
@@ -110,17 +109,15 @@ public final class StoreCondition {
         StorageHealth.State.DOWN,
         "the database cannot be used: " + SqlFailure.firstLine(reason),
         reason instanceof StoreTakenOver
-            ? "Look for another server on the same tables. If this one is to have them, stop the"
-                + " other one and restart this one."
-            : "Check that it is up and reachable with the configured URL; the engine reconnects by"
-                + " itself.");
+            ? "Look for another server on the same tables. If this server should own them," + " stop the other server and restart this one."
+            : "Check that the database is up and reachable with the configured URL; the" + " engine reconnects automatically.");
   }
 
   public void full(String reason) {
     worsen(
         StorageHealth.State.FULL,
-        "the database has no room: " + reason,
-        "Give it room, or shorten the retention; writing resumes by itself.");
+        "the database is out of space: " + reason,
+        "Add space to the database, or shorten the retention; writes resume automatically.");
   }
 
   private void worsen(StorageHealth.State state, String reason, String remedy) {

@@ -120,7 +120,7 @@ class JdbcUrlTest {
     assertThatThrownBy(() -> JdbcUrl.of("jdbc:postgresql://me:s3cret@db/bank"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("jdbc:postgresql://host:5432/database?name=value")
-        .hasMessageContaining("user and password have settings of their own");
+        .hasMessageContaining("use the separate settings for user and password");
   }
 
   private static String trace(Throwable failure) {

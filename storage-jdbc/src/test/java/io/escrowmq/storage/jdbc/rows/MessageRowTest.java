@@ -121,7 +121,7 @@ class MessageRowTest {
     assertThatThrownBy(() -> JsonProperties.read("{\"a\": [1]}"))
         .hasMessage("the property a is not a text or a number");
     assertThatThrownBy(() -> JsonProperties.read("{\"a\": \"\\u0001\"}"))
-        .hasMessageContaining("ends properties");
+        .hasMessageContaining("reserved separator character");
   }
 
   @Test

@@ -305,7 +305,7 @@ public final class EntryLog implements AutoCloseable {
 
   private void applyChange(Change change) throws IOException {
     if (failed) {
-      throw new IOException("the log in " + directory + " has failed before");
+      throw new IOException("the log in " + directory + " accepts no changes after an earlier failure");
     }
     failed = true;
     change.make();

@@ -155,6 +155,6 @@ final class FileScan {
 
   private IOException damaged() {
     return new IOException(
-        file.path() + " is damaged after entry " + file.last() + ", which was not the last one");
+        file.path() + " is damaged after entry " + file.last() + ", although later entries had been synced");
   }
 }

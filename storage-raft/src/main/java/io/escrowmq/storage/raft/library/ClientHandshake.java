@@ -54,7 +54,7 @@ final class ClientHandshake extends ByteToMessageDecoder {
     if (in.getByte(in.readerIndex()) == SecretHandshake.TRANSPORT) {
       if (SecretHandshake.skipResponse(in)) {
         if (!secret.isEarlierListener(context.channel())) {
-          throw new IOException("it does not show that it is a member");
+          throw new IOException("it did not prove that it is a member");
         }
         finish(context);
       }
@@ -105,6 +105,6 @@ final class ClientHandshake extends ByteToMessageDecoder {
     Throwable reason = Objects.requireNonNullElse(decodingFailed ? cause.getCause() : null, cause);
     fail(
         context,
-        new IOException("this server does not talk to it: " + reason.getMessage(), reason));
+        new IOException("this server rejected the connection: " + reason.getMessage(), reason));
   }
 }

@@ -154,7 +154,7 @@ public final class EntryLogStorage implements LogStorage {
             newest.clear();
             log.restart(next); // JRaft may report only afterwards that a snapshot covers the gap
           } else if (next <= log.last()) {
-            throw new IOException("entry " + next + " is there already, up to " + log.last());
+            throw new IOException("entry " + next + " already exists; the log ends at " + log.last());
           }
           log.append(added.stream().map(entry -> encoded(entry, encoder)).toList());
         });

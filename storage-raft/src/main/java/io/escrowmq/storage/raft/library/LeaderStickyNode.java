@@ -114,7 +114,8 @@ public class LeaderStickyNode extends NodeImpl {
     PeerId leader = getLeaderId();
     boolean follows = leader != null && !leader.equals(getNodeId().getPeerId());
     if (follows && !request.getUnknownFields().hasField(INVITED_FIELD)) {
-      // A candidate with such a log can be denied only because the leader was heard from recently.
+      // A pre-vote request with the newest possible log can be denied only because the leader was
+      // heard from recently.
       Message answer =
           handlePreVoteRequest(
               request.toBuilder()

@@ -88,7 +88,7 @@ record LocalSockets(Path proc) {
         return line.split("\\s+", -1)[2];
       }
     }
-    throw new IOException("there is no account in " + proc.resolve("self/status"));
+    throw new IOException("there is no Uid line in " + proc.resolve("self/status"));
   }
 
   /** Parses an address in the kernel's format: 32-bit words in native byte order, and a port. */

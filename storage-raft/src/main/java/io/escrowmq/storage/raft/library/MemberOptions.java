@@ -13,9 +13,7 @@ public final class MemberOptions extends NodeOptions {
   }
 
   /**
-   * Returns how long a leader stays in office without a majority. This is somewhat longer than the
-   * election timeout, because the other members may only be late. Its {@link MajorityLease}
-   * prevents the leader from serving in the meantime.
+   * Returns how long a leader keeps its role without a majority. This is somewhat longer than the election timeout, because the other members may only be late. Its {@link MajorityLease} prevents the leader from serving in the meantime.
    */
   @Override
   public int getLeaderLeaseTimeoutMs() {

@@ -47,7 +47,7 @@ public final class MemberRpcFactory extends BoltRaftRpcFactory {
   @Override
   public @Nullable ConfigHelper<RpcClient> defaultJRaftClientConfigHelper(RpcOptions options) {
     if (!(options instanceof MemberOptions member)) {
-      throw new IllegalArgumentException("only members connect to members: " + options);
+      throw new IllegalArgumentException("connections to members require member options, got " + options);
     }
     return client -> {
       if (client instanceof BoltRpcClient bolt) {

@@ -98,9 +98,7 @@ public final class MemberSecret implements MemberAuthentication {
     long until = quietUntil.get();
     if (now - until >= 0 && quietUntil.compareAndSet(until, now + LOG_INTERVAL_NANOS)) {
       log.warn(
-          "{} was refused at the members' port: {}. Members without certificates run under one"
-              + " account of one machine; else give them certificates"
-              + " (escrowmq.storage.raft.tls-certificate)",
+          "{} was refused at the members' port: {}. Members without certificates must run" + " under the same account on one machine; otherwise give them certificates" + " (escrowmq.storage.raft.tls-certificate)",
           caller.remoteAddress(),
           reason);
     }

@@ -10,8 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Gives JRaft its default components, except for the log and vote storage, whose syncs it waits
- * for.
+ * Gives JRaft its default components, except for the log and vote storage, which are replaced because JRaft waits for their syncs.
  */
 public final class MemberServiceFactory extends DefaultJRaftServiceFactory {
 

@@ -59,7 +59,7 @@ final class ServerHandshake extends ByteToMessageDecoder {
         context.pipeline().remove(this);
       } else {
         in.skipBytes(in.readableBytes());
-        refuse(context, "it does not show the secret in " + secret.file().path());
+        refuse(context, "it did not prove that it knows the secret in " + secret.file().path());
       }
     } else if (in.readableBytes() >= greeting.readableBytes() + SecretHandshake.NONCE_BYTES) {
       in.skipBytes(greeting.readableBytes());

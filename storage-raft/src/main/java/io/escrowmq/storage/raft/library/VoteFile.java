@@ -130,7 +130,7 @@ final class VoteFile implements RaftMetaStorage {
     try {
       DiskFile open = file;
       if (open == null) {
-        throw new IOException("it is not open");
+        throw new IOException("the vote file is not open");
       }
       syncs.measure(() -> {
         open.write(encode(next), next.write() % SLOTS * SLOT_BYTES);

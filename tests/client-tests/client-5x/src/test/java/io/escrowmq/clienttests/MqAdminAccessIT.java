@@ -66,7 +66,7 @@ final class MqAdminAccessIT {
             admin.run("createUser", "-b", broker, "-u", "alice", "-p", "alice-pw", "-t", "Normal"))
         .contains("create user to " + broker + " success");
     assertThat(admin.run("createUser", "-b", broker, "-u", "alice", "-p", "x"))
-        .contains("there is a user alice already");
+        .contains("user alice already exists");
     assertThat(admin.run("getUser", "-b", broker, "-u", "alice"))
         .contains("alice", "Normal", "enable")
         .doesNotContain("alice-pw");
@@ -82,7 +82,7 @@ final class MqAdminAccessIT {
         .contains("delete user to " + broker + " success");
     assertThat(admin.run("getUser", "-b", broker, "-u", "alice")).doesNotContain("Normal");
     assertThat(admin.run("updateUser", "-b", broker, "-u", "admin", "-p", "new-secret"))
-        .contains("comes from the server's settings");
+        .contains("is defined in the server's settings");
   }
 
   @Test

@@ -130,7 +130,7 @@ final class TlsIT {
         .atMost(Inbox.PATIENCE)
         .untilAsserted(() ->
             assertThat(SERVER.logTail())
-                .contains("does not speak TLS, which escrowmq.remoting.tls=enforced demands"));
+                .contains("does not use TLS, which escrowmq.remoting.tls=enforced requires"));
     clients.producer().send(message(topic, "sealed"));
     clients.inbox(topic).awaitExactly(List.of("sealed"));
   }

@@ -106,7 +106,7 @@ class SendsIT {
     assertThatThrownBy(
             () -> messages.to("doubts").request("late", String.class, Duration.ofSeconds(2)))
         .isExactlyInstanceOf(SendFailedException.class)
-        .hasMessageContaining("no answer within");
+        .hasMessageContaining("no reply within");
     desk.endPatience();
 
     DefaultMQProducer official = new DefaultMQProducer("official");

@@ -176,7 +176,7 @@ final class ServerOfATestIT {
       assertThatThrownBy(() -> server.topic("nothing").hasMessages(1))
           .isInstanceOf(AssertionError.class)
           .hasMessageContaining("expected in topic nothing: 1 messages")
-          .hasMessageContaining("What clients did:");
+          .hasMessageContaining("Client operations:");
     }
 
     @Test

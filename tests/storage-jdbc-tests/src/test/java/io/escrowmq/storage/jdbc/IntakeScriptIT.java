@@ -114,7 +114,7 @@ class IntakeScriptIT {
           .anyMatch(line -> line.contains("drop index \"" + schema + "\".escrow_intake_by_tx"))
           .anyMatch(line ->
               line.contains("revoke insert on \"" + schema + "\".escrow_intake from application_"))
-          .anyMatch(line -> line.contains("Its functions are older than this server"));
+          .anyMatch(line -> line.contains("The intake's functions are older than this server"));
     }
     PostgresServer.execute(url, script());
     PostgresServer.execute(url, "revoke insert on escrow_intake from application_" + schema);

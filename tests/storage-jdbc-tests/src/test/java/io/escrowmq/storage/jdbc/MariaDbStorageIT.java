@@ -201,7 +201,7 @@ class MariaDbStorageIT {
       Mutation tooLarge = new Mutation.Append(QUEUE, SampleMessages.sized(QUEUE, 2_000_000));
       assertThatThrownBy(() -> written(storage, tooLarge))
           .hasCauseInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("set max_allowed_packet");
+          .hasMessageContaining("raise max_allowed_packet");
       assertThat(append(storage, "small")).isEqualTo(20);
     } finally {
       execute("set global max_allowed_packet = 67108864");

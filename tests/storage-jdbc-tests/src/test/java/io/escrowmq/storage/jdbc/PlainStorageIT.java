@@ -81,7 +81,7 @@ class PlainStorageIT extends WithoutLocksContract {
         .isInstanceOfSatisfying(
             StorageException.Unavailable.class,
             e -> {
-              assertThat(e).hasMessageContaining("those of the dialect postgresql");
+              assertThat(e).hasMessageContaining("belong to the dialect postgresql");
               assertThat(e.remedy()).contains("storage copy");
             });
   }

@@ -211,7 +211,7 @@ final class GroupIT {
       boolean _ =
           group.await(
               "the description to say so",
-              () -> group.describe().contains("waits for room") ? true : null);
+              () -> group.describe().contains("waiting for disk space") ? true : null);
       write(group, 5);
 
       disk.heal();

@@ -127,8 +127,8 @@ final class MemberChangesIT {
       servers.write();
       assertRefused(
           () -> members(servers).remove(b.toString()),
-          a + " is silent or behind",
-          "Start that one");
+          a + " is unreachable or lagging",
+          "Start that member");
       members(servers).remove(a.toString());
       awaitVotes(servers, b, c);
 
@@ -140,7 +140,7 @@ final class MemberChangesIT {
 
       servers.start(a, List.of(a, b, c));
       assertThat(awaitOutsider(servers, a).text()).contains("was removed");
-      assertRefused(() -> add(servers, a), "has a store of its own", "delete the folder raft");
+      assertRefused(() -> add(servers, a), "already has data", "delete the folder raft");
       servers.stop(a);
       servers.start(a, List.of(a, b, c));
       assertThat(awaitOutsider(servers, a).text()).contains("was removed");
@@ -180,14 +180,14 @@ final class MemberChangesIT {
       servers.start(a, List.of(a));
       servers.write();
       StoreMembers members = members(servers);
-      assertRefused(() -> members.remove(a.toString()), "is the only member", "Add another one");
+      assertRefused(() -> members.remove(a.toString()), "is the only member", "Add another member");
       assertRefused(() -> members.remove(b.toString()), "is not a member", a.toString());
-      assertRefused(() -> members.add(a.toString()), "is a member already", "cluster status");
+      assertRefused(() -> members.add(a.toString()), "is already a member", "cluster status");
       assertRefused(() -> members.add("nowhere"), "is not a valid member address", "host:port");
       assertRefused(
-          () -> members.add(b.toString()), "there is no new member at " + b, "Start its server");
+          () -> members.add(b.toString()), "cannot reach the new member at " + b, "Start its server");
       assertRefused(
-          () -> members.add("192.0.2.1:9870"), "addresses that all of them reach", "name");
+          () -> members.add("192.0.2.1:9870"), "loopback and non-loopback member addresses cannot be mixed", "name");
 
       // A server with a store of its own.
       servers.start(b, List.of(b));
@@ -195,7 +195,7 @@ final class MemberChangesIT {
           servers.await(
               "b to lead",
               () -> servers.server(b).replicas().getFirst().leader().isPresent() ? true : null);
-      assertRefused(() -> members.add(b.toString()), "has a store of its own", "delete");
+      assertRefused(() -> members.add(b.toString()), "already has data", "delete");
     }
   }
 
@@ -271,7 +271,7 @@ final class MemberChangesIT {
       servers.start(a, List.of(a));
       servers.write();
       StoreMembers members = members(servers);
-      assertRefused(() -> members.add(c.toString()), "calls itself c.bank:9870", "that address");
+      assertRefused(() -> members.add(c.toString()), "identifies itself as c.bank:9870", "that address");
       assertRefused(() -> members.add(d.toString()), "has 3 shards", "escrowmq.cluster.shards=2");
       members.add(b.toString());
       assertThat(members.addresses()).containsExactly(a.toString(), b.toString());

@@ -92,7 +92,7 @@ final class PreparedStoreIT {
         int each = member;
         Exception refusal =
             group.await("a refusal", () -> group.group(each).failure().orElse(null));
-        assertThat(refusal).hasMessageContaining("has data, too");
+        assertThat(refusal).hasMessageContaining("also has data");
       }
       assertThat(IntStream.range(0, 3).mapToObj(it -> group.group(it).leaderProposer()))
           .containsOnly(Optional.empty());

@@ -100,7 +100,7 @@ final class WholeCopyIT {
     disk.report(10_000, 1_000_000);
     group.start(member, new StorageContext(TimeSource.system(), disk));
     Exception failure = group.await("a failure", () -> group.group(member).failure().orElse(null));
-    assertThat(failure).hasMessageContaining("bytes of room");
+    assertThat(failure).hasMessageContaining("bytes, but the free disk space is only");
     group.stop(member);
   }
 

@@ -169,7 +169,7 @@ final class WitnessIT {
                 return servers.server(a).members().warnings().stream().findFirst().orElse(null);
               });
       assertThat(warning.text())
-          .contains("only one member has everything of shard 0", "witness " + witness);
+          .contains("only one member has all data of shard 0", "witness " + witness);
       long acknowledged = servers.messages(0);
       long end = servers.ends(a).getFirst();
 
@@ -259,7 +259,7 @@ final class WitnessIT {
       StoreMembers.Warning warning =
           servers.await(
               "a warning", () -> second.members().warnings().stream().findFirst().orElse(null));
-      assertThat(warning.text()).contains("is to be a witness", "is already");
+      assertThat(warning.text()).contains("is configured as a witness", "is already");
       assertThat(servers.server(a).replicas().getFirst().leader()).isEmpty();
 
       servers.stop(b);
@@ -275,7 +275,7 @@ final class WitnessIT {
       write(servers, 1);
       startWitness(servers);
       assertThatThrownBy(() -> first.members().add(witness.toString()))
-          .hasMessageContaining("a witness has no messages");
+          .hasMessageContaining("a witness needs two members with stores");
       startStore(servers, b);
       first.members().add(b.toString());
       awaitWell(servers, a);
@@ -286,7 +286,7 @@ final class WitnessIT {
       RaftCluster _ = servers.start(next, List.of(a, b, next), Map.of("witness", "true"));
       StoreMembers members = servers.server(servers.awaitServing(0)).members();
       assertThatThrownBy(() -> members.add(next.toString()))
-          .hasMessageContaining("is a witness already");
+          .hasMessageContaining("is already a witness");
     }
   }
 }

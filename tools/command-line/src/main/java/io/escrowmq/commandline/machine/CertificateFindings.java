@@ -40,12 +40,12 @@ public final class CertificateFindings {
       return state
           .warning()
           .map(warning -> DoctorFinding.bad("certificate", warning, CertificateState.REMEDY))
-          .orElseGet(() -> DoctorFinding.good("certificate", file + " ends on " + state.ends()));
+          .orElseGet(() -> DoctorFinding.good("certificate", file + " expires on " + state.ends()));
     } catch (IOException | GeneralSecurityException e) {
       return DoctorFinding.bad(
           "certificate",
           setting + ": " + file + " cannot be read (" + e.getMessage() + ")",
-          "Run this as the server's account, or name a PEM file.");
+          "Run this command as the server's account, or configure a PEM file.");
     }
   }
 }

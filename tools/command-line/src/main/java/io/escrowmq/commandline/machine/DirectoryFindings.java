@@ -44,14 +44,14 @@ public record DirectoryFindings(Path directory, Disk disk, TimeSource time) {
     long freeBytes = disk.usableBytes(path);
     long usedPercent = 100 - freeBytes * 100 / Math.max(1, disk.totalBytes(path));
     String value =
-        (freeBytes >> 20) + " MiB at " + path + ", " + usedPercent + " % of the disk are in use";
+        (freeBytes >> 20) + " MiB at " + path + ", " + usedPercent + " % of the disk is in use";
     return DoctorFinding.of(
         "free space",
         freeBytes >= MIN_FREE_BYTES && usedPercent < FULL_PERCENT,
         value,
-        "Free space, or keep the data elsewhere (escrowmq.data-dir): from "
+        "Free up space, or move the data elsewhere (escrowmq.data-dir): from "
             + FULL_PERCENT
-            + " % on the oldest messages are deleted early, then new ones are refused.");
+            + " % disk usage, the oldest messages are deleted early, and then new ones are" + " refused.");
   }
 
   private DoctorFinding syncLatency(Path path) throws IOException {
@@ -97,8 +97,7 @@ public record DirectoryFindings(Path directory, Disk disk, TimeSource time) {
             : DoctorFinding.bad(
                 "data directory",
                 directory + " belongs to " + owner + ", this account is " + account,
-                ("Start the server as %s (sudo -u %s ./mq server), or give the directory to "
-                        + "this account: chown -R.")
+                ("Start the server as %s (sudo -u %s ./mq server), or make this account the" + " directory's owner (chown -R).")
                     .formatted(owner, owner)));
   }
 
@@ -117,7 +116,7 @@ public record DirectoryFindings(Path directory, Disk disk, TimeSource time) {
     } catch (StorageException.Unavailable e) {
       return Optional.of(
           DoctorFinding.bad(
-              "store", String.valueOf(e.getMessage()), "Stop that process, or wait for it."));
+              "store", String.valueOf(e.getMessage()), "Stop that process, or wait until it exits."));
     } catch (IOException e) {
       return Optional.of(DoctorFinding.bad("store", e.toString(), "Make " + store + " writable."));
     }

@@ -42,7 +42,7 @@ public final class PinningTrustManager extends X509ExtendedTrustManager {
   public static SSLContext of(Collection<? extends Certificate> certificates)
       throws IOException, GeneralSecurityException {
     if (certificates.isEmpty()) {
-      throw new CertificateException("there is no certificate in it");
+      throw new CertificateException("the file contains no certificate");
     }
     PinningTrustManager judge =
         new PinningTrustManager(Set.copyOf(certificates), TlsIdentity.trustManager(certificates));

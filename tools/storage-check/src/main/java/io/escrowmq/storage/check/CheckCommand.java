@@ -24,9 +24,7 @@ import picocli.CommandLine.Unmatched;
 @Command(
     name = "mq storage check",
     description = {
-      "Checks that the jdbc engine works on your database: runs the engine's contract tests in an"
-          + " empty schema, and measures the engine beside a bare insert loop. Needs no right"
-          + " outside that schema, and leaves it empty.",
+      "Checks that the jdbc engine works on your database: runs the engine's contract tests" + " in an empty schema, and compares the engine's throughput with a bare insert loop." + " Needs no privileges outside that schema, and leaves it empty.",
       "Exit code 0 means that every test passed. See docs/operating/storage-check.md."
     },
     sortOptions = false)
@@ -122,7 +120,7 @@ final class CheckCommand implements Callable<Integer> {
           spec.commandLine(),
           first.startsWith("--")
               ? "Unknown option " + first.replaceFirst("=.*", "")
-              : "An argument belongs to no option; it is not shown, because it may be a password");
+              : "Unexpected argument; it is not shown, because it may be a password");
     }
   }
 
@@ -134,7 +132,7 @@ final class CheckCommand implements Callable<Integer> {
       throw new IllegalArgumentException(option + ": " + e.getMessage(), e);
     }
     if (!duration.isPositive() || duration.toDays() > 365) {
-      throw new IllegalArgumentException(option + " wants more than 0 and at most 365d");
+      throw new IllegalArgumentException(option + " must be more than 0 and at most 365d");
     }
     return duration;
   }

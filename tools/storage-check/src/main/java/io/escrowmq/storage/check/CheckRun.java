@@ -141,7 +141,7 @@ final class CheckRun {
       throw new CheckFailure(
           ExitCode.FAILED,
           "the tests need a temporary folder: " + e,
-          "Name one that this account may write: MQ_JAVA_OPTS=-Djava.io.tmpdir=DIR.",
+          "Specify a folder that this account can write to:" + " MQ_JAVA_OPTS=-Djava.io.tmpdir=DIR.",
           e);
     }
   }
@@ -151,7 +151,7 @@ final class CheckRun {
     CheckTarget checkTarget = checkSession.target();
     checkReport.fact(
         "database",
-        checkSession.run("say what it is", handle -> DatabaseProduct.of(handle).description()));
+        checkSession.run("report its product and version", handle -> DatabaseProduct.of(handle).description()));
     checkReport.fact("dialect", checkSession.dialect());
     checkReport.fact("URL", checkTarget.toString());
     if (!checkTarget.shownSettings().isEmpty()) {
@@ -288,7 +288,7 @@ final class CheckRun {
     checkReport.progress("stopping, and removing the tables of the check");
     tests.interrupt();
     if (!hasEnded(tests, GRACE)) {
-      checkReport.progress("the test does not end; removing its tables all the same");
+      checkReport.progress("the test does not stop; removing its tables anyway");
     }
   }
 
@@ -343,7 +343,7 @@ final class CheckRun {
     } catch (CheckFailure e) {
       problems.add("Not cleaned up: " + explained(e));
       return e.exitCode() == ExitCode.CONFLICT
-          ? "Left in " + schema + ": what now belongs to others."
+          ? "Left in " + schema + ": objects that now belong to a server or to another check."
           : "Tables are left in " + schema + ": run this command once with --clean.";
     }
   }
@@ -365,7 +365,7 @@ final class CheckRun {
         ? "Nothing is left in " + schema + "."
         : "Left in "
             + schema
-            + ", because the check did not make it: "
+            + ", because the check did not create it: "
             + CheckedSchema.abbreviated(left)
             + ".";
   }

@@ -80,12 +80,11 @@ final class CheckSession implements AutoCloseable {
       return new CheckFailure(
           ExitCode.NO_PERMISSION,
           message,
-          "Check --user and --password-file, that the database exists, and that this user may enter"
-              + " it from this machine.",
+          "Check --user and --password-file, that the database exists, and that this user" + " may connect to it from this machine.",
           e);
     }
     return new CheckFailure(
-        ExitCode.NO_CONNECTION, message, "Check host and port, and that it takes writes.", e);
+        ExitCode.NO_CONNECTION, message, "Check the host and port, and that the database accepts writes.", e);
   }
 
   private static boolean isDenied(SQLException e) {
@@ -175,7 +174,7 @@ final class CheckSession implements AutoCloseable {
                 ? "Give the user all rights in this database: grant all on DATABASE.* to USER;"
                 : "Make the user the owner of the schema: alter schema SCHEMA owner to USER;",
             e)
-        : new CheckFailure(ExitCode.FAILED, message, "The log of the database may say why.", e);
+        : new CheckFailure(ExitCode.FAILED, message, "See the database's log for the cause.", e);
   }
 
   private Handle handle() throws SQLException {

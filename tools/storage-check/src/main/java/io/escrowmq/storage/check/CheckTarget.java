@@ -59,7 +59,7 @@ record CheckTarget(Map<String, String> given) {
     }
     if (options.schema() == JdbcOptions.SchemaPolicy.VALIDATE) {
       throw new IllegalArgumentException(
-          "The check makes and drops its tables itself: leave " + PREFIX + "schema out");
+          "The check creates and drops its own tables: leave " + PREFIX + "schema out");
     }
     if (options.username().isEmpty() && !options.password().isEmpty()) {
       throw new IllegalArgumentException("A password outside the URL needs --user");
@@ -71,7 +71,7 @@ record CheckTarget(Map<String, String> given) {
   private static void requireUseful(String setting) {
     int equals = setting.indexOf('=');
     if (equals < 1) {
-      throw new IllegalArgumentException("--set wants KEY=VALUE");
+      throw new IllegalArgumentException("--set requires KEY=VALUE");
     }
     String key = setting.substring(0, equals).replaceFirst("^escrowmq\\.", "");
     if (!key.startsWith(PREFIX)) {
@@ -87,7 +87,7 @@ record CheckTarget(Map<String, String> given) {
     JdbcUrl url = options().url();
     if (url.text().startsWith("jdbc:h2:")) {
       throw new IllegalArgumentException(
-          "H2 is for development and needs no check: --url wants jdbc:postgresql: or jdbc:mariadb:");
+          "H2 is for development and needs no check: --url must begin with jdbc:postgresql:" + " or jdbc:mariadb:");
     }
     // With a second schema in the search path, the engine would use the tables of a store in that
     // schema.
@@ -97,7 +97,7 @@ record CheckTarget(Map<String, String> given) {
     }
     if (url.parameters().keySet().stream().anyMatch("createDatabaseIfNotExist"::equalsIgnoreCase)) {
       throw new IllegalArgumentException(
-          "The check makes no database: leave createDatabaseIfNotExist out of --url");
+          "The check does not create a database: remove createDatabaseIfNotExist from --url");
     }
   }
 

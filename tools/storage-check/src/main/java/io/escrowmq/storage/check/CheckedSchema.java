@@ -62,7 +62,7 @@ record CheckedSchema(CheckSession database, String name) {
       throw new CheckFailure(
           ExitCode.CONFLICT,
           "the URL names the schema " + name + ", but its sessions are in " + current.get(),
-          "Remove what else sets search_path: a parameter of the URL, or a pooler.");
+          "Remove any other setting of search_path, for example in a parameter of the URL" + " or in a connection pooler.");
     }
     return new CheckedSchema(checkSession, name);
   }

@@ -89,7 +89,7 @@ final class StoreTables {
       CopyMark.set(
           storage,
           "the test data of a storage check",
-          "Give the server a schema of its own: this one is emptied again and again.");
+          "Give the server a schema of its own: the check empties this one repeatedly.");
       mark = storage.tables().scan(CopyMark.TABLE, Bytes.EMPTY, Optional.empty(), 10);
       survives = storage.survives(Durability.DURABLE);
     } catch (StorageException e) {

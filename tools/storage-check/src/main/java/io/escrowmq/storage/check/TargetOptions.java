@@ -31,8 +31,7 @@ final class TargetOptions {
       names = "--set",
       paramLabel = "KEY=VALUE",
       description =
-          "A setting of the engine, storage.jdbc.*; repeatable. $${NAME} in it stands for an"
-              + " environment variable: write passwords so.")
+          "A setting of the engine, storage.jdbc.*; repeatable. $${NAME} in a value stands" + " for an environment variable; use this for passwords.")
   private List<String> settings = List.of();
 
   /** Returns the target, or fails like {@link CheckTarget#of}. */

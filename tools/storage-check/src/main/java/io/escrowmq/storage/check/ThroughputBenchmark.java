@@ -97,7 +97,7 @@ final class ThroughputBenchmark {
           LongStream.range(0, QUEUES).map(i -> storage.log().bounds(queue(i)).size()).sum();
       if (stored != messages) {
         throw new IllegalStateException(
-            messages + " messages were acknowledged, " + stored + " are there");
+            messages + " messages were acknowledged, " + stored + " are stored");
       }
       String batches = ROWS_PER_COMMIT + " rows a commit";
       return List.of(

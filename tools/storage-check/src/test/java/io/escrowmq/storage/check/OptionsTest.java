@@ -28,7 +28,7 @@ final class OptionsTest {
     assertRefused(
         "no dialect for jdbc:oracle:", "--url", "jdbc:oracle:thin:mq/" + PASSWORD + "@db");
     assertRefused(
-        "makes no database", "--url", "jdbc:mariadb://127.0.0.1:1/x?createDatabaseIfNotExist=true");
+        "does not create a database", "--url", "jdbc:mariadb://127.0.0.1:1/x?createDatabaseIfNotExist=true");
   }
 
   @Test
@@ -47,7 +47,7 @@ final class OptionsTest {
         "--set",
         "storage.jdbc.reader-connections=0");
     assertRefused(
-        "makes and drops its tables", "--url", URL, "--set", "storage.jdbc.schema=validate");
+        "creates and drops its own tables", "--url", URL, "--set", "storage.jdbc.schema=validate");
     assertRefused("needs --user", "--url", URL, "--set", "storage.jdbc.password=" + PASSWORD);
   }
 
@@ -56,16 +56,16 @@ final class OptionsTest {
     assertRefused("no suite 'Holds'", "--url", URL, "--only", "Holds");
     assertRefused("leave no suite", "--url", URL, "--only", "hold", "--skip", "HOLD");
     assertRefused("--time-limit: '5' has no unit", "--url", URL, "--time-limit", "5");
-    assertRefused("--measure wants more than 0", "--url", URL, "--measure", "0");
+    assertRefused("--measure must be more than 0", "--url", URL, "--measure", "0");
   }
 
   @Test
   void aMisplacedPasswordIsNotRepeated() {
-    assertRefused("belongs to no option", "--url", URL, URL);
+    assertRefused("Unexpected argument", "--url", URL, URL);
     assertRefused("Expected parameter", "--set", "--url=" + URL);
     assertRefused("Unknown option", "--url", URL, "--password=" + PASSWORD);
     assertRefused("Unknown option", "--url", URL, "--password", PASSWORD);
-    assertRefused("--set wants KEY=VALUE", "--url", URL, "--set", PASSWORD);
+    assertRefused("--set requires KEY=VALUE", "--url", URL, "--set", PASSWORD);
     assertRefused(
         "not of the form", "--url", "jdbc:postgresql://mq:" + PASSWORD + "@127.0.0.1:1/bank");
   }

@@ -227,7 +227,7 @@ final class PostgresCheckIT {
             "Survival");
 
     assertThat(run.code()).as("%s", run).isZero();
-    assertThat(run.out()).contains("because the check did not make it: accounts");
+    assertThat(run.out()).contains("because the check did not create it: accounts");
     assertThat(tables()).containsExactly("accounts");
   }
 

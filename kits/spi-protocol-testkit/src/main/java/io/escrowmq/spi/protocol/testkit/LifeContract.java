@@ -59,7 +59,7 @@ public abstract class LifeContract extends ProtocolContract {
       KitAwaitility.await(sendLoop + " sends")
           .until(() ->
               sendLoop.acknowledged().size() >= MIN_ACKNOWLEDGED || sendLoop.failure() != null);
-      assertThat(sendLoop.failure()).as("%s before the end", sendLoop).isNull();
+      assertThat(sendLoop.failure()).as("%s before the server is stopped", sendLoop).isNull();
     }
     end.run();
     for (SendLoop sendLoop : sendLoops) {

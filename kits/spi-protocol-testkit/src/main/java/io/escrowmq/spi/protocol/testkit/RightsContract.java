@@ -21,7 +21,7 @@ public abstract class RightsContract extends ProtocolContract {
     KitClients.deliver(protocol, sender, KitMessages.plain(open, "allowed"));
     RejectedCall rejectedCall =
         RejectedCall.of(
-            "a message to a topic of others",
+            "a message to a topic without permission",
             () -> KitClients.deliver(protocol, sender, KitMessages.plain(closed, "forbidden")));
     assertThat(rejectedCall.reason()).contains(writer.user()).contains(closed);
     KitClients.deliver(protocol, sender, KitMessages.plain(open, "allowed again"));

@@ -72,9 +72,7 @@ public record DeviceEnvelope(
   }
 
   /**
-   * Reads one. A producer of another protocol can write anything there, so its texts are made fit
-   * for clients.
-   *
+   * Decodes an envelope. A producer of another protocol can store arbitrary bytes in its place, so its strings are sanitized for clients.
    * @throws IllegalArgumentException if the envelope is truncated or has another format
    */
   public static DeviceEnvelope read(ByteReader in) {

@@ -91,7 +91,7 @@ public final class DeviceMessageCodec {
         throw new BrokerException(
             ErrorCode.INVALID_PARAMETER,
             "the property " + DELIVER_AT + " is not a valid time",
-            "Write milliseconds since 1970.");
+            "Specify the time in milliseconds since 1970 (Unix epoch).");
       }
       stored.put(field, value);
       return false;

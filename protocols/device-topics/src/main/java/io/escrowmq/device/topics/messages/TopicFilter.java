@@ -76,15 +76,15 @@ public record TopicFilter(
     if (name.isEmpty() || name.equals(DevicePaths.ONE) || paths().isEmpty()) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          "the shared subscription '" + text + "' lacks its name or its filter",
-          "Write $share/NAME/FILTER.");
+          "the shared subscription '" + text + "' has no valid share name or no filter",
+          "Use the form $share/NAME/FILTER.");
     }
     DevicePaths.checkFilter(paths());
     if (DevicePaths.isAboutAllTopics(paths())) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
           "the shared subscription '" + text + "' covers all topics",
-          "Name the first level, with one subscription for each.");
+          "Subscribe to each topic separately, with the topic as the first level of the" + " filter.");
     }
   }
 }

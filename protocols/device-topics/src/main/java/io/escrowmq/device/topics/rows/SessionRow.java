@@ -38,7 +38,9 @@ public record SessionRow(
     Map<QueueId, Long> lagging,
     List<StoredDelivery> inFlight) {
 
-  /** See {@link #awaySinceMs}. */
+  /**
+   * The value of {@link #awaySinceMs} while the session is connected.
+   */
   public static final long CONNECTED = 0;
 
   private static final int FORMAT = 1;
@@ -51,13 +53,10 @@ public record SessionRow(
   private static final int FROM_RETAINED = 0x10;
 
   /**
-   * A subscription.
-   *
-   * @param from the start offsets, for the queues in which the session had not reached them yet
-   * @param retainedAfter the last path whose retained message was sent; empty before the first,
-   *     null after the last
-   * @param sinceMs when the retained messages were requested, in milliseconds since the epoch; 0
-   *     after the last
+   * A stored subscription.
+   * @param from the start offsets, for the queues in which the session has not reached them yet
+   * @param retainedAfter the last path whose retained message was sent; empty before the first retained message, and null once all have been sent
+   * @param sinceMs when the retained messages were requested, in milliseconds since the epoch; 0 once all have been sent
    */
   public record StoredSubscription(
       TopicFilter topicFilter,

@@ -61,7 +61,7 @@ public record WillRow(
     try {
       return InetAddress.getByAddress(bytes);
     } catch (UnknownHostException e) {
-      throw new IllegalStateException("a will has an address of " + bytes.length + " bytes", e);
+      throw new IllegalStateException("a stored will has an invalid address length of " + bytes.length + " bytes", e);
     }
   }
 }

@@ -64,7 +64,7 @@ public record AlibabaSendRequest(
     }
     if (!text.matches("[0-9]{1,18}") || Long.parseLong(text) > max) {
       throw FlatXml.refused(
-          "A time is '" + text + "', and has to be a whole number of up to " + max);
+          "A time property is '" + text + "', but must be a whole number from 0 to " + max);
     }
     return OptionalLong.of(Long.parseLong(text));
   }

@@ -40,7 +40,7 @@ public record BodyText(String text, boolean base64) {
     try {
       return ByteBuffer.wrap(Base64.getDecoder().decode(text));
     } catch (IllegalArgumentException e) {
-      throw FlatXml.refused("The body is not Base64, as its property " + ENCODING + " says");
+      throw FlatXml.refused("The body is not Base64, although the property " + ENCODING + " declares that it is");
     }
   }
 
@@ -50,7 +50,7 @@ public record BodyText(String text, boolean base64) {
       byte[] digest = MessageDigest.getInstance("MD5").digest(text.getBytes(UTF_8));
       return HexFormat.of().withUpperCase().formatHex(digest);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has MD5", e);
+      throw new IllegalStateException("this Java runtime does not provide MD5", e);
     }
   }
 }

@@ -66,8 +66,7 @@ final class FlatXml {
   }
 
   /**
-   * The parser must not decode the bytes itself: it prints a line to standard error for each
-   * document with an invalid byte, which would let clients flood the server's output.
+   * Decodes the bytes for the parser. The parser must not decode them itself: it prints a line to standard error for each document with an invalid byte, which would let clients flood the server's output.
    */
   private static Reader characters(byte[] bytes) {
     String start = new String(bytes, 0, Math.min(bytes.length, DECLARATION_BYTES), ISO_8859_1);
@@ -130,7 +129,7 @@ final class FlatXml {
     return new BrokerException(
         ErrorCode.INVALID_PARAMETER,
         ForeignText.inOneLine(reason),
-        "docs/http.md describes what Alibaba's SDKs can do here.");
+        "See docs/http.md for the features of Alibaba's SDKs that are supported.");
   }
 
   /** Returns the text of every element with this name. */
@@ -147,14 +146,16 @@ final class FlatXml {
     return all.stream().findFirst();
   }
 
-  /** Rejects elements with other names, whose requests would otherwise be silently ignored. */
+  /**
+   * Rejects elements with other names, which would otherwise be silently ignored.
+   */
   FlatXml only(Set<String> names) {
     for (Element element : elements) {
       if (!names.contains(element.name())) {
         throw refused(
             "The body has an element '"
                 + element.name()
-                + "' that is not supported here; there are: "
+                + "' that is not supported here; supported elements: "
                 + String.join(", ", new TreeSet<>(names)));
       }
     }

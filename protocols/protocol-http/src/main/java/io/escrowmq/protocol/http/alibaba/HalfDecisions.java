@@ -65,16 +65,15 @@ public record HalfDecisions(TransactionServices transactions, String topic, Stri
               new ReceiptFault(
                   handle,
                   "TransactionConflict",
-                  "It was decided before as " + it.recorded() + "; nothing was changed."));
+                  "The transaction was already decided as " + it.recorded() + "; nothing was changed."));
       case Ended.NotFound _ ->
           Optional.of(
               new ReceiptFault(
                   handle,
                   ReceiptFault.GONE,
-                  "There is no such transaction, or it was decided longer ago than decisions are"
-                      + " kept."));
+                  "There is no such transaction, or it was decided so long ago that the" + " decision is no longer retained."));
       case Ended.WrongGroup _ -> Optional.of(ReceiptFault.unknown(handle));
-      case Ended.StillOpen _ -> throw new IllegalStateException("a decision left it open");
+      case Ended.StillOpen _ -> throw new IllegalStateException("the transaction is still open after a decision");
     };
   }
 }

@@ -128,7 +128,8 @@ public final class HalfMessagePoller {
   }
 
   private Optional<Half> take(PullChecks checks, String group, TransactionEntry entry) {
-    // No producer of the group is connected, so the time of the first check-back never advances.
+    // These producers have no connection that receives check-backs, so the next check-back time
+    // stays at that of the first.
     boolean isDue = entry.open().filter(it -> it.nextCheckAtMs() <= time.nowMs()).isPresent();
     Optional<CheckLease> checkLease = isDue ? next(entry.handle()) : Optional.empty();
     return checkLease.flatMap(it ->

@@ -69,14 +69,14 @@ public record SignedLogin(String name, String signature, String signed) {
       throw invalidDate("its Date header is not a valid date");
     }
     throw invalidDate(
-        "it was signed at " + date + ", and here it is " + Instant.ofEpochMilli(nowMs));
+        "it was signed at " + date + ", but the server's time is " + Instant.ofEpochMilli(nowMs));
   }
 
   private static BrokerException invalidDate(String reason) {
     return new BrokerException(
         ErrorCode.NO_PERMISSION,
         "The request's signature is not accepted: " + reason,
-        "Set the clocks of client and server; they may differ by up to "
+        "Synchronize the clocks of client and server; they may differ by up to "
             + MAX_CLOCK_SKEW.toMinutes()
             + " minutes.");
   }

@@ -106,7 +106,7 @@ public final class ConnectionRelay {
             new BrokerException(
                 ErrorCode.NOT_SERVING,
                 "the first broker is not listening for devices",
-                "Wait until a server has shard 0, and set escrowmq.mqtt.port on all servers."));
+                "Wait until a server owns shard 0, and set escrowmq.mqtt.port on all servers."));
   }
 
   private void connect(
@@ -124,8 +124,9 @@ public final class ConnectionRelay {
     relayed.put(broker, target);
     var _ = connecting.addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     handshake.scheduleTimeout(handshakeTimeout, broker);
-    // Once the client has left, no limit counts its connection to the broker, and the client may
-    // reconnect repeatedly.
+    // After the client has disconnected, its connection to the broker no longer counts against any
+    // limit. A short timeout keeps such connections from piling up if the client reconnects
+    // repeatedly.
     var _ =
         client
             .closeFuture()
@@ -136,7 +137,7 @@ public final class ConnectionRelay {
             .addListener(_ -> {
               relayed.remove(broker);
               if (!handshake.done) {
-                unreachable(up, "its server at " + target + " does not respond");
+                unreachable(up, "the server at " + target + " does not respond");
               }
             });
   }

@@ -67,8 +67,7 @@ final class RelayPipe extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * The opposite direction writes to the source, and resumes reading when the source is writable
-   * again.
+   * Resumes reading from the target, whose bytes are written to the source, when the source is writable again.
    */
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
@@ -101,7 +100,7 @@ final class RelayPipe extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-    LOG.debug("A relayed connection of {} ends: {}", source.remoteAddress(), failure.toString());
+    LOG.debug("Closing the relayed connection of {}: {}", source.remoteAddress(), failure.toString());
     var _ = context.close();
   }
 }

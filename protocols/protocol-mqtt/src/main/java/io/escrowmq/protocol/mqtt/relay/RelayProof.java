@@ -65,7 +65,7 @@ public final class RelayProof {
           new InetSocketAddress(address, ByteBuffer.wrap(proof).getChar(CLAIM_BYTES - 2)));
     } catch (UnknownHostException e) {
       throw new IllegalStateException(
-          "a server has signed an address of " + proof[1] + " bytes", e);
+          "a relay proof has an invalid address length of " + proof[1] + " bytes", e);
     }
   }
 
@@ -76,7 +76,7 @@ public final class RelayProof {
       mac.update(challenge);
       return mac.doFinal(claim);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java runtime has " + ALGORITHM, e);
+      throw new IllegalStateException("this Java runtime does not support " + ALGORITHM, e);
     }
   }
 }

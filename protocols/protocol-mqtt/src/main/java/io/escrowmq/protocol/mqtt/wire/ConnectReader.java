@@ -27,12 +27,12 @@ final class ConnectReader {
     String name = in.text();
     int level = in.oneByte();
     if (!name.equals("MQTT") && !name.equals("MQIsdp")) {
-      throw MqttException.malformed("the client does not speak MQTT");
+      throw MqttException.malformed("the protocol name in the CONNECT is not MQTT");
     }
     if (!name.equals("MQTT") || (level != 4 && level != 5)) {
       throw new MqttException(
           ReasonCode.UNSUPPORTED_VERSION,
-          "the client speaks level " + level + " of MQTT; use 3.1.1 or 5.0");
+          "the client uses unsupported protocol level " + level + " of MQTT; use 3.1.1 or 5.0");
     }
     return level == 5 ? MqttVersion.V5 : MqttVersion.V3_1_1;
   }

@@ -25,7 +25,7 @@ final class PacketFieldReader {
 
   private ByteBuf require(int bytes) {
     if (in.readableBytes() < bytes) {
-      throw MqttException.malformed("a packet ends within a field");
+      throw MqttException.malformed("a packet is truncated within a field");
     }
     return in;
   }
@@ -45,7 +45,7 @@ final class PacketFieldReader {
   int varInt() {
     int value = varInt(in);
     if (value < 0) {
-      throw MqttException.malformed("a packet ends within a number");
+      throw MqttException.malformed("a packet is truncated within a variable byte integer");
     }
     return value;
   }
@@ -63,19 +63,19 @@ final class PacketFieldReader {
       int next = in.readUnsignedByte();
       value |= (next & 0x7F) << (7 * i);
       if (next == 0 && i > 0) {
-        throw MqttException.malformed("a number has more bytes than it needs");
+        throw MqttException.malformed("a variable byte integer is not in its shortest encoding");
       }
       if (next < 0x80) {
         return value;
       }
     }
-    throw MqttException.malformed("a number has more than four bytes");
+    throw MqttException.malformed("a variable byte integer has more than four bytes");
   }
 
   int packetId() {
     int id = twoBytes();
     if (id == 0) {
-      throw MqttException.protocol("a packet has the id 0");
+      throw MqttException.protocol("a packet id must not be 0");
     }
     return id;
   }

@@ -67,7 +67,7 @@ final class PacketProperties {
       case VARIABLE -> (long) in.varInt();
       case TEXT -> in.text();
       case BINARY -> Bytes.wrap(in.binary());
-      case PAIR -> throw new IllegalArgumentException("user properties may repeat");
+      case PAIR -> throw new IllegalArgumentException("user properties are not single-valued");
     };
   }
 
@@ -81,7 +81,7 @@ final class PacketProperties {
 
   long aboveZero(MqttProperty mqttProperty, long absent) {
     if (number(mqttProperty, 1) == 0) {
-      throw MqttException.protocol("the property " + mqttProperty + " is 0");
+      throw MqttException.protocol("the property " + mqttProperty + " must not be 0");
     }
     return number(mqttProperty, absent);
   }
@@ -90,7 +90,7 @@ final class PacketProperties {
   PublishProperties publishProperties() {
     String response = (String) single.get(MqttProperty.RESPONSE_TOPIC);
     if (response != null && (response.isEmpty() || PacketReader.hasWildcard(response))) {
-      throw MqttException.protocol("a response topic is empty, or has a wildcard");
+      throw MqttException.protocol("a response topic must not be empty or contain a wildcard");
     }
     return new PublishProperties(
         number(MqttProperty.MESSAGE_EXPIRY, PublishProperties.NO_EXPIRY),

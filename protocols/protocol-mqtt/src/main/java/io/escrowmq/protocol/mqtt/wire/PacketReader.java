@@ -20,8 +20,7 @@ record PacketReader(MqttVersion mqttVersion) {
   private static final int AS_PUBLISHED = 0x08;
 
   /**
-   * The reason codes that a client may send in PUBACK and PUBREC, in PUBREL and PUBCOMP, and in
-   * DISCONNECT, respectively.
+   * The reason codes that a client may send in PUBACK and PUBREC. The next two sets are for PUBREL and PUBCOMP, and for DISCONNECT.
    */
   private static final Set<Integer> PUBACK_CODES =
       Set.of(0x00, 0x10, 0x80, 0x83, 0x87, 0x90, 0x91, 0x97, 0x99);
@@ -53,7 +52,7 @@ record PacketReader(MqttVersion mqttVersion) {
               case 0x10, 0x20, 0x90, 0xB0, 0xD0, 0xF0 ->
                   throw MqttException.protocol(
                       "the client may not send a packet of type " + (first >> 4) + " now");
-              default -> throw MqttException.malformed("no packet begins with the byte " + first);
+              default -> throw MqttException.malformed("invalid packet type or flags in the first byte: " + first);
             };
     in.end();
     return mqttPacket;
@@ -95,13 +94,13 @@ record PacketReader(MqttVersion mqttVersion) {
 
   private static void checkName(String path, int alias, boolean hasAlias) {
     if (hasAlias && alias == 0) {
-      throw new MqttException(ReasonCode.ALIAS_INVALID, "a topic alias is 0");
+      throw new MqttException(ReasonCode.ALIAS_INVALID, "a topic alias must not be 0");
     }
     if (path.isEmpty() && !hasAlias) {
       throw MqttException.protocol("a PUBLISH has neither a topic nor an alias");
     }
     if (hasWildcard(path)) {
-      throw new MqttException(ReasonCode.TOPIC_INVALID, "the topic of a PUBLISH has a wildcard");
+      throw new MqttException(ReasonCode.TOPIC_INVALID, "the topic of a PUBLISH must not contain a wildcard");
     }
   }
 
@@ -139,7 +138,7 @@ record PacketReader(MqttVersion mqttVersion) {
 
   private SubscribeRequest subscribeRequest(String text, int options, int id) {
     if ((options & (mqttVersion == MqttVersion.V5 ? 0xC0 : 0xFC)) != 0) {
-      throw MqttException.malformed("a subscription has reserved bits");
+      throw MqttException.malformed("a subscription has reserved option bits set");
     }
     TopicFilter topicFilter =
         new TopicFilter(
@@ -153,7 +152,7 @@ record PacketReader(MqttVersion mqttVersion) {
           case 0 -> SubscribeRequest.RetainHandling.ALWAYS;
           case 1 -> SubscribeRequest.RetainHandling.IF_NEW;
           case 2 -> SubscribeRequest.RetainHandling.NEVER;
-          default -> throw MqttException.protocol("a subscription has the retain handling 3");
+          default -> throw MqttException.protocol("a subscription has the invalid Retain Handling value 3");
         });
   }
 

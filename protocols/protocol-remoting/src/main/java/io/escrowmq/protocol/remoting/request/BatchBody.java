@@ -57,7 +57,7 @@ public final class BatchBody {
     int available = in.remaining();
     if (available < FIXED_BYTES) {
       throw invalidBatch(
-          before, available + " bytes are left, a message takes at least " + FIXED_BYTES);
+          before, available + " bytes are left, but a message takes at least " + FIXED_BYTES);
     }
     int start = in.position();
     int size = in.getInt(start);

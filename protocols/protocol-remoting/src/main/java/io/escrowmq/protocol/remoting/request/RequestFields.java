@@ -95,7 +95,7 @@ public final class RequestFields {
 
   private int narrow(String name, long value) {
     if (value != (int) value) {
-      throw invalidField(name, "is " + value + ", which does not fit 32 bits", null);
+      throw invalidField(name, "is " + value + ", which does not fit in 32 bits", null);
     }
     return (int) value;
   }

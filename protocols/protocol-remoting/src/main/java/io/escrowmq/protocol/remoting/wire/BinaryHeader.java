@@ -87,7 +87,7 @@ final class BinaryHeader {
 
   private static int readInt(ByteBuf in) {
     if (in.readableBytes() < 4) {
-      throw invalidHeader("the binary header ends inside a length");
+      throw invalidHeader("the binary header ends inside a length field");
     }
     return in.readInt();
   }

@@ -97,7 +97,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     if (length < 4) {
       throw new ProtocolException(
           Fault.BAD_FRAME,
-          "a frame announces %s bytes; allowed are 4 to %s. Is the peer a RocketMQ remoting client?"
+          ("a frame declares %s bytes, but the allowed range is 4 to %s. Is the peer a" + " RocketMQ remoting client?")
               .formatted(length, limits.maxFrameBytes()));
     }
     if (in.readableBytes() < LENGTHS_BYTES) {
@@ -119,7 +119,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     if (headerBytes > length - 4) {
       throw new ProtocolException(
           Fault.BAD_FRAME,
-          "a frame of %s bytes announces a header of %s; there is room for %s"
+          "a frame of %s bytes declares a header of %s bytes, but has room for only %s"
               .formatted(length, headerBytes, length - 4));
     }
     return headerBytes;

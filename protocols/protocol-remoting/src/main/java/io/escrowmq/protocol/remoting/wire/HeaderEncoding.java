@@ -17,14 +17,15 @@ public enum HeaderEncoding {
     this.code = code;
   }
 
-  /** The number in the high byte of the header length word. */
+  /**
+   * Returns the number in the high byte of the header length word.
+   */
   public int code() {
     return code;
   }
 
   /**
-   * The encoding for a number read from the wire.
-   *
+   * Returns the encoding for a number read from the wire.
    * @throws ProtocolException if no encoding has that number
    */
   public static HeaderEncoding of(int code) {

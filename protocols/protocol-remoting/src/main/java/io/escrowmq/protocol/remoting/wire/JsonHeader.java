@@ -14,11 +14,7 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
- * Encodes and decodes the JSON header (Apache RocketMQ remoting protocol, header encoding 0): an
- * object with {@code code}, {@code clientLanguage} (a name), {@code version}, {@code opaque},
- * {@code flag}, {@code remark}, {@code extFields} (a map of strings) and {@code
- * serializeTypeCurrentRPC}. Absent members take the defaults of the official implementation;
- * unknown members are skipped.
+ * Encodes and decodes the JSON header (Apache RocketMQ remoting protocol, header encoding 0): an object with {@code code}, {@code language} (a name), {@code version}, {@code opaque}, {@code flag}, {@code remark}, {@code extFields} (a map of strings) and {@code serializeTypeCurrentRPC}. Absent members take the defaults of the official implementation; unknown members are skipped.
  */
 final class JsonHeader {
   private JsonHeader() {}

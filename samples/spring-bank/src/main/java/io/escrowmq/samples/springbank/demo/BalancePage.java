@@ -59,7 +59,7 @@ final class BalancePage implements AutoCloseable {
     } catch (IOException e) {
       throw new DemoFailure(
           "The page cannot listen on port " + port + ": " + e.getMessage(),
-          "Choose another one with --port, or leave it out.",
+          "Choose another port with --port, or omit the option to use a free one.",
           e);
     }
     BalancePage balancePage = new BalancePage(server, balanceView, buttons);

@@ -69,8 +69,8 @@ record BankEnvironment(
       return ServerProcess.startQuickly(options.serverJar(), folder.resolve("server"), settings);
     } catch (IllegalStateException e) {
       throw new DemoFailure(
-          "The server does not start: " + e.getMessage(),
-          "Read its last lines, above; check --storage and --set, and that Java is version 25.",
+          "The server failed to start: " + e.getMessage(),
+          "Read its last log lines above; check --storage and --set, and that the Java" + " version is 25.",
           e);
     }
   }

@@ -78,7 +78,7 @@ final class BankProcess implements AutoCloseable {
   private void onExit(DemoProcess ended) {
     if (!ended.wasKilled()) {
       throw new DemoFailure(
-          "The application %s ended by itself, with exit code %s. Its last lines:\n  %s"
+          "The application %s exited unexpectedly with exit code %s. Its last lines:\n  %s"
               .formatted(application.getSimpleName(), ended.exitCode(), ended.lastLines()),
           "Read its whole log, kept at " + ended.log() + ".");
     }

@@ -48,7 +48,7 @@ final class SpringBankRun implements DemoCommand.Run {
       try (BalancePage balancePage = openPage(running, bankScenario)) {
         out.println("Watch the money: " + balancePage.address());
         if (options.duration().isEmpty()) {
-          out.println("Ctrl-C ends it.");
+          out.println("Press Ctrl-C to stop.");
         }
         long startCents = bankScenario.open();
         Duration took = bankScenario.pay();

@@ -55,7 +55,7 @@ class SpringBankIT {
     Path jar = Files.writeString(folder.resolve("server.jar"), "this is not a jar");
 
     assertThat(run("--server-jar", jar.toString())).isEqualTo(1);
-    assertThat(text(err)).contains("The server does not start", "Error: ", "What to do:");
+    assertThat(text(err)).contains("The server failed to start", "Error: ", "What to do:");
   }
 
   @ParameterizedTest

@@ -106,7 +106,7 @@ public final class StreamsDemo implements DemoCommand.Run {
       for (String instance : INSTANCES) {
         set.kill(instance);
       }
-      announce(page, out, "kill -9 of both; a last instance does what is left");
+      announce(page, out, "kill -9 of both instances; a final instance processes the rest");
       AlertCollector alertCollector = new AlertCollector(set.server, client);
       alertCollector.finish(expectedAlerts.alerts().size());
       return expectedAlerts.agreesWith(alertCollector.alerts(), out);
@@ -132,7 +132,7 @@ public final class StreamsDemo implements DemoCommand.Run {
       return shopping.get();
     } catch (ExecutionException e) {
       throw new DemoFailure(
-          "No payments are sent: " + e.getCause(), "Check --set, and the server's log.", e);
+          "Sending payments failed: " + e.getCause(), "Check --set, and the server's log.", e);
     }
   }
 

@@ -31,8 +31,8 @@ final class StreamsEnvironment implements AutoCloseable {
       this.server = ServerProcess.startQuickly(serverJar, folder.resolve("server"), settings);
     } catch (IllegalStateException e) {
       throw new DemoFailure(
-          "The server does not start: " + e.getMessage(),
-          "Read its last lines, above; check --storage and --set, and that Java is version 25.",
+          "The server failed to start: " + e.getMessage(),
+          "Read its last log lines above; check --storage and --set, and that the Java" + " version is 25.",
           e);
     }
   }
@@ -51,7 +51,7 @@ final class StreamsEnvironment implements AutoCloseable {
   private static boolean hasStarted(DemoProcess demoProcess) {
     if (!demoProcess.isAlive()) {
       throw new DemoFailure(
-          "An instance does not start. Its last lines:\n  " + demoProcess.lastLines(),
+          "An instance failed to start. Its last lines:\n  " + demoProcess.lastLines(),
           "Read its whole log, kept at " + demoProcess.log() + ".");
     }
     return demoProcess.lines().stream().anyMatch(line -> line.contains("Started FraudAlert"));

@@ -92,7 +92,7 @@ public final class TravelDemo implements DemoCommand.Run {
     awaitProgress(travelAudit, "kill -9 of the server");
     set.server.kill();
     set.server.restart();
-    awaitProgress(travelAudit, "kill -9 of Hotel, which stays away beyond its time limit of 10 s");
+    awaitProgress(travelAudit, "kill -9 of Hotel, which stays down beyond its time limit of 10 s");
     set.kill(Hotel.class);
     ConditionPoller.await(
         "a saga to turn back",

@@ -45,8 +45,8 @@ final class TravelEnvironment implements AutoCloseable {
     } catch (IllegalStateException e) {
       databases.close();
       throw new DemoFailure(
-          "The server does not start: " + e.getMessage(),
-          "Read its last lines, above; check --storage and --set, and that Java is version 25.",
+          "The server failed to start: " + e.getMessage(),
+          "Read its last log lines above; check --storage and --set, and that the Java" + " version is 25.",
           e);
     }
   }
@@ -65,7 +65,7 @@ final class TravelEnvironment implements AutoCloseable {
     for (DemoProcess demoProcess : programs) {
       if (!demoProcess.awaitLines("Started ", 1, START_TIMEOUT)) {
         throw new DemoFailure(
-            "An application does not start. Its last lines:\n  " + demoProcess.lastLines(),
+            "An application failed to start. Its last lines:\n  " + demoProcess.lastLines(),
             "Read its whole log, kept at " + demoProcess.log() + ".");
       }
     }

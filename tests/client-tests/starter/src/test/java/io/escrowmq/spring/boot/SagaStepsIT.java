@@ -233,9 +233,9 @@ class SagaStepsIT {
             Misspelt.class,
             "no method has @SagaStep",
             OtherAnswer.class,
-            "where it gets a",
+            "but would receive a",
             Later.class,
-            "before it has its effect")
+            "is asynchronous")
         .forEach((bean, cause) ->
             application("127.0.0.1:1")
                 .withUserConfiguration(bean)

@@ -118,7 +118,7 @@ class TopologiesIT {
               .anySatisfy(age -> assertThat(age.value()).isBetween(0.0, 600.0));
           assertThat(health(context).getStatus()).isEqualTo(Status.UP);
           assertThatThrownBy(context.getBean(EscrowStreams.class).of("page-count")::tasks)
-              .hasMessageContaining("those that do are [page-counts]");
+              .hasMessageContaining("the running topologies are [page-counts]");
 
           context.stop();
           messages.send("clicks", new Click("/home"));
@@ -168,7 +168,7 @@ class TopologiesIT {
             assertThat(new SetupFailureAnalyzer().analyze(context.getStartupFailure()))
                 .satisfies(analysis -> {
                   assertThat(analysis.getDescription())
-                      .contains("refuses the topology refused", "Use an application topic");
+                      .contains("rejected the topology refused", "Use an application topic");
                   assertThat(analysis.getAction()).contains("escrowmq.streams.enabled=false");
                 }));
     await()
@@ -206,7 +206,7 @@ class TopologiesIT {
     fails(counting.withPropertyValues("escrowmq.streams.lease=10"), "escrowmq.streams.lease is");
     fails(counting.withPropertyValues("escrowmq.streams.memory=-1"), "escrowmq.streams.memory is");
     fails(counting.withPropertyValues("escrowmq.streams.idle-after=0"), "streams.idle-after is");
-    fails(counting.withBean(Topology.class, () -> copying("page-counts", "a")), "Two beans");
+    fails(counting.withBean(Topology.class, () -> copying("page-counts", "a")), "Two Topology beans");
     fails(application(NOWHERE).withBean(Topology.class, () -> Topology.of("a")), "reads no topic");
   }
 

@@ -144,7 +144,7 @@ public abstract class AppendContract extends StorageContract {
       pending.add(before);
     }
     pending.forEach(StorageContract::await);
-    assertThat(overtaken).as("receipts that overtook the one before").hasValue(0);
+    assertThat(overtaken).as("receipts that completed before the previous receipt").hasValue(0);
   }
 
   @Test

@@ -99,7 +99,7 @@ public abstract class ConcurrencyContract extends StorageContract {
         }
       }
       case ALREADY_DISCARDED, UNKNOWN -> assertThat(outcome.queueOffset()).isEqualTo(-1);
-      default -> throw new AssertionError("unexpected answer to a decision: " + outcome);
+      default -> throw new AssertionError("unexpected outcome of a decision: " + outcome);
     }
   }
 

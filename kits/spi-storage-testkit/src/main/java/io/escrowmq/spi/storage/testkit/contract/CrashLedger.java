@@ -107,13 +107,13 @@ final class CrashLedger {
 
   private void checkVisible(Map<String, MessageLocation> found) {
     assertThat(found.keySet().stream().filter(marker -> !visible.containsKey(marker)).limit(10))
-        .as("visible, but never attempted or not decided")
+        .as("messages that are visible, but were never written or never released")
         .isEmpty();
     assertThat(
             visible.entrySet().stream()
                 .filter(fact -> !fact.getValue().equals(found.get(fact.getKey())))
                 .limit(10))
-        .as("acknowledged or seen before, and now lost or moved")
+        .as("messages that were acknowledged or read earlier, and are now lost or moved")
         .isEmpty();
   }
 
@@ -153,7 +153,7 @@ final class CrashLedger {
       evidenceOf(mutation, storage, found).ifPresent(evidence::add);
     }
     assertThat(evidence)
-        .as("%s must have happened whole or not at all: %s", what, batch)
+        .as("%s must be applied completely or not at all: %s", what, batch)
         .hasSizeLessThan(2);
     if (receipt.isPresent() && !lossAllowed) {
       assertThat(evidence).as("%s was acknowledged: %s", what, batch).doesNotContain(false);
@@ -214,7 +214,7 @@ final class CrashLedger {
     MessageLocation messageLocation = locationOf(found, marker);
     if (outcome != null) {
       assertThat(outcome)
-          .as("acknowledged address of %s", marker)
+          .as("acknowledged offset and position of %s", marker)
           .isEqualTo(Outcome.appended(messageLocation.offset(), messageLocation.position()));
     }
     visible.put(marker, messageLocation);
@@ -268,7 +268,7 @@ final class CrashLedger {
       Map<String, MessageLocation> messageLocations, String marker) {
     MessageLocation messageLocation = messageLocations.get(marker);
     if (messageLocation == null) {
-      throw new AssertionError("message " + marker + " was visible or acknowledged, and is lost");
+      throw new AssertionError("message " + marker + " was visible or acknowledged, but is lost");
     }
     return messageLocation;
   }

@@ -147,7 +147,7 @@ record CrashRun(Process process, Path output, Path errors) {
 
   /** Waits until all threads of the child have reported that their batches have completed. */
   void awaitAnswers(Duration timeout) {
-    Awaitility.await("every batch is answered")
+    Awaitility.await("every batch has completed")
         .atMost(timeout)
         .until(() ->
             CrashReport.read(output, Files.size(output)).answered().size() == THREADS

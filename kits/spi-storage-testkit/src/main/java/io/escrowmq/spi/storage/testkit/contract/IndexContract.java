@@ -142,7 +142,7 @@ public abstract class IndexContract extends StorageContract {
       seen.addAll(texts(page.messages()));
       page.messages().forEach(message -> times.add(-message.storeTimeMs()));
       continuation = page.continuation();
-      assertThat(seen).as("pages without end").hasSizeLessThanOrEqualTo(100);
+      assertThat(seen).as("paging must terminate").hasSizeLessThanOrEqualTo(100);
     } while (continuation.isPresent());
     assertThat(seen).containsExactlyInAnyOrderElementsOf(expected);
     assertThat(times).isSorted();
@@ -274,7 +274,7 @@ public abstract class IndexContract extends StorageContract {
 
   private List<String> find(String topic, Field field, String value) {
     Answer answer = storage().index().find(query(topic, field, value));
-    assertThat(answer.continuation()).as("a small answer is complete").isEmpty();
+    assertThat(answer.continuation()).as("a small result needs no further page").isEmpty();
     return texts(answer.messages());
   }
 

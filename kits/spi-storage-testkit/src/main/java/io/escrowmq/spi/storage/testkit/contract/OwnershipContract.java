@@ -47,7 +47,7 @@ public abstract class OwnershipContract extends StorageContract {
     Lease second = ownership().acquire("s", "b", TTL).orElseThrow();
     assertThat(second.epoch()).isGreaterThan(first.epoch());
     ownership().release(first);
-    assertThat(ownership().acquire("s", "c", TTL)).as("a lost lease releases nothing").isEmpty();
+    assertThat(ownership().acquire("s", "c", TTL)).as("releasing a lost lease must not free the scope").isEmpty();
   }
 
   @Test

@@ -93,7 +93,7 @@ final class PowerCutRunner implements AutoCloseable {
       lossless += ledger.lostBatches() == 0 ? 1 : 0;
       visible += ledger.visibleMessages();
     }
-    print(visible, lost + " batches lost, nothing by " + lossless + " of the cuts");
+    print(visible, lost + " batches lost, no loss in " + lossless + " of the cuts");
     return lost;
   }
 

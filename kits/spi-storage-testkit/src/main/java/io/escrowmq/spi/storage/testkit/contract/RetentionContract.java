@@ -52,7 +52,7 @@ public abstract class RetentionContract extends StorageContract {
 
     QueueBounds bounds = bounds(ORDERS);
     assertThat(bounds.max()).isEqualTo(countBeyondSlack() + 1L);
-    assertThat(bounds.min()).as("something was forgotten").isPositive();
+    assertThat(bounds.min()).as("retention has deleted messages").isPositive();
     assertThat(oldBytes(ORDERS)).isLessThanOrEqualTo(engine().retentionSlackBytes());
     assertThat(readAll(ORDERS)).last().extracting(SampleMessages::textOf).isEqualTo("young");
     assertThat(storage().log().at(young.position())).isPresent();
@@ -233,13 +233,13 @@ public abstract class RetentionContract extends StorageContract {
     disk.report(12L << 40, 100L << 40);
     fixture().reopen();
     retainAgain();
-    assertThat(bounds(ORDERS).min()).as("nobody has said that it was read").isZero();
+    assertThat(bounds(ORDERS).min()).as("nothing is deleted while no readers are registered").isZero();
 
     StubReaders stubReaders = new StubReaders();
     Registration _ = storage().maintenance().readBy(stubReaders);
     stubReaders.read.put(ORDERS, bounds(ORDERS).max());
     retainAgain();
-    assertThat(bounds(PAYMENTS).min()).as("nobody has read the oldest").isZero();
+    assertThat(bounds(PAYMENTS).min()).as("nothing is deleted while the oldest message is unread").isZero();
     assertThat(stubReaders.forgotten).isEmpty();
 
     stubReaders.read.put(PAYMENTS, 1L);

@@ -60,7 +60,7 @@ final class TornRecords {
       if (readResults.contains(ReadResult.CORRUPT)) {
         findings.corrupt().add(number);
       } else {
-        assertThat(readResults).as("parts of batch %s: whole or not at all", number).hasSize(1);
+        assertThat(readResults).as("parts of batch %s must be all present or all missing", number).hasSize(1);
         boolean there = readResults.contains(ReadResult.RIGHT);
         (there ? findings.whole() : findings.missing()).add(number);
       }

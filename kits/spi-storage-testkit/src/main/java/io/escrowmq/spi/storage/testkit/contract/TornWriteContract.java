@@ -157,7 +157,7 @@ public abstract class TornWriteContract extends StorageContract {
       await(torn.storage().write(TornRecords.batch(next)));
       torn.storage().maintenance().verify();
       assertThat(TornRecords.inspect(torn.reopen(), next + 1).whole())
-          .as("%s, after going on", what)
+          .as("%s, after a further write and a restart", what)
           .containsAll(numbers(next + 1));
     } catch (StorageException.Corrupt refused) {
       if (!mayRefuse) {
@@ -192,9 +192,9 @@ public abstract class TornWriteContract extends StorageContract {
       TornRecords.Findings findings = TornRecords.inspect(storage, expected.count());
       TreeSet<Integer> gaps = new TreeSet<>(findings.missing());
       gaps.removeAll(expected.mayBeLost());
-      assertThat(gaps).as("acknowledged, and silently gone").isEmpty();
+      assertThat(gaps).as("acknowledged batches that are missing without an error").isEmpty();
       if (!findings.corrupt().isEmpty()) {
-        assertThat(verifies(storage)).as("verification passes over corrupt data").isFalse();
+        assertThat(verifies(storage)).as("verification succeeds despite corrupt data").isFalse();
       }
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError(what + ": " + e, e);
