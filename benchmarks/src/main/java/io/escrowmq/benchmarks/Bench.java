@@ -2,7 +2,7 @@ package io.escrowmq.benchmarks;
 
 import io.escrowmq.benchmarks.engines.CommitLogBenchmark;
 import io.escrowmq.benchmarks.engines.JdbcBenchmark;
-import io.escrowmq.benchmarks.engines.JdbcSoak;
+import io.escrowmq.benchmarks.engines.JdbcSoakBenchmark;
 import io.escrowmq.benchmarks.engines.RocksDbBenchmark;
 import io.escrowmq.benchmarks.growth.GrowthBenchmark;
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
@@ -134,7 +134,7 @@ public final class Bench {
   private static Map<String, Benchmark> all(BenchmarkSetup benchmarkSetup) {
     Map<String, Benchmark> all = new HashMap<>();
     all.put("engine", () -> engine(benchmarkSetup));
-    all.put("soak", () -> new JdbcSoak(benchmarkSetup).run());
+    all.put("soak", () -> new JdbcSoakBenchmark(benchmarkSetup).run());
     all.put("enqueue", () -> new EnqueueBenchmark(benchmarkSetup).run());
     all.put("outbox", () -> new OutboxBenchmark(benchmarkSetup).run());
     all.put("spring", () -> new SpringBenchmark(benchmarkSetup).run());

@@ -43,19 +43,19 @@ record BothClientsBenchmark(BenchmarkSetup benchmarkSetup, BenchmarkTarget bench
 
   /** The rounds of one client and their CPU time. */
   private final class ClientSeries {
-    private final Callable<LoadResult> turn;
+    private final Callable<LoadResult> round;
     private final RoundResults roundResults = new RoundResults();
     private Duration client = Duration.ZERO;
     private Duration server = Duration.ZERO;
 
-    ClientSeries(Callable<LoadResult> turn) {
-      this.turn = turn;
+    ClientSeries(Callable<LoadResult> round) {
+      this.round = round;
     }
 
     void measure(int number) throws Exception {
       long clientBefore = SYSTEM.getProcessCpuTime();
       Duration serverBefore = benchmarkTarget.cpu();
-      roundResults.add(number, turn.call());
+      roundResults.add(number, round.call());
       if (number >= 0) {
         client = client.plusNanos(SYSTEM.getProcessCpuTime() - clientBefore);
         server = server.plus(benchmarkTarget.cpu().minus(serverBefore));
@@ -72,7 +72,8 @@ record BothClientsBenchmark(BenchmarkSetup benchmarkSetup, BenchmarkTarget bench
 
   void run() throws Exception {
     benchmarkSetup.print(
-        "%nboth clients in alternating rounds against %s; CPU time in us per message of 1" + " KiB%n",
+        "%nboth clients in alternating rounds against %s; CPU time in us per message of 1"
+            + " KiB%n",
         benchmarkTarget.name());
     benchmarkSetup.print("%-34s %-17s %10s %8s %8s%n", "", "", "a second", "client", "server");
     String topic = "both-" + System.nanoTime();
@@ -127,9 +128,9 @@ record BothClientsBenchmark(BenchmarkSetup benchmarkSetup, BenchmarkTarget bench
   private void compare(String label, Callable<LoadResult> official, Callable<LoadResult> light)
       throws Exception {
     List<ClientSeries> sides = List.of(new ClientSeries(official), new ClientSeries(light));
-    for (int turn = -WARM_UP_ROUNDS; turn < benchmarkSetup.number("turns", 3); turn++) {
+    for (int round = -WARM_UP_ROUNDS; round < benchmarkSetup.number("turns", 3); round++) {
       for (ClientSeries clientSeries : sides) {
-        clientSeries.measure(turn);
+        clientSeries.measure(round);
       }
     }
     double[] theirs = sides.getFirst().figures();

@@ -54,14 +54,17 @@ record ClusterBenchmark(BenchmarkSetup benchmarkSetup, List<Integer> threads) {
         measure("three servers that replicate", MemberSettings.of(1), List.of());
     List<ClusterResult> one =
         measure(
-            "one server", List.of(List.of("--escrowmq.storage.durability=durable")), paces(three));
+            "one server",
+            List.of(List.of("--escrowmq.storage.durability=durable")),
+            fixedRates(three));
     benchmarkSetup.out().println();
     for (int i = 0; i < threads.size(); i++) {
       ClusterResult atMaxRate = three.get(2 * i);
       ClusterResult half = three.get(2 * i + 1);
       ClusterResult alone = one.get(2 * i + 1);
       benchmarkSetup.print(
-          "%d threads: %.2f times the rate of one server; at half that rate, %.1f times the" + " CPU time on the busiest server and %.1f times the p99%n",
+          "%d threads: %.2f times the rate of one server; at half that rate, %.1f times the"
+              + " CPU time on the busiest server and %.1f times the p99%n",
           threads.get(i),
           atMaxRate.sends().perSecond() / one.get(2 * i).sends().perSecond(),
           half.micros().getFirst() / alone.micros().getFirst(),
@@ -69,30 +72,30 @@ record ClusterBenchmark(BenchmarkSetup benchmarkSetup, List<Integer> threads) {
     }
   }
 
-  private static List<Double> paces(List<ClusterResult> clusterResults) {
-    List<Double> paces = new ArrayList<>();
+  private static List<Double> fixedRates(List<ClusterResult> clusterResults) {
+    List<Double> fixedRates = new ArrayList<>();
     for (int i = 0; i < clusterResults.size(); i += 2) {
-      paces.add(clusterResults.get(i).sends().perSecond() / 2);
+      fixedRates.add(clusterResults.get(i).sends().perSecond() / 2);
     }
-    return paces;
+    return fixedRates;
   }
 
   /**
    * Measures each thread count first at the maximum rate and then at a fixed rate at which both
    * setups can be compared.
    *
-   * @param paces the fixed rates in messages per second, or an empty list for half of the maximum
-   *     rate
+   * @param fixedRates the fixed rates in messages per second, or an empty list for half of the
+   *     maximum rate
    */
-  private List<ClusterResult> measure(String name, List<List<String>> settings, List<Double> paces)
-      throws Exception {
+  private List<ClusterResult> measure(
+      String name, List<List<String>> settings, List<Double> fixedRates) throws Exception {
     Path home = benchmarkSetup.folder("cluster");
     List<ServerProcess> servers = start(home, settings);
     try (BenchmarkServers.DeleteOnClose _ = new BenchmarkServers.DeleteOnClose(home)) {
       try {
         awaitHealthy(servers);
         benchmarkSetup.print("%nofficial client 5.5.0 against %s%n", name);
-        return measure(servers, paces);
+        return measure(servers, fixedRates);
       } finally {
         servers.forEach(ServerProcess::close);
       }
@@ -126,7 +129,7 @@ record ClusterBenchmark(BenchmarkSetup benchmarkSetup, List<Integer> threads) {
     }
   }
 
-  private List<ClusterResult> measure(List<ServerProcess> servers, List<Double> paces)
+  private List<ClusterResult> measure(List<ServerProcess> servers, List<Double> fixedRates)
       throws Exception {
     ServerProcess first = servers.getFirst();
     BenchmarkTarget benchmarkTarget =
@@ -137,15 +140,15 @@ record ClusterBenchmark(BenchmarkSetup benchmarkSetup, List<Integer> threads) {
       long _ = producers.create(topic);
       ClientLoad load = new ClientLoad(benchmarkSetup.length());
       ClientLoad longer = new ClientLoad(benchmarkSetup.length().multipliedBy(PACED_ROUNDS));
-      for (int turn = 0; turn < WARM_UP_ROUNDS; turn++) {
+      for (int round = 0; round < WARM_UP_ROUNDS; round++) {
         var _ = load.measure(threads.getFirst(), () -> producers.send(topic));
       }
       for (int i = 0; i < threads.size(); i++) {
         ClusterResult atMaxRate =
             measure(servers, load, threads.get(i), () -> producers.send(topic));
-        double pace = paces.isEmpty() ? atMaxRate.sends().perSecond() / 2 : paces.get(i);
+        double pace = fixedRates.isEmpty() ? atMaxRate.sends().perSecond() / 2 : fixedRates.get(i);
         clusterResults.add(atMaxRate);
-        for (int turn = 0; turn < SETTLING_ROUNDS; turn++) {
+        for (int round = 0; round < SETTLING_ROUNDS; round++) {
           var _ = load.paced(pace).measure(threads.get(i), () -> producers.send(topic));
         }
         clusterResults.add(

@@ -200,7 +200,8 @@ final class DeviceBenchmark {
               return mqttTestClient;
             });
     benchmarkSetup.print(
-        "%d sessions that missed %d messages caught up in %.1f s, server CPU %d s; target:" + " 60%n",
+        "%d sessions that missed %d messages caught up in %.1f s, server CPU %d s; target:"
+            + " 60%n",
         sessions,
         messages,
         (System.nanoTime() - before) / 1e9,

@@ -23,7 +23,7 @@ import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
  * the same transactions without a message, and the latency until the official client receives the
  * message.
  */
-record EnqueueBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
+record EnqueueBenchmark(BenchmarkSetup benchmarkSetup, int rounds) {
 
   private static final int CLIENTS = 16;
   private static final int BODY_BYTES = 1024;
@@ -66,7 +66,7 @@ record EnqueueBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
   }
 
   /** A variant of the transfer and its measured rounds. */
-  private record TransferVariant(String name, String enqueue, RoundResults taken) {}
+  private record TransferVariant(String name, String enqueue, RoundResults results) {}
 
   private void rates(BankLoad load) throws Exception {
     List<TransferVariant> transferVariants =
@@ -78,26 +78,27 @@ record EnqueueBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
                 "  and a NOTIFY in each commit", enqueue("calling"), new RoundResults()),
             new TransferVariant("with enqueue, server moves", enqueue("bank"), new RoundResults()));
     benchmarkSetup.print(
-        "%nenqueue on PostgreSQL: %d clients, bodies of %d bytes, rounds of %d s, load" + " average %.1f%n",
+        "%nenqueue on PostgreSQL: %d clients, bodies of %d bytes, rounds of %d s, load"
+            + " average %.1f%n",
         CLIENTS,
         BODY_BYTES,
         ROUND_DURATION.toSeconds(),
         ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
     long left = 0;
-    for (int turn = -WARM_UP_ROUNDS; turn < turns; turn++) {
+    for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
       for (TransferVariant transferVariant : transferVariants) {
         transferVariant
-            .taken()
-            .add(turn, load.transfers(transferVariant.enqueue(), ROUND_DURATION));
+            .results()
+            .add(round, load.transfers(transferVariant.enqueue(), ROUND_DURATION));
         left = Math.max(left, load.count("bank.escrow_intake"));
         clearIntakeTables(load);
       }
     }
-    RoundResults plain = transferVariants.getFirst().taken();
+    RoundResults plain = transferVariants.getFirst().results();
     for (TransferVariant transferVariant : transferVariants) {
       benchmarkSetup.print(
           "%-32s %s%n",
-          transferVariant.name(), transferVariant.taken().formatAgainst(plain, "plain"));
+          transferVariant.name(), transferVariant.results().formatAgainst(plain, "plain"));
     }
     benchmarkSetup.print("  at most %d rows were pending at the end of a round%n", left);
   }
@@ -133,12 +134,12 @@ record EnqueueBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
     try {
       // Measure the idle server twice: on a new server, much of the time is spent in code that the
       // JVM has not compiled yet.
-      Duration rare = Duration.ofSeconds(5L * turns);
+      Duration rare = Duration.ofSeconds(5L * rounds);
       paced(load, received, 2, Duration.ofSeconds(5));
       seen.reset();
       print("one every 5 s, new server", paced(load, received, 0.2, rare), seen);
-      print("200 a second", paced(load, received, 200, ROUND_DURATION.multipliedBy(turns)), seen);
-      print("20 a second", paced(load, received, 20, ROUND_DURATION.multipliedBy(turns)), seen);
+      print("200 a second", paced(load, received, 200, ROUND_DURATION.multipliedBy(rounds)), seen);
+      print("20 a second", paced(load, received, 20, ROUND_DURATION.multipliedBy(rounds)), seen);
       print("one every 5 s", paced(load, received, 0.2, rare), seen);
     } finally {
       consumer.shutdown();
@@ -148,7 +149,8 @@ record EnqueueBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
   /** Prints the recorded latencies and resets the histogram. */
   private void print(String rate, long sent, Histogram seen) {
     benchmarkSetup.print(
-        "transaction start to consumer's listener, %-26s %6d messages  p50 %7.2f  p99 %7.2f" + "  max %7.2f ms%n",
+        "transaction start to consumer's listener, %-26s %6d messages  p50 %7.2f  p99 %7.2f"
+            + "  max %7.2f ms%n",
         rate,
         sent,
         seen.getValueAtPercentile(50) / 1e6,

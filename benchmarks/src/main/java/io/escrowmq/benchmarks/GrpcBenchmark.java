@@ -16,7 +16,7 @@ import java.util.List;
  * alternating rounds; the server that is not being measured is suspended.
  */
 record GrpcBenchmark(
-    BenchmarkSetup benchmarkSetup, int turns, int rate, int clients, boolean encrypted) {
+    BenchmarkSetup benchmarkSetup, int rounds, int rate, int clients, boolean encrypted) {
 
   private static final int WARM_UP_ROUNDS = 2;
 
@@ -74,12 +74,13 @@ record GrpcBenchmark(
 
   private void measure(List<Series> all) throws Exception {
     benchmarkSetup.print(
-        "%nmeanwhile %,d messages of 1 KiB per second from a producer to a push consumer," + " %d rounds of %d s%n",
-        rate, turns, benchmarkSetup.length().toSeconds());
+        "%nmeanwhile %,d messages of 1 KiB per second from a producer to a push consumer,"
+            + " %d rounds of %d s%n",
+        rate, rounds, benchmarkSetup.length().toSeconds());
     try {
-      for (int turn = -WARM_UP_ROUNDS; turn < turns; turn++) {
+      for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
         for (Series series : all) {
-          series.turn(turn >= 0);
+          series.runRound(round >= 0);
         }
       }
     } finally {
@@ -140,18 +141,19 @@ record GrpcBenchmark(
       idle.resume();
     }
 
-    void turn(boolean counts) throws Exception {
+    void runRound(boolean isMeasured) throws Exception {
       resume();
       LoadResult _ = load.send(RAMP_UP);
       Duration before = benchmarkTarget.cpu();
       LoadResult measured = load.send(benchmarkSetup.length());
-      if (counts) {
+      if (isMeasured) {
         cpu = cpu.plus(benchmarkTarget.cpu()).minus(before);
         arrived.add(measured);
       }
       each.add(
           BenchmarkSetup.format(
-              "%s%.2f/%.1f", counts ? "" : "warm-up ", measured.millis(50), measured.millis(99)));
+              "%s%.2f/%.1f",
+              isMeasured ? "" : "warm-up ", measured.millis(50), measured.millis(99)));
       idle.check();
       pause();
     }
@@ -160,7 +162,8 @@ record GrpcBenchmark(
     public String toString() {
       LoadResult sum = arrived.sum();
       return BenchmarkSetup.format(
-          "%-28s p50 %.2f  p99 %.2f  max %.1f ms   server CPU %.0f us/message%n  p50/p99" + " per round: %s",
+          "%-28s p50 %.2f  p99 %.2f  max %.1f ms   server CPU %.0f us/message%n  p50/p99"
+              + " per round: %s",
           benchmarkTarget.name(),
           sum.millis(50),
           sum.millis(99),

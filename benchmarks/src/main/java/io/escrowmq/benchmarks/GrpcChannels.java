@@ -30,7 +30,8 @@ final class GrpcChannels {
   static final Duration LONG_POLL = Duration.newBuilder().setSeconds(20).build();
 
   /**
-   * The deadline of a call. It is longer than a long poll plus the time for which a server is suspended while another is measured.
+   * The deadline of a call. It is longer than a long poll plus the time for which a server is
+   * suspended while another is measured.
    */
   private static final int DEADLINE_SECONDS = 120;
 

@@ -33,7 +33,7 @@ import org.springframework.transaction.support.TransactionTemplate;
  * Measures the cost of a message in a Spring application's PostgreSQL transactions. The variants
  * run in alternating rounds: no message, a message sent by the starter, and a hand-written outbox.
  */
-record OutboxBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
+record OutboxBenchmark(BenchmarkSetup benchmarkSetup, int rounds) {
 
   private static final int THREADS = 10;
   private static final int ACCOUNTS = 10_000;
@@ -56,7 +56,7 @@ record OutboxBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
       String name,
       Runnable message,
       BooleanSupplier done,
-      RoundResults taken,
+      RoundResults results,
       List<CpuTimes> used) {
 
     SendVariant(String name, Runnable message, BooleanSupplier done) {
@@ -98,7 +98,7 @@ record OutboxBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
     JdbcTemplate sql = new JdbcTemplate(source);
     try (Outbox enqueue = outbox(server, TransactionMode.ENQUEUE, database);
         Outbox half = outbox(server, TransactionMode.HALF, database);
-        HandMadeOutbox byHand = new HandMadeOutbox(sql, transaction, server.nameServer())) {
+        HandWrittenOutbox byHand = new HandWrittenOutbox(sql, transaction, server.nameServer())) {
       EscrowTemplate enqueued = new EscrowTemplate(enqueue, new ByteArrayMessageConverter());
       EscrowTemplate held = new EscrowTemplate(half, new ByteArrayMessageConverter());
       List<SendVariant> variants =
@@ -122,7 +122,7 @@ record OutboxBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
       ServerProcess server)
       throws Exception {
     ProcessHandle postmaster = postmaster(sql);
-    for (int turn = -WARM_UP_ROUNDS; turn < turns; turn++) {
+    for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
       for (SendVariant sendVariant : variants) {
         CpuTimes before = CpuTimes.now(postmaster, server);
         LoadResult measured =
@@ -134,8 +134,8 @@ record OutboxBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
                       sendVariant.message().run();
                     }));
         CpuTimes used = CpuTimes.now(postmaster, server).since(before);
-        if (turn >= 0) {
-          sendVariant.taken().add(measured);
+        if (round >= 0) {
+          sendVariant.results().add(measured);
           sendVariant.used().add(used);
         }
       }
@@ -189,10 +189,11 @@ record OutboxBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
 
   private void print(List<SendVariant> variants) {
     benchmarkSetup.print(
-        "%ntransactions on PostgreSQL: %d threads, a message of %d bytes in each, %d rounds" + " of %d s; a round ends when the server has all messages%n%39s %9s   %s%n",
+        "%ntransactions on PostgreSQL: %d threads, a message of %d bytes in each, %d rounds"
+            + " of %d s; a round ends when the server has all messages%n%39s %9s   %s%n",
         THREADS,
         BODY.length,
-        turns,
+        rounds,
         ROUND_DURATION.toSeconds(),
         "p50 ms",
         "p99 ms",
@@ -202,15 +203,16 @@ record OutboxBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
             .filter(sendVariant -> sendVariant.name().equals(BY_HAND))
             .findFirst()
             .orElseThrow()
-            .taken();
+            .results();
     for (SendVariant sendVariant : variants) {
-      LoadResult sum = sendVariant.taken().sum();
+      LoadResult sum = sendVariant.results().sum();
       CpuTimes used = sendVariant.used().stream().reduce(CpuTimes::plus).orElseThrow();
       double application = sum.cpuMicrosPerOperation(used.application());
       double database = sum.cpuMicrosPerOperation(used.database());
       double server = sum.cpuMicrosPerOperation(used.server());
       benchmarkSetup.print(
-          "%-18s %,8.0f/s %9.2f %9.2f   %4.0f + %4.0f + %4.0f = %4.0f   %.2f of the" + " outbox's rate, median round%n",
+          "%-18s %,8.0f/s %9.2f %9.2f   %4.0f + %4.0f + %4.0f = %4.0f   %.2f of the"
+              + " outbox's rate, median round%n",
           sendVariant.name(),
           sum.perSecond(),
           sum.millis(50),
@@ -219,7 +221,7 @@ record OutboxBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
           database,
           server,
           application + database + server,
-          sendVariant.taken().medianRatio(byHand));
+          sendVariant.results().medianRatio(byHand));
     }
   }
 }

@@ -29,7 +29,7 @@ final class ProtocolBenchmark {
   private final ComparedProtocol comparedProtocol;
   private final Path directory;
   private final ClientLoad load;
-  private final int turns;
+  private final int rounds;
   private final List<Integer> connections;
   private final String durability;
   private final PrintStream out;
@@ -52,7 +52,7 @@ final class ProtocolBenchmark {
     this.comparedProtocol = comparedProtocol;
     this.directory = benchmarkSetup.directory();
     this.load = new ClientLoad(benchmarkSetup.length());
-    this.turns = benchmarkSetup.number("turns", 5);
+    this.rounds = benchmarkSetup.number("turns", 5);
     this.connections = Bench.threads(benchmarkSetup.options(), "64");
     this.durability = benchmarkSetup.option("durability", "durable");
     this.out = benchmarkSetup.out();
@@ -78,7 +78,7 @@ final class ProtocolBenchmark {
         Locale.ROOT,
         "%n%d connections, %d rounds of %d s, %s%n",
         count,
-        turns,
+        rounds,
         load.length().toSeconds(),
         durability);
     String topic = "bench-" + System.nanoTime();
@@ -87,15 +87,15 @@ final class ProtocolBenchmark {
     try (Series first = new Series(comparedProtocol.name(), server);
         Series second = new Series("remoting", server)) {
       for (int i = 0; i < count; i++) {
-        first.lines.add(
+        first.openConnections.add(
             comparedProtocol == ComparedProtocol.HTTP
                 ? ReplayConnection.http(port, topic)
                 : ReplayConnection.mqtt(port, topic, i));
-        second.lines.add(ReplayConnection.remoting(remoting, topic, i % QUEUES));
+        second.openConnections.add(ReplayConnection.remoting(remoting, topic, i % QUEUES));
       }
-      for (int turn = -WARM_UP_ROUNDS; turn < turns; turn++) {
-        first.turn(load, turn >= 0);
-        second.turn(load, turn >= 0);
+      for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
+        first.runRound(load, round >= 0);
+        second.runRound(load, round >= 0);
       }
       out.println(first);
       out.println(second);
@@ -116,7 +116,7 @@ final class ProtocolBenchmark {
 
     private final String name;
     private final ServerProcess server;
-    private final List<ReplayConnection> lines = new ArrayList<>();
+    private final List<ReplayConnection> openConnections = new ArrayList<>();
     private final RoundResults measured = new RoundResults();
     private Duration cpu = Duration.ZERO;
 
@@ -125,12 +125,12 @@ final class ProtocolBenchmark {
       this.server = server;
     }
 
-    void turn(ClientLoad load, boolean counts) throws Exception {
-      Queue<ReplayConnection> free = new ConcurrentLinkedQueue<>(lines);
+    void runRound(ClientLoad load, boolean isMeasured) throws Exception {
+      Queue<ReplayConnection> free = new ConcurrentLinkedQueue<>(openConnections);
       Duration before = server.cpuTime();
-      LoadResult turn = load.measure(lines.size(), () -> send(free));
-      if (counts) {
-        measured.add(turn);
+      LoadResult round = load.measure(openConnections.size(), () -> send(free));
+      if (isMeasured) {
+        measured.add(round);
         cpu = cpu.plus(server.cpuTime()).minus(before);
       }
     }
@@ -139,16 +139,16 @@ final class ProtocolBenchmark {
      * Sends on a free connection. There are as many connections as threads, so one is always free.
      */
     private static int send(Queue<ReplayConnection> free) throws IOException {
-      ReplayConnection line = free.remove();
-      int sent = line.send();
-      free.add(line);
+      ReplayConnection connection = free.remove();
+      int sent = connection.send();
+      free.add(connection);
       return sent;
     }
 
     @Override
     public void close() throws IOException {
-      for (ReplayConnection line : lines) {
-        line.close();
+      for (ReplayConnection connection : openConnections) {
+        connection.close();
       }
     }
 

@@ -117,9 +117,9 @@ final class ReplayConnection implements AutoCloseable {
     byte[] request =
         PacketBytes.packet(
             0x32, topic + "/" + number, (short) 1, new byte[OfficialProducers.BODY_BYTES]);
-    ReplayConnection line = new ReplayConnection(port, request, Protocol.MQTT);
-    int _ = line.send(new ConnectBuilder(4, "").bytes());
-    return line;
+    ReplayConnection connection = new ReplayConnection(port, request, Protocol.MQTT);
+    int _ = connection.send(new ConnectBuilder(4, "").bytes());
+    return connection;
   }
 
   /**

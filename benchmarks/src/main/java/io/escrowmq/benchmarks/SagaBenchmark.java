@@ -104,25 +104,25 @@ record SagaBenchmark(BenchmarkSetup benchmarkSetup) {
 
   private void measureInRounds(List<Entry> entries, int threads) throws Exception {
     Map<Entry, List<Figures>> figures = new LinkedHashMap<>();
-    for (int turn = 0; turn < benchmarkSetup.number("turns", 3); turn++) {
+    for (int round = 0; round < benchmarkSetup.number("turns", 3); round++) {
       for (Entry entry : entries) {
         figures.computeIfAbsent(entry, _ -> new ArrayList<>()).add(measure(entry, threads));
       }
     }
     benchmarkSetup.print("%d concurrent sagas, medians over the rounds%n", threads);
     double peer = median(figures.values().iterator().next(), Figures::perSecond);
-    figures.forEach((entry, turns) ->
+    figures.forEach((entry, rounds) ->
         benchmarkSetup.print(
             "%-25s %6.0f sagas/s (%.2fx), median %6.1f ms, CPU %5.2f ms per saga%n",
             entry.name(),
-            median(turns, Figures::perSecond),
-            median(turns, Figures::perSecond) / peer,
-            median(turns, Figures::medianMs),
-            median(turns, Figures::cpuMs)));
+            median(rounds, Figures::perSecond),
+            median(rounds, Figures::perSecond) / peer,
+            median(rounds, Figures::medianMs),
+            median(rounds, Figures::cpuMs)));
   }
 
-  private static double median(List<Figures> turns, Function<Figures, Double> figure) {
-    return RoundResults.median(turns.stream().map(figure).toList());
+  private static double median(List<Figures> rounds, Function<Figures, Double> figure) {
+    return RoundResults.median(rounds.stream().map(figure).toList());
   }
 
   private ServerProcess server() {

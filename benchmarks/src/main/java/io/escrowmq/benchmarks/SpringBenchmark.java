@@ -28,7 +28,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 record SpringBenchmark(BenchmarkSetup benchmarkSetup) {
 
   private static final int SENDS = 5_000;
-  private static final int TURNS = 7;
+  private static final int ROUNDS = 7;
   private static final byte[] BODY = new byte[1024];
   private static final OperatingSystemMXBean SYSTEM =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
@@ -87,14 +87,14 @@ record SpringBenchmark(BenchmarkSetup benchmarkSetup) {
         OfficialProducers.started(new DefaultMQProducer("bench-plain"), server.nameServer());
     List<Double> plain = new ArrayList<>();
     List<Double> spring = new ArrayList<>();
-    for (int turn = 0; turn < TURNS; turn++) {
+    for (int round = 0; round < ROUNDS; round++) {
       plain.add(microseconds(() -> producer.send(new Message("spring", BODY))));
       spring.add(microseconds(template));
     }
     producer.shutdown();
     benchmarkSetup.print(
         "CPU time per send, median of %d rounds: official client %.1f us, template %.1f us%n",
-        TURNS, RoundResults.median(plain), RoundResults.median(spring));
+        ROUNDS, RoundResults.median(plain), RoundResults.median(spring));
   }
 
   private static double microseconds(Sender sender) throws Exception {

@@ -19,7 +19,7 @@ import java.util.function.Function;
  * is not being measured is suspended, because transaction decisions are one-way requests that a
  * broker may keep processing for seconds.
  */
-record TransactionBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
+record TransactionBenchmark(BenchmarkSetup benchmarkSetup, int rounds) {
 
   private static final int WARM_UP_ROUNDS = 3;
 
@@ -56,17 +56,17 @@ record TransactionBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
   private void measure(List<OfficialProducers> producers, int threads) throws Exception {
     ClientLoad load = new ClientLoad(benchmarkSetup.length());
     benchmarkSetup.print(
-        "%n%d threads, %d rounds of %d s%n", threads, turns, load.length().toSeconds());
+        "%n%d threads, %d rounds of %d s%n", threads, rounds, load.length().toSeconds());
     List<ServerSeries> all =
         producers.stream()
             .map(it -> new ServerSeries(new Series(it, false), new Series(it, true)))
             .toList();
     try {
-      for (int turn = -WARM_UP_ROUNDS; turn < turns; turn++) {
+      for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
         for (ServerSeries server : all) {
           server.plain.benchmarkTarget.resume();
-          server.plain.turn(load, threads, turn >= 0);
-          server.transactional.turn(load, threads, turn >= 0);
+          server.plain.runRound(load, threads, round >= 0);
+          server.transactional.runRound(load, threads, round >= 0);
           server.plain.benchmarkTarget.pause();
         }
       }
@@ -114,7 +114,7 @@ record TransactionBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
     /**
      * Runs one round on a new topic, so that late decisions from earlier rounds are not counted.
      */
-    void turn(ClientLoad load, int threads, boolean counts) throws Exception {
+    void runRound(ClientLoad load, int threads, boolean isMeasured) throws Exception {
       String topic = "bench-" + System.nanoTime();
       long visibleBefore = producers.create(topic);
       Duration cpuBefore = benchmarkTarget.cpu();
@@ -124,7 +124,7 @@ record TransactionBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
               () -> inTransaction ? producers.sendInTransaction(topic) : producers.send(topic));
       long visibleAtEnd = producers.visible(topic) - visibleBefore;
       awaitIdle();
-      if (!counts) {
+      if (!isMeasured) {
         rates.add(BenchmarkSetup.format("warm-up %,.0f", measured.perSecond()));
         return;
       }
@@ -155,7 +155,8 @@ record TransactionBenchmark(BenchmarkSetup benchmarkSetup, int turns) {
     public String toString() {
       LoadResult sum = sent.sum();
       return BenchmarkSetup.format(
-          "%-36s %s%n  rounds: %s%n  visible to consumers by the end of the round: %,.0f/s;" + " still invisible once the server was idle: %.1f %%",
+          "%-36s %s%n  rounds: %s%n  visible to consumers by the end of the round: %,.0f/s;"
+              + " still invisible once the server was idle: %.1f %%",
           name,
           sum.formatWithCpu(cpu),
           String.join(" ", rates),

@@ -2,7 +2,7 @@ package io.escrowmq.server;
 
 import io.escrowmq.node.EscrowNode;
 import io.escrowmq.node.NodeStartException;
-import io.escrowmq.node.ServiceUnit;
+import io.escrowmq.node.SystemdRemedies;
 import io.escrowmq.server.files.OwnerOnlyPermissions;
 import io.escrowmq.server.files.ScratchFolder;
 import io.escrowmq.server.settings.EscrowSettings;
@@ -48,8 +48,8 @@ final class DataDirectory {
           "The data directory is not writable",
           directory.toAbsolutePath().normalize().toString(),
           e.toString(),
-          e.toString().contains(ServiceUnit.READ_ONLY)
-              ? ServiceUnit.writeAccessRemedy(directory.toAbsolutePath().normalize())
+          e.toString().contains(SystemdRemedies.READ_ONLY)
+              ? SystemdRemedies.writeAccessRemedy(directory.toAbsolutePath().normalize())
               : "Give this user write permission on the directory, or choose another"
                   + " directory with --escrowmq.data-dir=<directory>.",
           e);
@@ -69,7 +69,10 @@ final class DataDirectory {
     if (engines.contains(engine)) {
       OwnerOnlyPermissions.create(store);
       if (!tryRestrictToOwner(store)) {
-        log.warn("{}: cannot restrict the permissions, so other accounts on this machine can read" + " the stored messages", store);
+        log.warn(
+            "{}: cannot restrict the permissions, so other accounts on this machine can read"
+                + " the stored messages",
+            store);
       }
     }
     Path logs = directory.resolve(LOGS);
@@ -105,7 +108,7 @@ final class DataDirectory {
     }
     String before = PosixFilePermissions.toString(Files.getPosixFilePermissions(directory));
     try {
-      OwnerOnlyPermissions.tighten(directory);
+      OwnerOnlyPermissions.restrictToOwner(directory);
     } catch (IOException e) {
       log.debug("cannot change the permissions of {}, which remain {}", directory, before, e);
       return false;

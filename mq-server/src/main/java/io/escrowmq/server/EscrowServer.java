@@ -52,7 +52,7 @@ public class EscrowServer {
     try {
       return application(nodeEnvironment).run(args);
     } catch (RuntimeException e) {
-      StartFailure.print(e);
+      StartFailureFormatter.print(e);
       System.exit(1);
       throw e;
     }

@@ -1,6 +1,6 @@
 package io.escrowmq.server;
 
-import io.escrowmq.server.tls.WebBundle;
+import io.escrowmq.server.tls.WebServerCertificateFiles;
 import java.security.cert.CertificateEncodingException;
 import java.util.Base64;
 import java.util.HashMap;
@@ -41,7 +41,7 @@ public record HttpEndpoint(ServerProperties server, ObjectProvider<SslBundles> b
     Map<String, String> entries = new HashMap<>();
     entries.put(EndpointsFile.URL, scheme() + "://" + address);
     tls()
-        .map(WebBundle::certificateOf)
+        .map(WebServerCertificateFiles::certificateOf)
         .ifPresent(certificate -> {
           try {
             byte[] encoded = certificate.getEncoded();

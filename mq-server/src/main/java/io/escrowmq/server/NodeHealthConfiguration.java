@@ -3,7 +3,7 @@ package io.escrowmq.server;
 import io.escrowmq.certificates.CertificateState;
 import io.escrowmq.node.NodeHealth;
 import io.escrowmq.node.RunningServer;
-import io.escrowmq.server.tls.CertificateWatch;
+import io.escrowmq.server.tls.CertificateWatcher;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -41,7 +41,7 @@ class NodeHealthConfiguration {
    * server keeps running.
    */
   @Bean
-  HealthIndicator certificatesHealthIndicator(CertificateWatch certificates) {
+  HealthIndicator certificatesHealthIndicator(CertificateWatcher certificates) {
     return () ->
         explain(
             Health.up(),
@@ -52,8 +52,8 @@ class NodeHealthConfiguration {
   }
 
   @Bean
-  HeapHealth heapHealthIndicator() {
-    return new HeapHealth(MAX_HEAP_PERCENT);
+  HeapHealthIndicator heapHealthIndicator() {
+    return new HeapHealthIndicator(MAX_HEAP_PERCENT);
   }
 
   private static Health health(NodeLifecycle lifecycle, Function<RunningServer, Health> view) {
@@ -63,7 +63,8 @@ class NodeHealthConfiguration {
         .orElseGet(() ->
             Health.down()
                 .withDetail("reason", lifecycle.unavailableReason())
-                .withDetail("remedy", "Wait until the server is ready, or start it if it has stopped.")
+                .withDetail(
+                    "remedy", "Wait until the server is ready, or start it if it has stopped.")
                 .build());
   }
 

@@ -40,7 +40,7 @@ final class NodeStarter
 
   private final NodeEnvironment nodeEnvironment;
   private final CompletableFuture<RunningServer> node = new CompletableFuture<>();
-  private volatile boolean begun;
+  private volatile boolean startInitiated;
 
   NodeStarter(NodeEnvironment nodeEnvironment) {
     this.nodeEnvironment = nodeEnvironment;
@@ -51,7 +51,7 @@ final class NodeStarter
     EscrowSettings settings = SettingsBinder.bind(context.getEnvironment());
     context.getBeanFactory().registerSingleton("escrowSettings", settings);
     context.getBeanFactory().registerSingleton("nodeStart", this);
-    begun = true;
+    startInitiated = true;
     Thread.ofPlatform().daemon().name("node-start").start(() -> start(settings));
     if (settings.cluster().shards() > 0) {
       WebStartDelay.await(Runtime.getRuntime().availableProcessors(), this::isElected);
@@ -85,7 +85,7 @@ final class NodeStarter
 
   @Override
   public void onApplicationEvent(ApplicationFailedEvent event) {
-    if (begun) {
+    if (startInitiated) {
       // If the node itself failed, there is nothing to close.
       node.handle(
               (started, failure) -> {
@@ -110,11 +110,12 @@ final class NodeStarter
    * Waits until the host name resolves. After a power failure, the name service may start later
    * than this server.
    */
-  private static void awaitName(String host) {
+  private static void awaitNameResolution(String host) {
     for (int lookup = 0; lookup < MAX_NAME_LOOKUPS && isUnresolved(host); lookup++) {
       if (lookup == 0) {
         log.warn(
-            "escrowmq.advertised-address={} cannot be resolved yet; waiting up to {} s for" + " the name service",
+            "escrowmq.advertised-address={} cannot be resolved yet; waiting up to {} s for"
+                + " the name service",
             host,
             MAX_NAME_LOOKUPS);
       }
@@ -135,7 +136,7 @@ final class NodeStarter
   private void start(EscrowSettings settings) {
     try {
       DataDirectory.prepare(settings.dataDir(), settings.storage().type());
-      awaitName(settings.effectiveAdvertisedAddress());
+      awaitNameResolution(settings.effectiveAdvertisedAddress());
       Thread _ = Thread.ofVirtual().name("host-names").start(() -> checkHostNames(settings));
       node.complete(run(settings));
     } catch (Throwable e) { // top of the thread: the failure is passed to the waiting caller

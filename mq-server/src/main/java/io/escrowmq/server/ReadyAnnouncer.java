@@ -102,21 +102,22 @@ record ReadyAnnouncer(
    * because rejections are logged and counted.
    */
   private void sendWarmUpRequests(RunningServer node) {
-    boolean open = !settings.security().enabled();
+    boolean unauthenticated = !settings.security().enabled();
     if (http.tls().isEmpty()) {
-      WarmUpRequests.toRestApi(addresses.httpHost(), addresses.httpPort(), open);
+      WarmUpRequests.toRestApi(addresses.httpHost(), addresses.httpPort(), unauthenticated);
     }
     @Nullable InetSocketAddress nameServer = node.endpoints().get("nameServer");
     // The name server request uses the remoting protocol.
     Map<String, String> remoting = settings.protocols().getOrDefault("remoting", Map.of());
     boolean plain = !"enforced".equals(remoting.get("tls"));
-    if (nameServer != null && plain && open) {
+    if (nameServer != null && plain && unauthenticated) {
       WarmUpRequests.toNameServer(nameServer);
     }
   }
 
   /**
-   * Returns the time since the JVM started. The process start time is not used, because the process may have begun as a shell script that built the server.
+   * Returns the time since the JVM started. The process start time is not used, because the process
+   * may have begun as a shell script that built the server.
    */
   private static long sinceStartMs() {
     return TimeSource.system().nowMs() - ManagementFactory.getRuntimeMXBean().getStartTime();

@@ -141,9 +141,7 @@ public final class WarmUp {
         "");
   }
 
-  /**
-   * Runs a transaction as the official producers do: a half message, then END.
-   */
+  /** Runs a transaction as the official producers do: a half message, then END. */
   private void halfMessage() throws IOException {
     JsonNode sent =
         send(

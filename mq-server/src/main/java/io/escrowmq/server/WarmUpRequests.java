@@ -36,11 +36,11 @@ final class WarmUpRequests {
    * Sends requests to the REST API and waits for the responses, which are ignored.
    *
    * @param host the address to which the REST API is bound
-   * @param open false if authentication is required; then only the public health endpoint is
-   *     requested
+   * @param unauthenticated false if authentication is required; then only the public health
+   *     endpoint is requested
    */
-  static void toRestApi(String host, int port, boolean open) {
-    for (String path : open ? PATHS : List.of(HEALTH)) {
+  static void toRestApi(String host, int port, boolean unauthenticated) {
+    for (String path : unauthenticated ? PATHS : List.of(HEALTH)) {
       String request = "GET " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
       send(new InetSocketAddress(host, port), request.getBytes(StandardCharsets.US_ASCII));
     }

@@ -109,7 +109,8 @@ final class DoctorCommandTest {
     try {
       TimeSource late = new Shifted(Duration.ofHours(1));
       assertThat(run(new DoctorCommand(late, Disk.real(), ACCOUNT), "--server", url(server)).out())
-          .containsPattern("FIX  clock +the server's clock and this machine's are 3[56]\\d\\d s apart")
+          .containsPattern(
+              "FIX  clock +the server's clock and this machine's are 3[56]\\d\\d s apart")
           .contains("ok   server");
       assertThat(doctor("--server", url(server)).out()).contains("ok   clock");
     } finally {

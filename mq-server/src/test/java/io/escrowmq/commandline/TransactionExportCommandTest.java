@@ -50,7 +50,8 @@ final class TransactionExportCommandTest {
     Path file = directory.resolve("day");
     CliRun written = export(json, "--output=" + file);
     assertThat(written.code()).isEqualTo(7);
-    assertThat(written.err()).contains("the export is incomplete", "escrowmq.storage.retention.max-age");
+    assertThat(written.err())
+        .contains("the export is incomplete", "escrowmq.storage.retention.max-age");
     assertThat(written.out()).isEmpty();
     assertThat(file).hasContent(BODY);
     CliRun printed = export(json, "--zone=UTC");

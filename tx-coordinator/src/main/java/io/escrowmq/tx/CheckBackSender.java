@@ -43,7 +43,7 @@ final class CheckBackSender {
   private final CheckScheduler.CheckContext context;
   private final Consumer<TxHandle> outdated;
   private final Function<DecisionRequest, CompletionStage<Ended>> decider;
-  private final GroupCheckPacers pacers;
+  private final GroupCheckRateLimiters rateLimiters;
   private final Map<TxHandle, Ticket> inFlight = new ConcurrentHashMap<>();
   private final RecentHandleCache<Boolean> answered = new RecentHandleCache<>(ANSWERED_HALF_LIMIT);
   private final List<CompletableFuture<?>> running = new ArrayList<>();
@@ -58,13 +58,13 @@ final class CheckBackSender {
   CheckBackSender(
       Storage storage,
       CheckScheduler.CheckContext context,
-      GroupCheckPacers pacers,
+      GroupCheckRateLimiters rateLimiters,
       Consumer<TxHandle> outdated,
       Function<DecisionRequest, CompletionStage<Ended>> decider) {
     this.decider = decider;
     this.storage = storage;
     this.context = context;
-    this.pacers = pacers;
+    this.rateLimiters = rateLimiters;
     this.outdated = outdated;
     this.correction = new CheckTimeCorrector(storage, context, outdated);
   }
@@ -80,7 +80,9 @@ final class CheckBackSender {
   }
 
   /**
-   * Identifies the in-flight action of one transaction, so that a late result of an abandoned check-back can be recognized and ignored.
+   * Identifies the in-flight action of one transaction, so that a late result of an abandoned
+   * check-back can be recognized and ignored.
+   *
    * @param recording true once the action waits for a write to the store
    */
   private record Ticket(long number, long sinceMs, boolean recording) {
@@ -150,22 +152,22 @@ final class CheckBackSender {
   boolean processSchedule(long nowMs) {
     boolean done = true;
     for (String group : context.groupCheckSchedule().groups()) {
-      if (!pacers.isWaiting(group) && context.groupCheckSchedule().isDue(group, nowMs)) {
-        done &= processSchedule(group, pacers.of(group, nowMs), nowMs);
+      if (!rateLimiters.isWaiting(group) && context.groupCheckSchedule().isDue(group, nowMs)) {
+        done &= processSchedule(group, rateLimiters.of(group, nowMs), nowMs);
       }
     }
     return done;
   }
 
-  private boolean processSchedule(String group, GroupCheckPacer pace, long nowMs) {
-    while (pace.hasToken() && !isFull()) {
+  private boolean processSchedule(String group, GroupCheckRateLimiter limiter, long nowMs) {
+    while (limiter.hasToken() && !isFull()) {
       Optional<TxHandle> next = context.groupCheckSchedule().take(group, nowMs);
       if (next.isEmpty()) {
         return true;
       }
       visitIfDue(group, next.get(), nowMs);
     }
-    return !pace.present() || !context.groupCheckSchedule().isDue(group, nowMs);
+    return !limiter.present() || !context.groupCheckSchedule().isDue(group, nowMs);
   }
 
   private void visitIfDue(String group, TxHandle txHandle, long nowMs) {
@@ -200,7 +202,8 @@ final class CheckBackSender {
             runExclusively(park.handle(), entry, writeTicket(nowMs), (_, _) -> park(park));
         case TransactionStateMachine.CheckStep.GiveUp giveUp ->
             runExclusively(giveUp.handle(), entry, writeTicket(nowMs), (_, _) -> rollBack(giveUp));
-        case TransactionStateMachine.CheckStep.Ask ask -> checkIfAllowed(entry, ask, nowMs);
+        case TransactionStateMachine.CheckStep.SendCheckBack sendCheckBack ->
+            checkIfAllowed(entry, sendCheckBack, nowMs);
       };
     } catch (StorageException.Corrupt | IllegalArgumentException | IllegalStateException e) {
       // A problem with one transaction must not delay the others.
@@ -211,25 +214,25 @@ final class CheckBackSender {
   }
 
   private VisitResult checkIfAllowed(
-      HoldEntry entry, TransactionStateMachine.CheckStep.Ask ask, long nowMs) {
-    String group = ask.attributes().producerGroup();
-    GroupCheckPacer pace = pacers.of(group, nowMs);
-    if (!pace.present()) {
-      context.groupCheckSchedule().add(group, ask.handle(), entry.wakeAtMs());
+      HoldEntry entry, TransactionStateMachine.CheckStep.SendCheckBack sendCheckBack, long nowMs) {
+    String group = sendCheckBack.attributes().producerGroup();
+    GroupCheckRateLimiter limiter = rateLimiters.of(group, nowMs);
+    if (!limiter.present()) {
+      context.groupCheckSchedule().add(group, sendCheckBack.handle(), entry.wakeAtMs());
       return VisitResult.NOBODY;
     }
-    if (!pace.hasToken()) {
-      context.groupCheckSchedule().add(group, ask.handle(), entry.wakeAtMs());
-      pacers.backlog(group);
+    if (!limiter.hasToken()) {
+      context.groupCheckSchedule().add(group, sendCheckBack.handle(), entry.wakeAtMs());
+      rateLimiters.backlog(group);
       return VisitResult.BACKLOG;
     }
     return runExclusively(
-        ask.handle(),
+        sendCheckBack.handle(),
         entry,
         new Ticket(tickets++, nowMs, false),
         (held, ticket) -> {
-          pace.take();
-          return send(ask, held, ticket, nowMs);
+          limiter.take();
+          return send(sendCheckBack, held, ticket, nowMs);
         });
   }
 
@@ -295,20 +298,23 @@ final class CheckBackSender {
   }
 
   private CompletionStage<Void> send(
-      TransactionStateMachine.CheckStep.Ask ask, HeldMessage held, Ticket ticket, long nowMs) {
-    CheckChannel.CheckRequest checkRequest = buildRequest(ask, held);
-    return GuardedStages.guarded(() -> context.channel().ask(checkRequest))
+      TransactionStateMachine.CheckStep.SendCheckBack sendCheckBack,
+      HeldMessage held,
+      Ticket ticket,
+      long nowMs) {
+    CheckChannel.CheckRequest checkRequest = buildRequest(sendCheckBack, held);
+    return GuardedStages.guarded(() -> context.channel().sendCheckBack(checkRequest))
         .exceptionally(e -> {
           context
               .events()
               .checkError("A check-back to group " + checkRequest.producerGroup() + " failed", e);
           return new CheckChannel.CheckSendResult.NotWritten();
         })
-        .thenCompose(result -> onSendResult(ask, checkRequest, result, ticket, nowMs));
+        .thenCompose(result -> onSendResult(sendCheckBack, checkRequest, result, ticket, nowMs));
   }
 
   private CompletionStage<Void> onSendResult(
-      TransactionStateMachine.CheckStep.Ask ask,
+      TransactionStateMachine.CheckStep.SendCheckBack sendCheckBack,
       CheckChannel.CheckRequest checkRequest,
       CheckChannel.CheckSendResult result,
       Ticket ticket,
@@ -319,36 +325,43 @@ final class CheckBackSender {
         yield CompletableFuture.completedFuture(null);
       }
       case CheckChannel.CheckSendResult.Busy _ -> {
-        pacers.backlog(checkRequest.producerGroup());
+        rateLimiters.backlog(checkRequest.producerGroup());
         scheduleAt(checkRequest, nowMs + 1);
         yield CompletableFuture.completedFuture(null);
       }
       case CheckChannel.CheckSendResult.Written written ->
-          recordAttempt(ask, checkRequest, written.clientId(), Optional.empty(), ticket, nowMs);
+          recordAttempt(
+              sendCheckBack, checkRequest, written.clientId(), Optional.empty(), ticket, nowMs);
       case CheckChannel.CheckSendResult.Later later ->
           recordAttempt(
-              ask, checkRequest, later.clientId(), Optional.of(later.after()), ticket, nowMs);
+              sendCheckBack,
+              checkRequest,
+              later.clientId(),
+              Optional.of(later.after()),
+              ticket,
+              nowMs);
     };
   }
 
   private CompletionStage<Void> recordAttempt(
-      TransactionStateMachine.CheckStep.Ask ask,
+      TransactionStateMachine.CheckStep.SendCheckBack sendCheckBack,
       CheckChannel.CheckRequest checkRequest,
       String clientId,
       Optional<Duration> after,
       Ticket ticket,
       long nowMs) {
     context.events().checkSent();
-    if (!inFlight.replace(ask.handle(), ticket, ticket.whileRecording())) {
+    if (!inFlight.replace(sendCheckBack.handle(), ticket, ticket.whileRecording())) {
       // The check-back was abandoned in the meantime, and may have been sent again with the same
       // attempt number.
       return CompletableFuture.completedFuture(null);
     }
-    HoldAttributes next = ask.attributes().asked(clientId, nowMs);
-    WriteBatch batch = context.transactionStateMachine().afterCheckSent(ask, next, after, nowMs);
+    HoldAttributes next = sendCheckBack.attributes().withCheckSent(clientId, nowMs);
+    WriteBatch batch =
+        context.transactionStateMachine().afterCheckSent(sendCheckBack, next, after, nowMs);
     return write(batch)
         .whenComplete((receipt, error) -> {
-          outdated.accept(ask.handle());
+          outdated.accept(sendCheckBack.handle());
           if (error != null) {
             // The write may or may not have succeeded, so the same attempt number may be sent
             // twice.
@@ -365,12 +378,13 @@ final class CheckBackSender {
   }
 
   private CheckChannel.CheckRequest buildRequest(
-      TransactionStateMachine.CheckStep.Ask ask, HeldMessage held) {
-    HoldAttributes attributes = ask.attributes();
-    boolean unanswered = !attributes.lastAsked().isEmpty() && answered.find(ask.handle()).isEmpty();
-    answered.remove(ask.handle());
+      TransactionStateMachine.CheckStep.SendCheckBack sendCheckBack, HeldMessage held) {
+    HoldAttributes attributes = sendCheckBack.attributes();
+    boolean unanswered =
+        !attributes.lastAsked().isEmpty() && answered.find(sendCheckBack.handle()).isEmpty();
+    answered.remove(sendCheckBack.handle());
     return new CheckChannel.CheckRequest(
-        ask.handle(),
+        sendCheckBack.handle(),
         attributes.producerGroup(),
         held.message(),
         attributes.attempts() + 1,

@@ -64,7 +64,7 @@ final class CheckScheduler implements AutoCloseable {
   private final Storage storage;
   private final TimeSource time;
   private final TransactionEventReporter events;
-  private final GroupCheckPacers pacers;
+  private final GroupCheckRateLimiters rateLimiters;
   private final CheckBackSender sender;
   private final CommitMarkerCleaner commitMarkerCleaner;
   private final AtomicBoolean sweepSoon = new AtomicBoolean();
@@ -87,8 +87,8 @@ final class CheckScheduler implements AutoCloseable {
     this.storage = storage;
     this.time = time;
     this.events = context.events();
-    this.pacers = new GroupCheckPacers(context.policy(), context.channel());
-    this.sender = new CheckBackSender(storage, context, pacers, outdated, decider);
+    this.rateLimiters = new GroupCheckRateLimiters(context.policy(), context.channel());
+    this.sender = new CheckBackSender(storage, context, rateLimiters, outdated, decider);
     this.commitMarkerCleaner = new CommitMarkerCleaner(storage, time, events);
   }
 
@@ -139,7 +139,7 @@ final class CheckScheduler implements AutoCloseable {
    * Reports that a member of the group connected. Cheap if the group has no waiting transactions.
    */
   void memberArrived(String producerGroup) {
-    if (pacers.stopWaiting(producerGroup)) {
+    if (rateLimiters.stopWaiting(producerGroup)) {
       // One flag serves all groups, because the sweep queries the channel for the connected groups
       // anyway.
       sweepSoon.set(true);
@@ -176,16 +176,16 @@ final class CheckScheduler implements AutoCloseable {
       sweepSoon.set(true);
     }
     lastRunMs = nowMs;
-    pacers.beginRun();
+    rateLimiters.beginRun();
     if (!sender.begin(nowMs)) {
       return new RunResult(sender.takeRunning(), FRONT_PAUSE_MS);
     }
-    boolean agendaDone = sender.processSchedule(nowMs);
+    boolean scheduleDone = sender.processSchedule(nowMs);
     boolean frontDone = advanceFront(nowMs);
     boolean sweepDone = sweep(nowMs);
-    CompletableFuture<Boolean> tidied = commitMarkerCleaner.cleanUp(nowMs);
-    boolean busy = !agendaDone || !frontDone || !sweepDone || unfinished();
-    CompletableFuture<Void> settled = CompletableFuture.allOf(sender.takeRunning(), tidied);
+    CompletableFuture<Boolean> cleanedUp = commitMarkerCleaner.cleanUp(nowMs);
+    boolean busy = !scheduleDone || !frontDone || !sweepDone || unfinished();
+    CompletableFuture<Void> settled = CompletableFuture.allOf(sender.takeRunning(), cleanedUp);
     if (!frontDone && !sender.isFull()) {
       return new RunResult(settled, FRONT_PAUSE_MS);
     }
@@ -193,7 +193,7 @@ final class CheckScheduler implements AutoCloseable {
   }
 
   private boolean unfinished() {
-    return pacers.anyBacklog()
+    return rateLimiters.anyBacklog()
         || commitMarkerCleaner.unfinished()
         || sender.correction().unfinished();
   }
@@ -225,7 +225,7 @@ final class CheckScheduler implements AutoCloseable {
     int limit = FIRST_PAGE;
     for (int seen = 0; seen < MAX_ENTRIES_PER_RUN && !sender.isFull(); seen += limit) {
       limit = seen == 0 ? FIRST_PAGE : Math.min(2 * limit, MAX_PAGE);
-      if (!sweep.urgent && pacers.allBackloggedAreThrottled(nowMs)) {
+      if (!sweep.urgent && rateLimiters.allBackloggedAreThrottled(nowMs)) {
         return false;
       }
       if (sweepPage(nowMs, limit)) {
@@ -257,7 +257,7 @@ final class CheckScheduler implements AutoCloseable {
   private boolean beginSweep(long nowMs) {
     boolean urgent = sweepSoon.getAndSet(false);
     boolean overdue = nowMs >= sweep.nextMs || sweep.nextMs - nowMs > MAX_SWEEP_GAP_MS;
-    if (!urgent && !overdue && !pacers.anyBacklog()) {
+    if (!urgent && !overdue && !rateLimiters.anyBacklog()) {
       return false;
     }
     sweep.active = true;
@@ -265,7 +265,7 @@ final class CheckScheduler implements AutoCloseable {
     sweep.cursor = Optional.empty();
     sweep.startedMs = nowMs;
     sweep.withoutProducer = 0;
-    pacers.beginSweep();
+    rateLimiters.beginSweep();
     return true;
   }
 
@@ -276,7 +276,7 @@ final class CheckScheduler implements AutoCloseable {
     sweep.nextMs = nowMs + gapMs;
     sweep.lastWithoutProducer = sweep.withoutProducer;
     sweep.cursor = Optional.empty();
-    pacers.endSweep();
+    rateLimiters.endSweep();
   }
 
   private boolean beyondFront(HoldEntry entry) {
@@ -306,7 +306,8 @@ final class CheckScheduler implements AutoCloseable {
       } catch (StorageException.Closed e) {
         return;
       } catch (RuntimeException e) {
-        events.checkError("A round of transaction check-backs was aborted", GuardedStages.unwrapped(e));
+        events.checkError(
+            "A round of transaction check-backs was aborted", GuardedStages.unwrapped(e));
         pauseMs = ERROR_PAUSE_MS;
       }
       if (!closed && !sweepSoon.get()) {

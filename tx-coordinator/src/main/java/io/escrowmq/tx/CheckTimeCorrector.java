@@ -16,7 +16,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves check-backs to an earlier time if they were scheduled before the clock was set back. Scans all transactions that are not due, one page at a time. Owned by the scheduler's thread, except {@link #begin}.
+ * Moves check-backs to an earlier time if they were scheduled before the clock was set back. Scans
+ * all transactions that are not due, one page at a time. Owned by the scheduler's thread, except
+ * {@link #begin}.
  */
 final class CheckTimeCorrector {
 
@@ -90,13 +92,21 @@ final class CheckTimeCorrector {
                   .exceptionally(error -> {
                     context
                         .events()
-                        .checkError("A check-back could not be rescheduled after the clock was set back", error);
+                        .checkError(
+                            "A check-back could not be rescheduled after the clock was set back",
+                            error);
                     return null;
                   })
                   .toCompletableFuture());
     } catch (IllegalArgumentException | IllegalStateException e) {
       // A problem with one transaction must not delay the others.
-      context.events().checkError("The check-back of " + entry.id() + " could not be rescheduled after the clock was set back", e);
+      context
+          .events()
+          .checkError(
+              "The check-back of "
+                  + entry.id()
+                  + " could not be rescheduled after the clock was set back",
+              e);
       return Optional.empty();
     }
   }

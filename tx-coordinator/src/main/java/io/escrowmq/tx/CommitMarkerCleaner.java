@@ -27,7 +27,8 @@ final class CommitMarkerCleaner {
   private static final long INTERVAL_MS = 60_000;
 
   /**
-   * The time budget of one pass. The scheduler's thread must also send check-backs, and each lookup can be slow on a database.
+   * The time budget of one pass. The scheduler's thread must also send check-backs, and each lookup
+   * can be slow on a database.
    */
   private static final long TIME_BUDGET_NS = TimeUnit.MILLISECONDS.toNanos(50);
 

@@ -58,7 +58,8 @@ final class CursorCipher {
       return new String(
           cipher(Cipher.DECRYPT_MODE, nonce).doFinal(all, all.length - length, length), UTF_8);
     } catch (GeneralSecurityException | IllegalArgumentException e) {
-      throw new IllegalArgumentException("the cursor is malformed or was not issued by this store: " + cursor, e);
+      throw new IllegalArgumentException(
+          "the cursor is malformed or was not issued by this store: " + cursor, e);
     }
   }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
  * Checks whether a caller may decide a transaction, based on the stored topic and producer group.
  * The claims in the request itself are not trusted. Thread-safe.
  */
-record DecisionAuthorizer(HoldReader reader, TransactionRegister register) {
+record DecisionAuthorizer(TransactionStateReader reader, TransactionQueryService register) {
 
   void authorize(DecisionRequest request, TransactionState.Open open) {
     request

@@ -59,17 +59,18 @@ public final class DecisionLoop {
 
     /**
      * Reads the state again, because a concurrent write came first.
+     *
      * @param maxAttempts the maximum number of attempts
      * @param exhausted supplies the result after the last attempt, or throws
      */
     record Retry<R>(int maxAttempts, Supplier<R> exhausted) implements Step<R> {
 
       /** A retry that ends in an {@link IllegalStateException} with the given message. */
-      Retry(int maxAttempts, String hopeless) {
+      Retry(int maxAttempts, String failureMessage) {
         this(
             maxAttempts,
             () -> {
-              throw new IllegalStateException(hopeless);
+              throw new IllegalStateException(failureMessage);
             });
       }
     }
@@ -89,12 +90,12 @@ public final class DecisionLoop {
     Step<R> decide(F known, int tries);
   }
 
-  <F> CompletionStage<F> read(Supplier<F> look) {
+  <F> CompletionStage<F> read(Supplier<F> stateReader) {
     return CompletableFuture.supplyAsync(
         () -> {
           reads.acquireUninterruptibly();
           try {
-            return look.get();
+            return stateReader.get();
           } finally {
             reads.release();
           }

@@ -31,8 +31,8 @@ public final class ExternalChecks implements CheckChannel, AutoCloseable {
   private static final Duration MAX_LATER = Duration.ofDays(1);
 
   /**
-   * The time within which {@link ExternalCheck#ask} must complete. A check that exceeds it counts
-   * as unreachable.
+   * The time within which {@link ExternalCheck#checkBack} must complete. A check that exceeds it
+   * counts as unreachable.
    */
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
@@ -124,10 +124,10 @@ public final class ExternalChecks implements CheckChannel, AutoCloseable {
   }
 
   @Override
-  public CompletionStage<CheckSendResult> ask(CheckRequest checkRequest) {
+  public CompletionStage<CheckSendResult> sendCheckBack(CheckRequest checkRequest) {
     CheckEndpoint endpoint = endpoints.get(checkRequest.producerGroup());
     if (endpoint == null) {
-      return members.ask(checkRequest);
+      return members.sendCheckBack(checkRequest);
     }
     if (!endpoint.isAvailable(time.steadyMs())) {
       return CompletableFuture.completedFuture(new CheckSendResult.NotWritten());
@@ -135,14 +135,15 @@ public final class ExternalChecks implements CheckChannel, AutoCloseable {
     if (!endpoint.begin()) {
       return CompletableFuture.completedFuture(new CheckSendResult.Busy());
     }
-    return GuardedStages.guarded(() -> endpoint.check.ask(checkRequest))
+    return GuardedStages.guarded(() -> endpoint.check.checkBack(checkRequest))
         .toCompletableFuture()
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
         .handle((answer, error) -> {
           long pauseMs = endpoint.end(error == null, time.steadyMs());
           if (error != null && pauseMs > 0) {
             log.warn(
-                "Could not check back transactions of producer group {} through {};" + " retrying in {} ms without counting an attempt: {}",
+                "Could not check back transactions of producer group {} through {};"
+                    + " retrying in {} ms without counting an attempt: {}",
                 checkRequest.producerGroup(),
                 endpoint.check.name(),
                 pauseMs,

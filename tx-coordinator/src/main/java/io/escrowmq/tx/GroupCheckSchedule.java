@@ -36,7 +36,8 @@ final class GroupCheckSchedule {
           .thenComparingLong(entry -> entry.txHandle().b());
 
   /**
-   * The number of open transactions above which new ones are tracked here. Up to this number, the scan covers all of them in one pass.
+   * The number of open transactions above which new ones are tracked here. Up to this number, the
+   * scan covers all of them in one pass.
    */
   static final int TRACKING_THRESHOLD = 5_000;
 
@@ -61,7 +62,8 @@ final class GroupCheckSchedule {
   private record Entry(long atMs, TxHandle txHandle) {}
 
   /**
-   * Records a new transaction. The transaction gets an entry only above {@link #TRACKING_THRESHOLD}, because most transactions are decided before their first check-back.
+   * Records a new transaction. The transaction gets an entry only above {@link
+   * #TRACKING_THRESHOLD}, because most transactions are decided before their first check-back.
    */
   void opened(String group, TxHandle txHandle, long atMs) {
     if (open.incrementAndGet() > TRACKING_THRESHOLD) {

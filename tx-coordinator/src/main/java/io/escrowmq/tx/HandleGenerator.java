@@ -24,7 +24,8 @@ final class HandleGenerator {
   private static final String ALGORITHM = "HmacSHA256";
 
   /**
-   * Separates these HMAC inputs from those of half messages, because the value is longer than any producer group name.
+   * Separates these HMAC inputs from those of half messages, because the value is longer than any
+   * producer group name.
    */
   private static final String MULTI_MESSAGE_DOMAIN = "joint transaction".repeat(16);
 

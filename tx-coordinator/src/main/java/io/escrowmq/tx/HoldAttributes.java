@@ -6,7 +6,7 @@ import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.tx.requests.HalfMessage;
 import io.escrowmq.tx.requests.ParkReason;
-import io.escrowmq.tx.rules.MessageRules;
+import io.escrowmq.tx.rules.MessageCheckRules;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.Optional;
@@ -29,7 +29,7 @@ import java.util.Optional;
  * @param parked the reason why check-backs have stopped
  * @param lastAsked the client id that received the last check-back; empty if there was none
  * @param lastAskedAtMs the time of the last check-back; 0 if there was none
- * @param own the message's overrides of the rules of its topic, group and cluster
+ * @param messageRules the message's overrides of the rules of its topic, group and cluster
  * @param agesFromMs the time from which the transaction's age counts: its arrival or its last
  *     re-arming, in milliseconds since the epoch
  */
@@ -45,7 +45,7 @@ record HoldAttributes(
     Optional<ParkReason> parked,
     String lastAsked,
     long lastAskedAtMs,
-    MessageRules own,
+    MessageCheckRules messageRules,
     long agesFromMs) {
 
   private static final byte MAGIC = 0x54;
@@ -66,7 +66,8 @@ record HoldAttributes(
    * Returns the attributes of a new hold. Strings that are too long are shortened but stay
    * recognizable.
    */
-  static HoldAttributes fresh(HalfMessage half, MessageRules own, long nowMs, long firstCheckAtMs) {
+  static HoldAttributes fresh(
+      HalfMessage half, MessageCheckRules own, long nowMs, long firstCheckAtMs) {
     return new HoldAttributes(
         half.producerGroup(),
         shortened(half.uniqueKey().orElse("")),
@@ -83,7 +84,7 @@ record HoldAttributes(
         nowMs);
   }
 
-  HoldAttributes asked(String clientId, long nowMs) {
+  HoldAttributes withCheckSent(String clientId, long nowMs) {
     return changed(attempts + 1, decided, parked, shortened(clientId), nowMs, agesFromMs);
   }
 
@@ -114,7 +115,7 @@ record HoldAttributes(
         parked,
         lastAsked,
         lastAskedAtMs - (lastAskedAtMs == 0 ? 0 : step.earlierMs(lastAskedAtMs, nowMs)),
-        own,
+        messageRules,
         agesFromMs - step.earlierMs(agesFromMs, nowMs));
   }
 
@@ -149,7 +150,9 @@ record HoldAttributes(
       out.put((byte) text.length).put(text);
     }
     if (version != VERSION) {
-      out.putInt(own.intervalSeconds()).putInt(own.limit()).putInt(own.maxAgeSeconds());
+      out.putInt(messageRules.intervalSeconds())
+          .putInt(messageRules.limit())
+          .putInt(messageRules.maxAgeSeconds());
     }
     if (version == VERSION_REARMED) {
       out.putLong(agesFromMs);
@@ -181,7 +184,7 @@ record HoldAttributes(
     if (agesFromMs != heldAtMs) {
       return VERSION_REARMED;
     }
-    return own.equals(MessageRules.NONE) ? VERSION : VERSION_WITH_RULES;
+    return messageRules.equals(MessageCheckRules.NONE) ? VERSION : VERSION_WITH_RULES;
   }
 
   /** Decodes the attributes. Returns empty if a different feature wrote the hold. */
@@ -193,7 +196,8 @@ record HoldAttributes(
     byte version = in.get();
     if (version < VERSION || version > VERSION_REARMED) {
       throw new IllegalStateException(
-          ("the transaction was written by a newer version of this software (attributes" + " version %s, supported up to %s): start that version to decide it")
+          ("the transaction was written by a newer version of this software (attributes"
+                  + " version %s, supported up to %s): start that version to decide it")
               .formatted(version, VERSION_REARMED));
     }
     int decided = in.get();
@@ -217,8 +221,8 @@ record HoldAttributes(
             text(in),
             lastAskedAtMs,
             version == VERSION
-                ? MessageRules.NONE
-                : new MessageRules(in.getInt(), in.getInt(), in.getInt()),
+                ? MessageCheckRules.NONE
+                : new MessageCheckRules(in.getInt(), in.getInt(), in.getInt()),
             version == VERSION_REARMED ? in.getLong() : heldAtMs));
   }
 
@@ -241,7 +245,7 @@ record HoldAttributes(
         newParked,
         newLastAsked,
         newLastAskedAtMs,
-        own,
+        messageRules,
         newAgesFromMs);
   }
 

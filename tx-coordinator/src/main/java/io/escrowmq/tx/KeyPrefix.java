@@ -6,7 +6,13 @@ import io.escrowmq.spi.storage.HoldId;
 import java.util.zip.CRC32C;
 
 /**
- * The common prefix of all handles of a unique key: 47 bits that depend only on the key, namely the time at which an official client generated the key, and a checksum. The holds of a key are therefore adjacent in a store and can be found without scanning others. Holds created at the same time are adjacent too, which is cheaper: stores keep their entries by id in sorted files or trees, where access to neighbors costs a fraction of random access. The prefix is not secret, because it can be computed from the key.
+ * The common prefix of all handles of a unique key: 47 bits that depend only on the key, namely the
+ * time at which an official client generated the key, and a checksum. The holds of a key are
+ * therefore adjacent in a store and can be found without scanning others. Holds created at the same
+ * time are adjacent too, which is cheaper: stores keep their entries by id in sorted files or
+ * trees, where access to neighbors costs a fraction of random access. The prefix is not secret,
+ * because it can be computed from the key.
+ *
  * @param bits the prefix, which is not negative
  */
 record KeyPrefix(long bits) {

@@ -7,7 +7,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Runs the actions of one transaction sequentially, in arrival order. Different transactions do not wait for each other. The ordering only avoids write conflicts and retries: correctness comes from the store's preconditions, which also work between servers. Thread-safe.
+ * Runs the actions of one transaction sequentially, in arrival order. Different transactions do not
+ * wait for each other. The ordering only avoids write conflicts and retries: correctness comes from
+ * the store's preconditions, which also work between servers. Thread-safe.
  */
 final class KeyedSerialExecutor {
 

@@ -89,9 +89,7 @@ record MultiMessageBatches(HandleGenerator handleGenerator) {
         .build();
   }
 
-  /**
-   * Returns the batch that holds one more message (row T4 in {@code docs/transactions.md}).
-   */
+  /** Returns the batch that holds one more message (row T4 in {@code docs/transactions.md}). */
   WriteBatch add(MultiMessageEntry message, Bytes digest, long registerVersion) {
     TxHandle transaction = message.transaction();
     MultiMessageRows.Member member =
@@ -120,9 +118,7 @@ record MultiMessageBatches(HandleGenerator handleGenerator) {
   /** The index of the hold in the batch of {@link #add}. */
   static final int HOLD_IN_ADD = 2;
 
-  /**
-   * Returns the batch that deletes the row of a message that could not be held.
-   */
+  /** Returns the batch that deletes the row of a message that could not be held. */
   static WriteBatch remove(TxHandle transaction, int sequence) {
     return WriteBatch.of(
         new Mutation.Delete(
@@ -140,7 +136,8 @@ record MultiMessageBatches(HandleGenerator handleGenerator) {
   }
 
   /**
-   * Returns the batch that decides all messages at once (rows T5 and T7 in {@code docs/transactions.md}).
+   * Returns the batch that decides all messages at once (rows T5 and T7 in {@code
+   * docs/transactions.md}).
    */
   Attempt decide(
       DecisionRequest request,

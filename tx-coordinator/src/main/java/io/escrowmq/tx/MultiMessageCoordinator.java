@@ -52,7 +52,7 @@ public final class MultiMessageCoordinator {
   private final TransactionStateMachine transactionStateMachine;
   private final MultiMessageBatches batches;
   private final TransactionEffects effects;
-  private final HoldReader reader;
+  private final TransactionStateReader reader;
   private final MultiMessageRows rows;
   private final MultiMessageCommitReader committed;
   private final DecisionLoop loop;
@@ -71,7 +71,7 @@ public final class MultiMessageCoordinator {
     this.transactionStateMachine = transactionStateMachine;
     this.batches = new MultiMessageBatches(handleGenerator);
     this.effects = effects;
-    this.reader = new HoldReader(storage);
+    this.reader = new TransactionStateReader(storage);
     this.rows = new MultiMessageRows(storage);
     this.committed = new MultiMessageCommitReader(storage, handleGenerator);
     this.loop = loop;
@@ -110,7 +110,8 @@ public final class MultiMessageCoordinator {
   }
 
   /**
-   * Holds one more message. A repeated call for the same message returns the result of the first call.
+   * Holds one more message. A repeated call for the same message returns the result of the first
+   * call.
    */
   public CompletionStage<Added> add(MultiMessageEntry message) {
     Bytes digest = digest(message);
@@ -168,7 +169,8 @@ public final class MultiMessageCoordinator {
               case Ended.Conflict it -> new TransactionServices.Ended.Conflict(it.recorded());
               case Ended.Incomplete it ->
                   throw new IllegalStateException(
-                      ("the store has lost messages of transaction %s with the sequence" + " numbers %s: verify the store")
+                      ("the store has lost messages of transaction %s with the sequence"
+                              + " numbers %s: verify the store")
                           .formatted(request.handle(), it.missing()));
               case Ended.OtherMessages _, Ended.StillOpen _ ->
                   throw new IllegalStateException(
@@ -198,7 +200,8 @@ public final class MultiMessageCoordinator {
       case ALREADY_RELEASED -> throw MultiMessageErrors.decided(key, Decision.COMMIT);
       case ALREADY_DISCARDED -> throw MultiMessageErrors.decided(key, Decision.ROLLBACK);
       case NOT_APPLIED, PRECONDITION_FAILED, UNKNOWN ->
-          throw new IllegalStateException("the store returned the unexpected outcome " + outcome + " for a hold");
+          throw new IllegalStateException(
+              "the store returned the unexpected outcome " + outcome + " for a hold");
     };
   }
 
@@ -386,6 +389,9 @@ public final class MultiMessageCoordinator {
 
   private static <R> Step<R> retry(TxHandle transaction) {
     return new Step.Retry<>(
-        MAX_ATTEMPTS, "the store repeatedly rejected changes to transaction " + transaction + ", although the transaction is undecided");
+        MAX_ATTEMPTS,
+        "the store repeatedly rejected changes to transaction "
+            + transaction
+            + ", although the transaction is undecided");
   }
 }

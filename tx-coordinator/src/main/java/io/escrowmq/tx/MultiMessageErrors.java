@@ -33,7 +33,8 @@ final class MultiMessageErrors {
         "multi-message transaction "
             + transaction
             + " does not exist on this broker, or its decision is no longer retained",
-        "Use the id that was returned when the transaction was opened, and send the request" + " to the broker that opened it.");
+        "Use the id that was returned when the transaction was opened, and send the request"
+            + " to the broker that opened it.");
   }
 
   static BrokerException wrongGroup(String transaction, String group) {
@@ -46,8 +47,12 @@ final class MultiMessageErrors {
   static BrokerException numberTaken(String transaction, int sequence) {
     return new BrokerException(
         ErrorCode.ILLEGAL_OPERATION,
-        "transaction " + transaction + " already has a different message with the sequence number " + sequence,
-        "Give each message of a transaction its own sequence number. To retry adding a" + " message, repeat the request unchanged.");
+        "transaction "
+            + transaction
+            + " already has a different message with the sequence number "
+            + sequence,
+        "Give each message of a transaction its own sequence number. To retry adding a"
+            + " message, repeat the request unchanged.");
   }
 
   /**
@@ -57,7 +62,8 @@ final class MultiMessageErrors {
   static BrokerException keyUsed(String transaction, int sequence) {
     return new BrokerException(
         ErrorCode.ILLEGAL_OPERATION,
-        ("the key of transaction %s was used before, and the store still retains message %s" + " of the earlier transaction")
+        ("the key of transaction %s was used before, and the store still retains message %s"
+                + " of the earlier transaction")
             .formatted(transaction, sequence),
         "Roll back, and begin again with a key that was never used.");
   }

@@ -56,7 +56,9 @@ record MultiMessageRows(Storage storage) {
       byte version = in.get();
       if (version != VERSION) {
         throw new IllegalStateException(
-            ("a message of a multi-message transaction was added by a newer version of this" + " software (row version %s, supported up to %s): start that version to decide" + " it")
+            ("a message of a multi-message transaction was added by a newer version of this"
+                    + " software (row version %s, supported up to %s): start that version to decide"
+                    + " it")
                 .formatted(version, VERSION));
       }
       long deliverAtMs = in.getLong();

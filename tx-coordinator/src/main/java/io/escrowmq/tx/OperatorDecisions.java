@@ -29,10 +29,10 @@ import java.util.Optional;
 public final class OperatorDecisions {
 
   /** The maximum length of a reason, in characters. */
-  public static final int MAX_REASON = 500;
+  public static final int MAX_REASON_LENGTH = 500;
 
   /** The maximum length of an operator's name, in characters. */
-  public static final int MAX_OPERATOR = 128;
+  public static final int MAX_OPERATOR_LENGTH = 128;
 
   /** The table of decisions that wait for a second operator, keyed by hold id. */
   public static final String PROPOSALS_TABLE = "tx-proposals";
@@ -50,7 +50,7 @@ public final class OperatorDecisions {
   private final TimeSource time;
   private final TransactionCoordinator coordinator;
   private final FourEyes fourEyes;
-  private final HoldReader reader;
+  private final TransactionStateReader reader;
   private final DecisionLoop loop;
 
   public OperatorDecisions(
@@ -59,7 +59,7 @@ public final class OperatorDecisions {
     this.time = time;
     this.coordinator = coordinator;
     this.fourEyes = fourEyes;
-    this.reader = new HoldReader(storage);
+    this.reader = new TransactionStateReader(storage);
     this.loop = new DecisionLoop(storage);
   }
 
@@ -84,8 +84,8 @@ public final class OperatorDecisions {
   /**
    * Decides, proposes or confirms.
    *
-   * @param operator the operator's name, 1 to {@link #MAX_OPERATOR} characters
-   * @param reason the reason, 1 to {@link #MAX_REASON} characters and not blank
+   * @param operator the operator's name, 1 to {@link #MAX_OPERATOR_LENGTH} characters
+   * @param reason the reason, 1 to {@link #MAX_REASON_LENGTH} characters and not blank
    */
   public Verdict decide(TxHandle txHandle, Decision decision, String operator, String reason) {
     check(operator, reason);
@@ -338,13 +338,13 @@ public final class OperatorDecisions {
    * audit record.
    */
   public static void check(String operator, String reason) {
-    if (operator.isBlank() || operator.length() > MAX_OPERATOR) {
+    if (operator.isBlank() || operator.length() > MAX_OPERATOR_LENGTH) {
       throw new IllegalArgumentException(
-          "the operator's name must have 1 to " + MAX_OPERATOR + " characters");
+          "the operator's name must have 1 to " + MAX_OPERATOR_LENGTH + " characters");
     }
-    if (reason.isBlank() || reason.length() > MAX_REASON) {
+    if (reason.isBlank() || reason.length() > MAX_REASON_LENGTH) {
       throw new IllegalArgumentException(
-          "a manual decision requires a reason of 1 to " + MAX_REASON + " characters");
+          "a manual decision requires a reason of 1 to " + MAX_REASON_LENGTH + " characters");
     }
   }
 }

@@ -59,8 +59,9 @@ public final class ServerSecret {
           .join();
       row = storage.tables().get(TABLE, KEY);
     }
-    return row.orElseThrow(
-            () -> new IllegalStateException("the store did not return the row that was just written to table " + TABLE))
+    return row.orElseThrow(() ->
+            new IllegalStateException(
+                "the store did not return the row that was just written to table " + TABLE))
         .value()
         .toArray();
   }

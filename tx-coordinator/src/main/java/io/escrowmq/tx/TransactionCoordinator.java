@@ -76,12 +76,12 @@ public final class TransactionCoordinator implements AutoCloseable {
     this.effects = new TransactionEffects(time, context.events(), context.groupCheckSchedule());
     this.decisionAuthorizer =
         new DecisionAuthorizer(
-            new HoldReader(storage),
-            new TransactionRegister(
+            new TransactionStateReader(storage),
+            new TransactionQueryService(
                 storage,
                 time,
                 new CursorCipher(handleGenerator),
-                new HeldContents(storage, handleGenerator)));
+                new HeldMessageReader(storage, handleGenerator)));
     this.scheduler =
         new CheckScheduler(storage, time, context, recentHandleCache::remove, this::end);
     this.multiMessage =
@@ -117,15 +117,13 @@ public final class TransactionCoordinator implements AutoCloseable {
     return new TransactionCoordinator(storage, time, handleGenerator, context, rules);
   }
 
-  /**
-   * Returns the service for queries about open and decided transactions.
-   */
-  public TransactionRegister register() {
+  /** Returns the service for queries about open and decided transactions. */
+  public TransactionQueryService register() {
     return decisionAuthorizer.register();
   }
 
-  public HeldContents contents() {
-    return new HeldContents(storage, handleGenerator);
+  public HeldMessageReader contents() {
+    return new HeldMessageReader(storage, handleGenerator);
   }
 
   /** Returns the rules with which groups and topics override those of the cluster. */
@@ -295,15 +293,14 @@ public final class TransactionCoordinator implements AutoCloseable {
     return statistics;
   }
 
-  /**
-   * Whether the handle is already in use by a hold that is undecided or was rolled back.
-   */
+  /** Whether the handle is already in use by a hold that is undecided or was rolled back. */
   private static boolean isTaken(Outcome outcome) {
     return switch (outcome.result()) {
       case ALREADY_HELD, ALREADY_DISCARDED -> true;
       case APPLIED, ALREADY_RELEASED -> false;
       case NOT_APPLIED, PRECONDITION_FAILED, UNKNOWN ->
-          throw new IllegalStateException("the store returned the unexpected outcome " + outcome + " for a hold");
+          throw new IllegalStateException(
+              "the store returned the unexpected outcome " + outcome + " for a hold");
     };
   }
 
@@ -381,7 +378,7 @@ public final class TransactionCoordinator implements AutoCloseable {
                       it.recorded(),
                       new Ended.Conflict(
                           TransactionStateMachine.toProducerDecision(it.recorded())));
-              case EndStep.Try it ->
+              case EndStep.WriteDecision it ->
                   new Step.Write<>(it.batch(), receipt -> decided(request, it, receipt.applied()));
             });
   }
@@ -391,12 +388,15 @@ public final class TransactionCoordinator implements AutoCloseable {
         new Ended.Decided(TransactionStateMachine.toProducerDecision(decision), false));
   }
 
-  private Step<Ended> decided(DecisionRequest request, EndStep.Try step, boolean applied) {
+  private Step<Ended> decided(
+      DecisionRequest request, EndStep.WriteDecision step, boolean applied) {
     recentHandleCache.remove(request.handle());
     if (!applied) {
       return new Step.Retry<>(
           MAX_ATTEMPTS,
-          "the store repeatedly rejected the decision for transaction " + request.handle() + ", although the transaction is undecided");
+          "the store repeatedly rejected the decision for transaction "
+              + request.handle()
+              + ", although the transaction is undecided");
     }
     effects.decided(request, step.before());
     effects.committed(request.handle().holdId(), step.visibleAtMs());
@@ -418,7 +418,8 @@ public final class TransactionCoordinator implements AutoCloseable {
   }
 
   /**
-   * Returns the age of the oldest open transaction, scanning only about {@link #OLDEST_SCAN_LIMIT} holds in id order; 0 if none is open.
+   * Returns the age of the oldest open transaction, scanning only about {@link #OLDEST_SCAN_LIMIT}
+   * holds in id order; 0 if none is open.
    */
   private long oldestOpenMs() {
     long nowMs = time.nowMs();

@@ -8,13 +8,13 @@ import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
-import io.escrowmq.tx.audit.AuditEvents;
+import io.escrowmq.tx.audit.AuditEventParser;
 import io.escrowmq.tx.requests.ParkReason;
 import io.escrowmq.tx.requests.TxHandle;
 import java.util.Optional;
 
 /**
- * Creates the entries of the {@link TransactionRegister} from holds and audit records. Blocks.
+ * Creates the entries of the {@link TransactionQueryService} from holds and audit records. Blocks.
  * Thread-safe.
  */
 final class TransactionEntryFactory {
@@ -73,9 +73,9 @@ final class TransactionEntryFactory {
         record.producerGroup(),
         record.key(),
         record.queue(),
-        AuditEvents.number(record, "heldAt"),
-        (int) AuditEvents.number(record, "attempts"),
-        AuditEvents.number(record, "deliverAt"),
+        AuditEventParser.number(record, "heldAt"),
+        (int) AuditEventParser.number(record, "attempts"),
+        AuditEventParser.number(record, "deliverAt"),
         Optional.empty(),
         Optional.of(
             new TransactionEntry.Decided(

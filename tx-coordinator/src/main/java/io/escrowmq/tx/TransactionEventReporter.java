@@ -37,7 +37,7 @@ final class TransactionEventReporter {
   private final Checks checks = new Checks(new LongAdder(), new LongAdder(), new LongAdder());
 
   /** The numbers of check-backs that were sent, that were answered, and that failed. */
-  private record Checks(LongAdder asked, LongAdder answered, LongAdder errors) {}
+  private record Checks(LongAdder sent, LongAdder answered, LongAdder errors) {}
 
   TransactionEventReporter(TimeSource time, Consumer<TransactionEvent> listener) {
     this.time = time;
@@ -61,7 +61,7 @@ final class TransactionEventReporter {
   }
 
   void checkSent() {
-    checks.asked().increment();
+    checks.sent().increment();
   }
 
   void answered() {
@@ -82,7 +82,7 @@ final class TransactionEventReporter {
     statistics.put("transactions-rolled-back-total", rolledBack.sum());
     statistics.put("transactions-conflicts-total", conflicts.sum());
     statistics.put("transactions-given-up-total", givenUp.sum());
-    statistics.put("transaction-checks-asked-total", checks.asked().sum());
+    statistics.put("transaction-checks-asked-total", checks.sent().sum());
     statistics.put("transaction-checks-answered-total", checks.answered().sum());
     statistics.put("transaction-check-errors-total", checks.errors().sum());
   }
@@ -91,7 +91,10 @@ final class TransactionEventReporter {
     givenUp.increment();
     if (mayLog(nextParkedLineNanos)) {
       log.warn(
-          "Transaction {} of producer group {} is parked ({}): no producer decided it, so" + " its messages stay held. Determine the outcome of the local transaction, then" + " commit, roll back or re-arm it. Other transactions parked within the same" + " second are recorded only in {}.",
+          "Transaction {} of producer group {} is parked ({}): no producer decided it, so"
+              + " its messages stay held. Determine the outcome of the local transaction, then"
+              + " commit, roll back or re-arm it. Other transactions parked within the same"
+              + " second are recorded only in {}.",
           park.handle(),
           park.attributes().producerGroup(),
           park.reason(),
@@ -104,7 +107,9 @@ final class TransactionEventReporter {
     conflicts.increment();
     if (mayLog(nextConflictLineNanos)) {
       log.warn(
-          "Transaction {} was already decided as {}, so the request of {} {} for {} was" + " rejected ({} conflicts so far). Compare this producer's journal with its audit" + " records.",
+          "Transaction {} was already decided as {}, so the request of {} {} for {} was"
+              + " rejected ({} conflicts so far). Compare this producer's journal with its audit"
+              + " records.",
           request.handle(),
           recorded,
           request.decider().kind(),

@@ -23,8 +23,6 @@ sealed interface TransactionState {
   /** The transaction is decided, which is final. */
   record Decided(Decision decision) implements TransactionState {}
 
-  /**
-   * The transaction never existed, or is no longer retained.
-   */
+  /** The transaction never existed, or is no longer retained. */
   record Nothing() implements TransactionState {}
 }

@@ -20,7 +20,7 @@ import io.escrowmq.tx.requests.ParkReason;
 import io.escrowmq.tx.requests.TxHandle;
 import io.escrowmq.tx.rules.CheckRuleRegistry;
 import io.escrowmq.tx.rules.CheckRules;
-import io.escrowmq.tx.rules.MessageRules;
+import io.escrowmq.tx.rules.MessageCheckRules;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -66,7 +66,8 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
      * @param visibleAtMs when a committed message becomes visible, in milliseconds since the epoch;
      *     0 for immediately, and for a rollback
      */
-    record Try(WriteBatch batch, HoldAttributes before, long visibleAtMs) implements EndStep {}
+    record WriteDecision(WriteBatch batch, HoldAttributes before, long visibleAtMs)
+        implements EndStep {}
   }
 
   /** The batch that holds a message, and the resulting state of its transaction. */
@@ -76,7 +77,8 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
   sealed interface CheckStep {
 
     /** Sends a check-back if the group is reachable. */
-    record Ask(HoldAttributes attributes, TxHandle handle, CheckRules rules) implements CheckStep {}
+    record SendCheckBack(HoldAttributes attributes, TxHandle handle, CheckRules rules)
+        implements CheckStep {}
 
     /** Rolls the transaction back, as the group's rules require. */
     record GiveUp(HoldAttributes attributes, TxHandle handle, ParkReason reason)
@@ -90,7 +92,7 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
   /** T1: holds the message. */
   Held hold(HalfMessage half, TxHandle txHandle, long nowMs) {
     Message message = half.encode().apply(txHandle);
-    HoldAttributes attributes = attributesFor(half, MessageRules.of(message), nowMs);
+    HoldAttributes attributes = attributesFor(half, MessageCheckRules.of(message), nowMs);
     WriteBatch batch =
         WriteBatch.of(
             new Mutation.Hold(
@@ -103,11 +105,13 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
     return new Held(txHandle, new TransactionState.Open(half.queue(), attributes), batch);
   }
 
-  private HoldAttributes attributesFor(HalfMessage half, MessageRules own, long nowMs) {
-    CheckRules resolved = own.appliedTo(rules.of(half.producerGroup(), half.queue().topic()));
+  private HoldAttributes attributesFor(
+      HalfMessage half, MessageCheckRules messageRules, long nowMs) {
+    CheckRules resolved =
+        messageRules.appliedTo(rules.of(half.producerGroup(), half.queue().topic()));
     long delayMs = half.immunity().orElse(resolved.first()).toMillis();
     long firstMs = Math.min(delayMs, resolved.maxAge().toMillis());
-    return HoldAttributes.fresh(half, own, nowMs, later(nowMs, firstMs));
+    return HoldAttributes.fresh(half, messageRules, nowMs, later(nowMs, firstMs));
   }
 
   /**
@@ -154,7 +158,7 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
     if (isOld(attributes.agesFromMs(), resolved.maxAge(), nowMs)) {
       return giveUp(resolved, entry, attributes, txHandle, ParkReason.TOO_OLD, nowMs);
     }
-    return new CheckStep.Ask(attributes, txHandle, resolved);
+    return new CheckStep.SendCheckBack(attributes, txHandle, resolved);
   }
 
   private static HoldAttributes attributesOf(HoldEntry entry) {
@@ -186,17 +190,24 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
   }
 
   private CheckRules rulesOf(HoldEntry entry, HoldAttributes attributes) {
-    return attributes.own().appliedTo(rules.of(attributes.producerGroup(), entry.queue().topic()));
+    return attributes
+        .messageRules()
+        .appliedTo(rules.of(attributes.producerGroup(), entry.queue().topic()));
   }
 
   /** T10: records that a check-back was written to a connection. */
   WriteBatch afterCheckSent(
-      CheckStep.Ask ask, HoldAttributes asked, Optional<Duration> after, long nowMs) {
+      CheckStep.SendCheckBack sendCheckBack,
+      HoldAttributes asked,
+      Optional<Duration> after,
+      long nowMs) {
     long delayMs =
         after
             .map(Duration::toMillis)
-            .orElseGet(() -> ask.rules().delayAfterMs(asked.attempts(), ask.handle().b()));
-    return rescheduled(ask.handle().holdId(), asked, HoldKind.TRANSACTION, later(nowMs, delayMs))
+            .orElseGet(() ->
+                sendCheckBack.rules().delayAfterMs(asked.attempts(), sendCheckBack.handle().b()));
+    return rescheduled(
+            sendCheckBack.handle().holdId(), asked, HoldKind.TRANSACTION, later(nowMs, delayMs))
         .durability(Durability.WRITTEN)
         .build();
   }
@@ -230,7 +241,9 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
   }
 
   /**
-   * Returns the batch that moves a check-back to an earlier time if it was scheduled before the clock was set back, or empty if no correction is needed.
+   * Returns the batch that moves a check-back to an earlier time if it was scheduled before the
+   * clock was set back, or empty if no correction is needed.
+   *
    * @throws IllegalArgumentException if the coordinator did not write this hold
    */
   Optional<WriteBatch> corrected(HoldEntry entry, ClockStep step, long nowMs) {
@@ -279,7 +292,7 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
     };
   }
 
-  private static EndStep.Try decide(
+  private static EndStep.WriteDecision decide(
       DecisionRequest request, Decision decision, TransactionState.Open open, long nowMs) {
     HoldId id = request.handle().holdId();
     HoldAttributes attributes = open.attributes();
@@ -304,7 +317,7 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
                 request.decider(),
                 nowMs,
                 decided(request, decision, open)));
-    return new EndStep.Try(batch.build(), attributes, later ? deliverAtMs : 0);
+    return new EndStep.WriteDecision(batch.build(), attributes, later ? deliverAtMs : 0);
   }
 
   private static Map<String, Object> decided(

@@ -15,8 +15,8 @@ import io.escrowmq.tx.requests.TxHandle;
 import io.escrowmq.tx.rules.CheckPolicy;
 import io.escrowmq.tx.rules.CheckRuleRegistry;
 import io.escrowmq.tx.rules.CheckRules;
-import io.escrowmq.tx.rules.MessageRules;
-import io.escrowmq.tx.rules.RuleRow;
+import io.escrowmq.tx.rules.CheckRulesCodec;
+import io.escrowmq.tx.rules.MessageCheckRules;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -111,22 +111,24 @@ final class CheckRulesTest {
                     scene.half(
                         "k",
                         Map.of(
-                            MessageRules.INTERVAL, "7",
-                            MessageRules.LIMIT, "2",
-                            MessageRules.MAX_AGE, "none"))))
+                            MessageCheckRules.INTERVAL, "7",
+                            MessageCheckRules.LIMIT, "2",
+                            MessageCheckRules.MAX_AGE, "none"))))
             .handle();
     scene.restart();
     scene.producers.join(Scene.GROUP, "sender");
 
     assertThat(times(txHandle, 60)).containsExactly(6, 13);
     assertThat(scene.attributes(txHandle).parked()).contains(ParkReason.CHECKS_USED_UP);
-    assertThat(scene.attributes(txHandle).own()).isEqualTo(new MessageRules(7, 2, -1));
+    assertThat(scene.attributes(txHandle).messageRules())
+        .isEqualTo(new MessageCheckRules(7, 2, -1));
   }
 
   @Test
   void aMessagesAgeEndsEvenIfNobodyIsThere() {
     TxHandle txHandle =
-        ((HalfOutcome.Prepared) scene.prepare(scene.half("k", Map.of(MessageRules.MAX_AGE, "60"))))
+        ((HalfOutcome.Prepared)
+                scene.prepare(scene.half("k", Map.of(MessageCheckRules.MAX_AGE, "60"))))
             .handle();
     times(txHandle, 120);
     assertThat(scene.attributes(txHandle).parked()).contains(ParkReason.TOO_OLD);
@@ -232,7 +234,7 @@ final class CheckRulesTest {
       assertThatThrownBy(() -> book.put(Scope.GROUP, "g", wrong, "ann", ALONE))
           .isInstanceOf(IllegalArgumentException.class);
     }
-    assertThatThrownBy(() -> book.put(Scope.GROUP, " ", RuleRow.NONE, "ann", ALONE))
+    assertThatThrownBy(() -> book.put(Scope.GROUP, " ", CheckRulesCodec.NONE, "ann", ALONE))
         .isInstanceOf(IllegalArgumentException.class);
     assertThat(book.all()).isEmpty();
   }
@@ -253,7 +255,7 @@ final class CheckRulesTest {
   }
 
   private static Wanted changes() {
-    return new Wanted(RuleRow.NONE);
+    return new Wanted(CheckRulesCodec.NONE);
   }
 
   private record Wanted(Rules build) {

@@ -255,7 +255,7 @@ final class CheckSchedulerTest {
                 scene.producers,
                 events,
                 new GroupCheckSchedule(0)),
-            new GroupCheckPacers(CheckPolicy.DEFAULT, scene.producers),
+            new GroupCheckRateLimiters(CheckPolicy.DEFAULT, scene.producers),
             _ -> {},
             scene.coordinator()::end);
     HoldEntry stale = scene.hold(txHandle);

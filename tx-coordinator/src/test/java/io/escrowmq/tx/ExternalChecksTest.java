@@ -191,7 +191,7 @@ final class ExternalChecksTest {
     }
 
     @Override
-    public CompletionStage<Answer> ask(CheckChannel.CheckRequest checkRequest) {
+    public CompletionStage<Answer> checkBack(CheckChannel.CheckRequest checkRequest) {
       asked++;
       if (away) {
         return CompletableFuture.failedFuture(new IllegalStateException("away"));

@@ -77,7 +77,7 @@ final class FakeProducers implements CheckChannel {
   }
 
   @Override
-  public synchronized CompletionStage<CheckSendResult> ask(CheckRequest checkRequest) {
+  public synchronized CompletionStage<CheckSendResult> sendCheckBack(CheckRequest checkRequest) {
     Set<String> group = members.getOrDefault(checkRequest.producerGroup(), Set.of());
     if (broken.contains(checkRequest.producerGroup())) {
       throw new IllegalStateException("the channel is broken, as the test wants it");

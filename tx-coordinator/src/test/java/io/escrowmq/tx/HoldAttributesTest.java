@@ -8,7 +8,7 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.tx.requests.HalfMessage;
 import io.escrowmq.tx.requests.ParkReason;
-import io.escrowmq.tx.rules.MessageRules;
+import io.escrowmq.tx.rules.MessageCheckRules;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +27,7 @@ final class HoldAttributesTest {
           Optional.of(ParkReason.TOO_OLD),
           "you@2",
           1_700_000_000_004L,
-          MessageRules.NONE,
+          MessageCheckRules.NONE,
           1_700_000_000_001L);
 
   @Test
@@ -50,7 +50,7 @@ final class HoldAttributesTest {
             FULL.parked(),
             FULL.lastAsked(),
             FULL.lastAskedAtMs(),
-            new MessageRules(7, -1, 300),
+            new MessageCheckRules(7, -1, 300),
             FULL.heldAtMs());
     assertThat(HoldAttributes.decode(ruled.encode())).contains(ruled);
     assertThat(ruled.encode().toString())
@@ -106,7 +106,8 @@ final class HoldAttributesTest {
       HalfMessage half =
           scene.half("g".repeat(255), "c".repeat(4_000), Scene.QUEUE, longKey, 1, "body");
       HoldAttributes attributes =
-          HoldAttributes.fresh(half, MessageRules.NONE, 1, 2).asked("d".repeat(4_000), 3);
+          HoldAttributes.fresh(half, MessageCheckRules.NONE, 1, 2)
+              .withCheckSent("d".repeat(4_000), 3);
 
       assertThat(attributes.encode().size()).isLessThan(Mutation.Hold.MAX_ATTRIBUTES_BYTES);
       assertThat(HoldAttributes.decode(attributes.encode())).contains(attributes);

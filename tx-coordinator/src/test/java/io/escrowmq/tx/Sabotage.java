@@ -152,9 +152,9 @@ enum Sabotage {
     }
 
     @Override
-    public CompletionStage<CheckSendResult> ask(CheckRequest checkRequest) {
+    public CompletionStage<CheckSendResult> sendCheckBack(CheckRequest checkRequest) {
       return inner
-          .ask(checkRequest)
+          .sendCheckBack(checkRequest)
           .thenApply(checkSendResult ->
               checkSendResult instanceof CheckSendResult.NotWritten
                   ? new CheckSendResult.Written("nobody")

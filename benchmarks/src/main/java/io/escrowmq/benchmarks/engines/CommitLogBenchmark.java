@@ -30,7 +30,7 @@ public record CommitLogBenchmark(BenchmarkSetup setup) {
   public void run() throws Exception {
     setup.print("%nengine alone, 1 KiB bodies, one store per line%n");
     Duration length = setup.length();
-    RawDisk raw = new RawDisk(setup.directory());
+    DiskBaseline raw = new DiskBaseline(setup.directory());
     int record = message(new QueueId("bench", 0)).size();
     append(
         Durability.DURABLE, 64, "64 records + fdatasync", raw.measure(64 * record, true, length));

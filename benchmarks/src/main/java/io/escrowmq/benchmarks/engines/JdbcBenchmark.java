@@ -20,7 +20,7 @@ import org.HdrHistogram.Histogram;
  * same run. Both use the same rows, one connection and the same durability. They alternate in
  * rounds of one second, so that both see the same machine conditions.
  */
-public record JdbcBenchmark(BenchmarkSetup setup, int turns) {
+public record JdbcBenchmark(BenchmarkSetup setup, int rounds) {
 
   private static final String TOPIC = "load";
   private static final int RAW_BATCH = 500;
@@ -41,7 +41,7 @@ public record JdbcBenchmark(BenchmarkSetup setup, int turns) {
   }
 
   private void run(String url) throws Exception {
-    try (RawDatabase raw = new RawDatabase(url)) {
+    try (DatabaseBaseline raw = new DatabaseBaseline(url)) {
       setup.print(
           "%nengine jdbc on %s%n%d queues, bodies of %d bytes, rounds of %d s%n",
           raw.version(), StorageLoad.QUEUES, StorageLoad.BODY_BYTES, ROUND_DURATION.toSeconds());
@@ -62,16 +62,16 @@ public record JdbcBenchmark(BenchmarkSetup setup, int turns) {
   }
 
   /** Measures appends at the maximum rate and returns the rate of messages without a key. */
-  private double append(Storage storage, RawDatabase raw) throws Exception {
+  private double append(Storage storage, DatabaseBaseline raw) throws Exception {
     RoundResults baseline = new RoundResults();
     RoundResults plain = new RoundResults();
     RoundResults keyed = new RoundResults();
     long commits = StorageLoad.commitCount(storage);
-    for (int turn = -WARM_UP_ROUNDS; turn < turns; turn++) {
-      baseline.add(turn, raw.insert(RAW_BATCH, 0, ROUND_DURATION));
-      plain.add(turn, StorageLoad.append(storage, PLAIN, WINDOW, 0, ROUND_DURATION));
-      keyed.add(turn, StorageLoad.append(storage, KEYED, WINDOW, 0, ROUND_DURATION));
-      commits = turn < 0 ? StorageLoad.commitCount(storage) : commits;
+    for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
+      baseline.add(round, raw.insert(RAW_BATCH, 0, ROUND_DURATION));
+      plain.add(round, StorageLoad.append(storage, PLAIN, WINDOW, 0, ROUND_DURATION));
+      keyed.add(round, StorageLoad.append(storage, KEYED, WINDOW, 0, ROUND_DURATION));
+      commits = round < 0 ? StorageLoad.commitCount(storage) : commits;
     }
     long rows = plain.sum().operations() + keyed.sum().operations();
     setup.print("raw insert, %d rows a commit  %s%n", RAW_BATCH, baseline.sum());
@@ -87,26 +87,28 @@ public record JdbcBenchmark(BenchmarkSetup setup, int turns) {
    * latency from the time at which the commit was due. The latter applies to callers that do not
    * slow down after a slow commit, such as the engine's callers.
    */
-  private void halfLoad(Storage storage, RawDatabase raw, double rate) throws Exception {
+  private void halfLoad(Storage storage, DatabaseBaseline raw, double rate) throws Exception {
     RoundResults baseline = new RoundResults();
     RoundResults due = new RoundResults();
     RoundResults engine = new RoundResults();
     int batch = 1;
-    for (int turn = -WARM_UP_ROUNDS; turn < turns; turn++) {
+    for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
       long commits = StorageLoad.commitCount(storage);
-      LoadResult engineTurn = StorageLoad.append(storage, PLAIN, 2 * WINDOW, rate, ROUND_DURATION);
+      LoadResult engineRound = StorageLoad.append(storage, PLAIN, 2 * WINDOW, rate, ROUND_DURATION);
       commits = StorageLoad.commitCount(storage) - commits;
-      batch = (int) Math.max(1, engineTurn.operations() / commits);
+      batch = (int) Math.max(1, engineRound.operations() / commits);
       Histogram fromDue = new Histogram(3);
-      LoadResult bareTurn = raw.insert(batch, rate, ROUND_DURATION, fromDue);
-      engine.add(turn, engineTurn);
-      baseline.add(turn, bareTurn);
-      due.add(turn, bareTurn.withLatency(fromDue));
+      LoadResult baselineRound = raw.insert(batch, rate, ROUND_DURATION, fromDue);
+      engine.add(round, engineRound);
+      baseline.add(round, baselineRound);
+      due.add(round, baselineRound.withLatency(fromDue));
     }
     setup.print("raw commit of %d rows, paced  %s%n", batch, baseline.sum());
     setup.print("  from when it was due        %s%n", due.sum());
     setup.print(
-        "acknowledgement, half load    %s   = p99 in the median round: %.2f of a raw" + " commit's, %.2f of a raw commit's measured from its due time; over all rounds:" + " %.2f and %.2f%n",
+        "acknowledgement, half load    %s   = p99 in the median round: %.2f of a raw"
+            + " commit's, %.2f of a raw commit's measured from its due time; over all rounds:"
+            + " %.2f and %.2f%n",
         engine.sum(),
         engine.medianRatio(baseline, 99),
         engine.medianRatio(due, 99),
@@ -115,24 +117,24 @@ public record JdbcBenchmark(BenchmarkSetup setup, int turns) {
   }
 
   /** Repeatedly reads all queues from the first to the last, page by page. */
-  private void catchUp(Storage storage, RawDatabase raw) throws SQLException {
+  private void catchUp(Storage storage, DatabaseBaseline raw) throws SQLException {
     RoundResults baseline = new RoundResults();
     RoundResults engine = new RoundResults();
     int number = 0;
     long offset = 0;
-    for (int turn = -2 * WARM_UP_ROUNDS; turn < turns; turn++) {
-      baseline.add(turn, raw.select(PAGE.maxMessages(), ROUND_DURATION));
-      RoundResults engineTurn = new RoundResults();
+    for (int round = -2 * WARM_UP_ROUNDS; round < rounds; round++) {
+      baseline.add(round, raw.select(PAGE.maxMessages(), ROUND_DURATION));
+      RoundResults engineRound = new RoundResults();
       Duration left = ROUND_DURATION;
       while (left.isPositive()) {
         QueueId queue = new QueueId(TOPIC, number);
         LoadResult part = StorageLoad.read(storage, queue, offset, PAGE, left);
-        engineTurn.add(part);
+        engineRound.add(part);
         left = left.minusNanos(part.nanos());
         number = left.isPositive() ? (number + 1) % StorageLoad.QUEUES : number;
         offset = left.isPositive() ? 0 : offset + part.operations();
       }
-      engine.add(turn, engineTurn.sum());
+      engine.add(round, engineRound.sum());
     }
     setup.print("raw select, %d rows a page   %s%n", PAGE.maxMessages(), baseline.sum());
     print("catch-up read", engine, baseline);

@@ -10,8 +10,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The vendor-specific SQL of {@link RawDatabase}. Each dialect uses the fastest way to write the
- * same rows.
+ * The vendor-specific SQL of {@link DatabaseBaseline}. Each dialect uses the fastest way to write
+ * the same rows.
  */
 public sealed interface RawSqlDialect {
 

@@ -62,9 +62,9 @@ public record RocksDbBenchmark(BenchmarkSetup setup) {
         RocksDB rocks = RocksDB.open(options, bareStore.toString());
         WriteOptions writing = new WriteOptions().setSync(durability == Durability.DURABLE);
         Storage storage = StorageLoad.open("rocksdb", store, durability, Map.of())) {
-      for (int turn = -WARM_UP_ROUNDS; turn < setup.length().dividedBy(ROUND_DURATION); turn++) {
-        bare.add(turn, measureBaseline(rocks, writing, messages, !properties.isEmpty()));
-        engine.add(turn, StorageLoad.append(storage, messages, WINDOW, 0, ROUND_DURATION));
+      for (int round = -WARM_UP_ROUNDS; round < setup.length().dividedBy(ROUND_DURATION); round++) {
+        bare.add(round, measureBaseline(rocks, writing, messages, !properties.isEmpty()));
+        engine.add(round, StorageLoad.append(storage, messages, WINDOW, 0, ROUND_DURATION));
       }
       String what =
           durability.name().toLowerCase(Locale.ROOT) + (properties.isEmpty() ? "" : ", unique id");

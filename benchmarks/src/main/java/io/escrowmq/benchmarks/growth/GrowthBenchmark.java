@@ -37,7 +37,7 @@ public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, 
     List<String> steep = new ArrayList<>();
     for (String scenarioName : scenarioNames) {
       measure(scenarioName).stream()
-          .filter(GrowthRow::isTooSteep)
+          .filter(ScalingResult::isTooSteep)
           .forEach(row -> steep.add(scenarioName + ": " + row.name()));
     }
     String verdict =
@@ -48,7 +48,7 @@ public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, 
     return steep.isEmpty();
   }
 
-  private List<GrowthRow> measure(String scenarioName) throws Exception {
+  private List<ScalingResult> measure(String scenarioName) throws Exception {
     List<String> settings = new ArrayList<>();
     String storage = setup.option("storage", "commitlog");
     settings.add("--escrowmq.storage.type=" + storage);
@@ -63,14 +63,14 @@ public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, 
     }
   }
 
-  private List<GrowthRow> measure(String scenarioName, List<String> settings) throws Exception {
+  private List<ScalingResult> measure(String scenarioName, List<String> settings) throws Exception {
     try (GrowthServer server = new GrowthServer(setup.folder("growth"), settings);
         GrowthScenario growthScenario = createScenario(scenarioName, server)) {
       int first = setup.number("n", growthScenario.firstSize());
       List<Integer> sizes = List.of(first, 10 * first, 100 * first);
       growthScenario.warmUp();
-      setup.out().println("\n" + GrowthRow.heading(growthScenario.title(), sizes));
-      List<GrowthRow> rows = rows(growthScenario, server, sizes);
+      setup.out().println("\n" + ScalingResult.heading(growthScenario.title(), sizes));
+      List<ScalingResult> rows = rows(growthScenario, server, sizes);
       rows.forEach(setup.out()::println);
       return rows;
     }
@@ -79,22 +79,24 @@ public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, 
   private static GrowthScenario createScenario(String scenarioName, GrowthServer server)
       throws Exception {
     return switch (scenarioName) {
-      case "topics" -> new TopicGrowth(server);
-      case "queues" -> new QueueGrowth(server);
-      case "groups" -> new GroupGrowth(server);
-      case "members" -> new MemberGrowth(server);
-      case "key" -> new KeyGrowth(server, true);
-      case "keys" -> new KeyGrowth(server, false);
-      case "open-transactions" -> new TransactionGrowth(server, LocalTransactionState.UNKNOW);
-      case "transactions" -> new TransactionGrowth(server, LocalTransactionState.COMMIT_MESSAGE);
-      case "backlog" -> new BacklogGrowth(server);
+      case "topics" -> new TopicGrowthScenario(server);
+      case "queues" -> new QueueGrowthScenario(server);
+      case "groups" -> new GroupGrowthScenario(server);
+      case "members" -> new MemberGrowthScenario(server);
+      case "key" -> new KeyGrowthScenario(server, true);
+      case "keys" -> new KeyGrowthScenario(server, false);
+      case "open-transactions" ->
+          new TransactionGrowthScenario(server, LocalTransactionState.UNKNOW);
+      case "transactions" ->
+          new TransactionGrowthScenario(server, LocalTransactionState.COMMIT_MESSAGE);
+      case "backlog" -> new BacklogGrowthScenario(server);
       default -> throw new IllegalArgumentException(scenarioName);
     };
   }
 
-  private List<GrowthRow> rows(
+  private List<ScalingResult> rows(
       GrowthScenario growthScenario, GrowthServer server, List<Integer> sizes) throws Exception {
-    List<List<GrowthScenario.Figure>> bySize = new ArrayList<>();
+    List<List<GrowthScenario.MeasuredValue>> bySize = new ArrayList<>();
     double seconds = 0;
     double cpuSeconds = 0;
     for (int size : sizes) {
@@ -105,12 +107,13 @@ public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, 
       cpuSeconds -= server.cpuSeconds();
       seconds += seconds(() -> growthScenario.growTo(size));
       cpuSeconds += server.cpuSeconds();
-      List<GrowthScenario.Figure> figures = new ArrayList<>();
-      figures.add(new GrowthScenario.Figure("made", GrowthMeasure.TIME, seconds));
-      figures.add(new GrowthScenario.Figure("made, server CPU", GrowthMeasure.CPU, cpuSeconds));
-      figures.addAll(growthScenario.additionalFigures());
-      figures.add(
-          new GrowthScenario.Figure(
+      List<GrowthScenario.MeasuredValue> measuredValues = new ArrayList<>();
+      measuredValues.add(new GrowthScenario.MeasuredValue("made", GrowthMeasure.TIME, seconds));
+      measuredValues.add(
+          new GrowthScenario.MeasuredValue("made, server CPU", GrowthMeasure.CPU, cpuSeconds));
+      measuredValues.addAll(growthScenario.additionalValues());
+      measuredValues.add(
+          new GrowthScenario.MeasuredValue(
               "server heap in use", GrowthMeasure.MEMORY, server.liveHeapBytes()));
       List<GrowthScenario.TimedQuery> queries = new ArrayList<>(growthScenario.queries());
       queries.add(
@@ -122,14 +125,15 @@ public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, 
       for (GrowthScenario.TimedQuery timedQuery : queries) {
         GrowthMeasure measure =
             timedQuery.singleEntity() ? GrowthMeasure.LOOK_UP : GrowthMeasure.TIME;
-        figures.add(
-            new GrowthScenario.Figure(
+        measuredValues.add(
+            new GrowthScenario.MeasuredValue(
                 timedQuery.name(), measure, median(timedQuery.queryAction())));
       }
-      bySize.add(figures);
+      bySize.add(measuredValues);
     }
     return IntStream.range(0, bySize.getFirst().size())
-        .mapToObj(i -> GrowthRow.of(bySize.stream().map(figures -> figures.get(i)).toList()))
+        .mapToObj(i ->
+            ScalingResult.of(bySize.stream().map(measuredValues -> measuredValues.get(i)).toList()))
         .toList();
   }
 

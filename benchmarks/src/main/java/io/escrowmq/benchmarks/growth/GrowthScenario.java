@@ -62,7 +62,7 @@ abstract class GrowthScenario implements AutoCloseable {
   abstract void create(int from, int to) throws Exception;
 
   /** Takes additional scenario-specific measurements at the current size. */
-  List<Figure> additionalFigures() throws Exception {
+  List<MeasuredValue> additionalValues() throws Exception {
     return List.of();
   }
 
@@ -78,7 +78,7 @@ abstract class GrowthScenario implements AutoCloseable {
   public void close() {}
 
   /** A named measured value. */
-  record Figure(String name, GrowthMeasure measure, double figure) {}
+  record MeasuredValue(String name, GrowthMeasure measure, double figure) {}
 
   /**
    * A timed query to the server.

@@ -34,7 +34,9 @@ class ResultVerifierTest {
     resultVerifier.count("card-0", Results.NO_WINDOW, 3);
 
     assertThatThrownBy(() -> resultVerifier.await(Duration.ZERO))
-        .hasMessage("wrong result: card-0 has the count 3, but its previous count is 0 and it has 2" + " events");
+        .hasMessage(
+            "wrong result: card-0 has the count 3, but its previous count is 0 and it has 2"
+                + " events");
   }
 
   @Test

@@ -63,7 +63,8 @@ public final class Fence {
   public Row lock(Connection connection, String stepId) throws SQLException {
     if (connection.getAutoCommit()) {
       throw new IllegalStateException(
-          "auto-commit is on, so a step's changes could commit without its row in" + " escrow_step: switch auto-commit off");
+          "auto-commit is on, so a step's changes could commit without its row in"
+              + " escrow_step: switch auto-commit off");
     }
     if (insert(connection, stepId)) {
       return new Row(State.NEW, "null");
@@ -74,7 +75,8 @@ public final class Fence {
       select.setString(1, stepId);
       try (ResultSet row = select.executeQuery()) {
         if (!row.next()) {
-          throw new SQLException("the row of the step " + stepId + " is not visible to this transaction yet", "40001");
+          throw new SQLException(
+              "the row of the step " + stepId + " is not visible to this transaction yet", "40001");
         }
         return new Row(State.valueOf(row.getString(1)), row.getString(2));
       }

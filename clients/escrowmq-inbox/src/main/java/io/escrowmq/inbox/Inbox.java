@@ -169,7 +169,8 @@ public final class Inbox {
     check("message key", inboxEntry.messageKey());
     if (connection.getAutoCommit()) {
       throw new IllegalStateException(
-          "auto-commit is on, so changes could commit without the inbox record: switch" + " auto-commit off, or use once(DataSource, ...)");
+          "auto-commit is on, so changes could commit without the inbox record: switch"
+              + " auto-commit off, or use once(DataSource, ...)");
     }
     if (!InboxDialect.of(connection).insert(connection, table, inboxEntry, clock.millis())) {
       return false;

@@ -111,13 +111,18 @@ enum InboxDialect {
       try (ResultSet row = statement.executeQuery()) {
         if (!row.next()) {
           throw new SQLException(
-              "the row of the message " + inboxEntry.messageKey() + " is not visible to this transaction yet", "40001");
+              "the row of the message "
+                  + inboxEntry.messageKey()
+                  + " is not visible to this transaction yet",
+              "40001");
         }
         if (this == MARIADB
             && !(is(inboxEntry.group(), row.getBytes(1))
                 && is(inboxEntry.messageKey(), row.getBytes(2)))) {
           throw new SQLException(
-              ("the table %s treats the key %s as equal to the key of another message; fix" + " the column types with: alter table %s modify consumer_group varbinary(1020)" + " not null, modify message_key varbinary(1020) not null")
+              ("the table %s treats the key %s as equal to the key of another message; fix"
+                      + " the column types with: alter table %s modify consumer_group varbinary(1020)"
+                      + " not null, modify message_key varbinary(1020) not null")
                   .formatted(table, inboxEntry.messageKey(), table));
         }
         String known = hash == null ? null : row.getString(3);

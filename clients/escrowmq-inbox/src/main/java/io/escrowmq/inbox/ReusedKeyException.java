@@ -11,7 +11,10 @@ public final class ReusedKeyException extends IllegalStateException {
 
   ReusedKeyException(String group, String messageKey) {
     super(
-        ("the group %s has already processed a message with the key %s and different" + " content; this message was not processed. Use a business key, such as the" + " payment's number: message ids repeat if a producer sends one Message object" + " several times")
+        ("the group %s has already processed a message with the key %s and different"
+                + " content; this message was not processed. Use a business key, such as the"
+                + " payment's number: message ids repeat if a producer sends one Message object"
+                + " several times")
             .formatted(group, messageKey));
   }
 }

@@ -90,7 +90,8 @@ public final class Journal {
     }
     if (connection.getAutoCommit()) {
       throw new IllegalStateException(
-          "auto-commit is on, so the journal row would not be part of the transaction:" + " switch auto-commit off");
+          "auto-commit is on, so the journal row would not be part of the transaction:"
+              + " switch auto-commit off");
     }
     if (connection.getMetaData().getDatabaseProductName().startsWith("PostgreSQL")) {
       // On PostgreSQL, a savepoint costs a round trip and as much as the row itself.

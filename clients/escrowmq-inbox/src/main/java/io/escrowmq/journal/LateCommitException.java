@@ -13,7 +13,8 @@ public final class LateCommitException extends SQLException {
 
   LateCommitException(String key) {
     super(
-        ("transaction %s took so long that the server checked back and dropped its messages:" + " roll back and do the work again")
+        ("transaction %s took so long that the server checked back and dropped its messages:"
+                + " roll back and do the work again")
             .formatted(key));
   }
 }

@@ -41,7 +41,7 @@ final class CheckBackDispatcher {
   /** Resolves the transaction outcomes of one producer group. May block. */
   @FunctionalInterface
   interface OutcomeResolver {
-    Outcome outcomeOf(String key, StoredMessage held) throws Exception;
+    Outcome outcomeOf(String key, StoredMessage halfMessage) throws Exception;
   }
 
   CheckBackDispatcher(ClientTransport clientTransport) {
@@ -56,7 +56,9 @@ final class CheckBackDispatcher {
   void add(String group, OutcomeResolver resolver) {
     if (byGroup.putIfAbsent(group, resolver) != null) {
       throw new IllegalStateException(
-          "this client already answers check-backs for producer group " + group + "; register each group only once");
+          "this client already answers check-backs for producer group "
+              + group
+              + "; register each group only once");
     }
   }
 
@@ -67,8 +69,8 @@ final class CheckBackDispatcher {
 
   private void answer(ServerChannel broker, InboundFrame request) {
     String key = request.field("transactionId");
-    StoredMessage held = StoredMessage.allOf(request.body()).get(0);
-    String group = held.property(PropertyCodec.PRODUCER_GROUP).orElse("");
+    StoredMessage halfMessage = StoredMessage.allOf(request.body()).get(0);
+    String group = halfMessage.property(PropertyCodec.PRODUCER_GROUP).orElse("");
     OutcomeResolver resolver = byGroup.get(group);
     if (resolver == null) {
       return;
@@ -76,13 +78,13 @@ final class CheckBackDispatcher {
     OutboundRequest end =
         new OutboundRequest(ProtocolCodes.END_TRANSACTION)
             .with("producerGroup", group)
-            .with("topic", held.topic())
+            .with("topic", halfMessage.topic())
             .with("tranStateTableOffset", request.field("tranStateTableOffset"))
             .with("commitLogOffset", request.field("commitLogOffset"))
             .with("msgId", request.field("msgId"))
             .with("transactionId", key)
             .with("fromTransactionCheck", true)
-            .with("commitOrRollback", numberOf(outcomeOf(resolver, key, held)));
+            .with("commitOrRollback", decisionCodeOf(outcomeOf(resolver, key, halfMessage)));
     ClientFutures.whenComplete(
         RetryingRequest.begin(
             clientTransport,
@@ -97,16 +99,18 @@ final class CheckBackDispatcher {
         });
   }
 
-  private static Outcome outcomeOf(OutcomeResolver resolver, String key, StoredMessage held) {
+  private static Outcome outcomeOf(
+      OutcomeResolver resolver, String key, StoredMessage halfMessage) {
     try {
-      return Objects.requireNonNull(resolver.outcomeOf(key, held), "the check-back handler returned null");
+      return Objects.requireNonNull(
+          resolver.outcomeOf(key, halfMessage), "the check-back handler returned null");
     } catch (Exception e) { // any exception from application code
       log.warn("The check-back failed for transaction {}; the broker will retry later", key, e);
       return Outcome.UNKNOWN;
     }
   }
 
-  private static int numberOf(Outcome outcome) {
+  private static int decisionCodeOf(Outcome outcome) {
     return switch (outcome) {
       case COMMIT -> ProtocolCodes.COMMIT;
       case ROLLBACK -> ProtocolCodes.ROLLBACK;

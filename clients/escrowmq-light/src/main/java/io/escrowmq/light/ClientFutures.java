@@ -43,7 +43,8 @@ final class ClientFutures {
   }
 
   /**
-   * Waits for a future to complete, normally or exceptionally. Returns false if the timeout expires first or the calling thread is interrupted.
+   * Waits for a future to complete, normally or exceptionally. Returns false if the timeout expires
+   * first or the calling thread is interrupted.
    */
   static boolean awaitCompletion(CompletableFuture<?> future, long timeoutNanos) {
     try {

@@ -44,7 +44,7 @@ final class ClientTcpConnection {
       TimeUnit.MILLISECONDS.toNanos(OutboundRequest.DEFAULT_TIMEOUT_MS);
 
   /** After this long without a response, the client checks whether the broker has moved. */
-  private static final long SUSPECT_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long SUSPECT_THRESHOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ServerEndpoint serverEndpoint;
   private final ClientTransport clientTransport;
@@ -57,7 +57,8 @@ final class ClientTcpConnection {
   private volatile long lastReceivedNanos;
 
   /**
-   * The start of the period without received frames in which a request timed out; obsolete once a later frame is received. Used only by the timer thread.
+   * The start of the period without received frames in which a request timed out; obsolete once a
+   * later frame is received. Used only by the timer thread.
    */
   private long missedSinceNanos;
 
@@ -105,7 +106,10 @@ final class ClientTcpConnection {
     } catch (IOException e) {
       close(e);
     } catch (RuntimeException | Error e) {
-      log.error("Closing the connection to {} after an unexpected error in the client", serverEndpoint, e);
+      log.error(
+          "Closing the connection to {} after an unexpected error in the client",
+          serverEndpoint,
+          e);
       close(new IOException("unexpected error in the client: " + e, e));
     }
   }
@@ -166,8 +170,11 @@ final class ClientTcpConnection {
   }
 
   /**
-   * Fails the calls that have timed out, and closes the connection if the server has stopped responding altogether.
-   * @return true if a request other than a long poll has waited for one second in which the server sent nothing
+   * Fails the calls that have timed out, and closes the connection if the server has stopped
+   * responding altogether.
+   *
+   * @return true if a request other than a long poll has waited for one second in which the server
+   *     sent nothing
    */
   boolean sweep(long nowNanos) {
     long lastReceived = lastReceivedNanos;
@@ -177,7 +184,9 @@ final class ClientTcpConnection {
       RequestAttempt requestAttempt = entry.getValue();
       long age = requestAttempt.ageNanos(nowNanos);
       long silence = Math.min(age, nowNanos - lastReceived);
-      suspect |= silence >= SUSPECT_NANOS && requestAttempt.timeoutNanos() <= SILENCE_TIMEOUT_NANOS;
+      suspect |=
+          silence >= SUSPECT_THRESHOLD_NANOS
+              && requestAttempt.timeoutNanos() <= SILENCE_TIMEOUT_NANOS;
       if (age >= requestAttempt.timeoutNanos()) {
         missedSinceNanos = missed ? missedSinceNanos : nowNanos - silence;
         missed = true;

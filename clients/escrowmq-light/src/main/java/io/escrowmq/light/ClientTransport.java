@@ -99,9 +99,7 @@ final class ClientTransport {
     return timeout;
   }
 
-  /**
-   * Returns the deadline, in {@link ClientClock#nanos} time, of a request that starts now.
-   */
+  /** Returns the deadline, in {@link ClientClock#nanos} time, of a request that starts now. */
   long deadline() {
     return clock.nanos() + timeout.toNanos();
   }

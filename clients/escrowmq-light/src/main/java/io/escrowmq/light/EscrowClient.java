@@ -149,8 +149,8 @@ public final class EscrowClient implements AutoCloseable {
     // choose, so the application cannot know its outcome.
     registerCheckBack(
         group,
-        (key, held) ->
-            held.topic().equals(ProtocolCodes.TRANSACTION_TOPIC)
+        (key, halfMessage) ->
+            halfMessage.topic().equals(ProtocolCodes.TRANSACTION_TOPIC)
                 ? checkBack.outcomeOf(key)
                 : Outcome.UNKNOWN);
     return new Transactions(this, group, clientContext.clientTransport().timeout());
@@ -184,7 +184,8 @@ public final class EscrowClient implements AutoCloseable {
   public Transaction begin(String key) {
     if (transactions == null) {
       throw new IllegalStateException(
-          "cannot begin a transaction without a check-back handler, which resolves it after" + " a crash; start the client with transactions(group, checkBack)");
+          "cannot begin a transaction without a check-back handler, which resolves it after"
+              + " a crash; start the client with transactions(group, checkBack)");
     }
     return transactions.begin(key);
   }
@@ -209,7 +210,10 @@ public final class EscrowClient implements AutoCloseable {
     int limit = listening.isPop() ? Listening.MAX_POP_BATCH_SIZE : Listening.MAX_PULL_BATCH_SIZE;
     if (maxBatchSize < 1 || maxBatchSize > limit) {
       throw new IllegalArgumentException(
-          "the batch size of this listener must be 1 to " + limit + " messages, not " + maxBatchSize);
+          "the batch size of this listener must be 1 to "
+              + limit
+              + " messages, not "
+              + maxBatchSize);
     }
     synchronized (subscriptions) {
       if (closing) {

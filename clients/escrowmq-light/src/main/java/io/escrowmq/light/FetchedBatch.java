@@ -9,23 +9,24 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class FetchedBatch {
 
   /**
-   * The time without a completed listener call after which the batch counts as stalled and its leases are left to expire.
+   * The time without a completed listener call after which the batch counts as stalled and its
+   * leases are left to expire.
    */
   private static final long STALL_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(30);
 
   /** Allows two renewals to fail before the lease expires. */
   private static final int RENEWALS_PER_LEASE = 3;
 
-  private final List<InFlightMessage> leases;
-  private final AtomicInteger open;
+  private final List<InFlightMessage> messages;
+  private final AtomicInteger remaining;
   private volatile long progressNanos;
   private long renewedNanos;
 
-  FetchedBatch(List<InFlightMessage> leases, long nowNanos) {
-    this.leases = leases;
+  FetchedBatch(List<InFlightMessage> messages, long nowNanos) {
+    this.messages = messages;
     this.progressNanos = nowNanos;
     this.renewedNanos = nowNanos;
-    this.open = new AtomicInteger(leases.size());
+    this.remaining = new AtomicInteger(messages.size());
   }
 
   /** Records that a listener has returned from some messages of this batch. */
@@ -37,7 +38,7 @@ final class FetchedBatch {
    * Records that one message needs no further renewal. Returns true if that was the last message.
    */
   boolean completeOne() {
-    return open.decrementAndGet() == 0;
+    return remaining.decrementAndGet() == 0;
   }
 
   boolean isStalled(long nowNanos) {
@@ -48,7 +49,7 @@ final class FetchedBatch {
   void renewIfDue(Duration lease, long nowNanos) {
     if (nowNanos - renewedNanos >= lease.toNanos() / RENEWALS_PER_LEASE && !isStalled(nowNanos)) {
       renewedNanos = nowNanos;
-      leases.forEach(one -> one.renew(lease));
+      messages.forEach(one -> one.renew(lease));
     }
   }
 }

@@ -23,9 +23,7 @@ final class LeasedMessage implements InFlightMessage {
 
   private volatile boolean lost;
 
-  /**
-   * The pending or last renewal. This field and {@code settled} are guarded by {@code this}.
-   */
+  /** The pending or last renewal. This field and {@code settled} are guarded by {@code this}. */
   private CompletableFuture<?> renewal = ClientFutures.DONE;
 
   private boolean settled;

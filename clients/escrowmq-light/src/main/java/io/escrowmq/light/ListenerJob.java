@@ -28,9 +28,7 @@ final class ListenerJob {
   private int next;
   private int batchSize;
 
-  /**
-   * The number of times that the next message has failed and been retried locally.
-   */
+  /** The number of times that the next message has failed and been retried locally. */
   private int failures;
 
   private long resumeNanos;
@@ -51,7 +49,8 @@ final class ListenerJob {
   }
 
   /**
-   * Whether the backoff has elapsed or the next message is no longer valid. Also records progress, so that a long backoff does not count as a stall.
+   * Whether the backoff has elapsed or the next message is no longer valid. Also records progress,
+   * so that a long backoff does not count as a stall.
    */
   boolean isDue(long nowNanos) {
     fetchedBatch.recordProgress(nowNanos);
@@ -70,7 +69,8 @@ final class ListenerJob {
       } else {
         if (listenerPool.listening().isPop()) {
           log.warn(
-              "{} is skipping {} messages because a lease has expired or was lost; they" + " will be redelivered",
+              "{} is skipping {} messages because a lease has expired or was lost; they"
+                  + " will be redelivered",
               listenerPool,
               remaining());
         }
@@ -89,7 +89,10 @@ final class ListenerJob {
       settle(slice.size(), InFlightMessage::acknowledge);
       if (willBeRedelivered && listenerPool.listening().isOrdered()) {
         settle(
-            remaining(), InFlightMessage::drop); // so that the rest is redelivered in order, after the messages that are no longer valid
+            remaining(),
+            InFlightMessage
+                ::drop); // so that the rest is redelivered in order, after the messages that are no
+                         // longer valid
       }
       return true;
     }
@@ -154,7 +157,8 @@ final class ListenerJob {
   }
 
   /**
-   * Schedules a local retry of the next message. Returns true if the pool is closing, so that the job continues and returns its messages instead of waiting.
+   * Schedules a local retry of the next message. Returns true if the pool is closing, so that the
+   * job continues and returns its messages instead of waiting.
    */
   private boolean pause(Duration time) {
     failures++;

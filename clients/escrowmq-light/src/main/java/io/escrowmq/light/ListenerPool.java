@@ -37,7 +37,7 @@ final class ListenerPool {
   private final BatchListener batchListener;
   private final PrefetchLimiter prefetchLimiter;
   private final ThreadPoolExecutor threads;
-  private final Set<FetchedBatch> deliveries = ConcurrentHashMap.newKeySet();
+  private final Set<FetchedBatch> fetchedBatches = ConcurrentHashMap.newKeySet();
   private final Queue<ListenerJob> backingOff = new ConcurrentLinkedQueue<>();
   private final AtomicInteger unsettled = new AtomicInteger();
   private final Runnable onCapacity;
@@ -125,25 +125,25 @@ final class ListenerPool {
   }
 
   /** Submits the messages of one response for processing. Does not block. */
-  void accept(List<InFlightMessage> leases, int bytes) {
-    FetchedBatch fetchedBatch = new FetchedBatch(leases, clientContext.clock().nanos());
-    unsettled.addAndGet(leases.size());
-    deliveries.add(fetchedBatch);
-    prefetchLimiter.onFetched(leases.size(), bytes);
+  void accept(List<InFlightMessage> messages, int bytes) {
+    FetchedBatch fetchedBatch = new FetchedBatch(messages, clientContext.clock().nanos());
+    unsettled.addAndGet(messages.size());
+    fetchedBatches.add(fetchedBatch);
+    prefetchLimiter.onFetched(messages.size(), bytes);
     int batch = batchListener.batchSize();
     if (listening.isOrdered()) {
-      leases.stream()
+      messages.stream()
           .collect(Collectors.groupingBy(lease -> lease.message().queue()))
           .values()
           .forEach(queue -> submit(new ListenerJob(this, fetchedBatch, queue, batch)));
       return;
     }
-    for (int from = 0; from < leases.size(); from += batch) {
+    for (int from = 0; from < messages.size(); from += batch) {
       submit(
           new ListenerJob(
               this,
               fetchedBatch,
-              leases.subList(from, Math.min(leases.size(), from + batch)),
+              messages.subList(from, Math.min(messages.size(), from + batch)),
               batch));
     }
   }
@@ -252,14 +252,14 @@ final class ListenerPool {
   /** Records that one message of the batch needs no further renewal. */
   void onSettled(FetchedBatch fetchedBatch) {
     if (fetchedBatch.completeOne()) {
-      deliveries.remove(fetchedBatch);
+      fetchedBatches.remove(fetchedBatch);
     }
   }
 
   /** Renews leases and resubmits the jobs whose backoff has elapsed. Called on the timer thread. */
   void tick() {
     long now = clientContext.clock().nanos();
-    deliveries.forEach(fetchedBatch -> fetchedBatch.renewIfDue(listening.leaseTime(), now));
+    fetchedBatches.forEach(fetchedBatch -> fetchedBatch.renewIfDue(listening.leaseTime(), now));
     for (ListenerJob listenerJob : List.copyOf(backingOff)) {
       if ((closing || listenerJob.isDue(now)) && backingOff.remove(listenerJob)) {
         submit(listenerJob);
@@ -272,7 +272,7 @@ final class ListenerPool {
    */
   boolean isStalled() {
     long now = clientContext.clock().nanos();
-    return deliveries.stream().anyMatch(fetchedBatch -> fetchedBatch.isStalled(now));
+    return fetchedBatches.stream().anyMatch(fetchedBatch -> fetchedBatch.isStalled(now));
   }
 
   /** Stops fetching messages. */
@@ -289,7 +289,8 @@ final class ListenerPool {
   }
 
   /**
-   * Interrupts the listeners, and gives the messages that no listener has started back to the broker.
+   * Interrupts the listeners, and gives the messages that no listener has started back to the
+   * broker.
    */
   void abandon() {
     abandoned = true;

@@ -96,7 +96,8 @@ public final class Listening {
    */
   public Listening and(String topic) {
     if (consumerGroupSpec.subscriptionFilters().stream().anyMatch(it -> it.topic().equals(topic))) {
-      throw new IllegalArgumentException("topic " + topic + " is already part of this subscription");
+      throw new IllegalArgumentException(
+          "topic " + topic + " is already part of this subscription");
     }
     List<SubscriptionFilter> all = new ArrayList<>(consumerGroupSpec.subscriptionFilters());
     all.add(SubscriptionFilter.all(PropertyCodec.checked("the topic", topic)));
@@ -126,7 +127,7 @@ public final class Listening {
             "a tag must not be *, contain || or have surrounding whitespace: '" + tag + "'");
       }
     }
-    return selecting(topic -> SubscriptionFilter.tags(topic, String.join("||", tags)));
+    return withFilter(topic -> SubscriptionFilter.tags(topic, String.join("||", tags)));
   }
 
   /**
@@ -136,10 +137,10 @@ public final class Listening {
    *     'uk')}
    */
   public Listening where(String condition) {
-    return selecting(topic -> SubscriptionFilter.where(topic, condition));
+    return withFilter(topic -> SubscriptionFilter.where(topic, condition));
   }
 
-  private Listening selecting(Function<String, SubscriptionFilter> subscriptionFilter) {
+  private Listening withFilter(Function<String, SubscriptionFilter> subscriptionFilter) {
     List<SubscriptionFilter> all = new ArrayList<>(consumerGroupSpec.subscriptionFilters());
     SubscriptionFilter last = all.remove(all.size() - 1);
     SubscriptionFilter some = subscriptionFilter.apply(last.topic());
@@ -153,7 +154,13 @@ public final class Listening {
   }
 
   /**
-   * Assigns the queues among the group's clients, so that each client reads only its own queues. Official consumers work the same way and may be in the same group. <p>This mode costs brokers less than leasing single messages, and the queues of a crashed client are reassigned immediately. However, a slow client delays its queues, and clients beyond the number of queues stay idle. All clients of a group must use the same mode, and a client can have only one such subscription per group at a time.
+   * Assigns the queues among the group's clients, so that each client reads only its own queues.
+   * Official consumers work the same way and may be in the same group.
+   *
+   * <p>This mode costs brokers less than leasing single messages, and the queues of a crashed
+   * client are reassigned immediately. However, a slow client delays its queues, and clients beyond
+   * the number of queues stay idle. All clients of a group must use the same mode, and a client can
+   * have only one such subscription per group at a time.
    */
   public Listening byQueue() {
     return with(ConsumerGroupSpec.ConsumeMode.PULL, consumerGroupSpec.subscriptionFilters());
@@ -255,9 +262,7 @@ public final class Listening {
     return time;
   }
 
-  /**
-   * Returns the group's subscription, which in pull mode includes the retry topic.
-   */
+  /** Returns the group's subscription, which in pull mode includes the retry topic. */
   ConsumerGroupSpec consumerGroupSpec() {
     return groupWithRetries;
   }

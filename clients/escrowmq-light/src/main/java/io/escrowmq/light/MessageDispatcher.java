@@ -172,7 +172,8 @@ final class MessageDispatcher {
         message,
         ClientException.Kind.BUSY,
         MAX_IN_FLIGHT_UNITS
-            + " messages or 32 MiB are already in flight on this client. Wait for some sends" + " to complete");
+            + " messages or 32 MiB are already in flight on this client. Wait for some sends"
+            + " to complete");
   }
 
   private CompletableFuture<Sent> notSent(Outgoing message, ClientException.Kind kind, String why) {
@@ -257,7 +258,8 @@ final class MessageDispatcher {
     }
 
     /**
-     * Dispatches the send after its predecessors. If no thread is waiting for this send, the timeout restarts here, because thousands of successful predecessors may have used it up.
+     * Dispatches the send after its predecessors. If no thread is waiting for this send, the
+     * timeout restarts here, because thousands of successful predecessors may have used it up.
      */
     private CompletableFuture<Sent> dispatchInOrder() {
       deadlineNanos = writer == null ? clientTransport.deadline() : deadlineNanos;
@@ -268,18 +270,19 @@ final class MessageDispatcher {
       return CompletableFuture.failedFuture(
           new ClientException(
               ClientException.Kind.UNAVAILABLE,
-              message + " was not sent, because an earlier message with the same ordering key failed"));
+              message
+                  + " was not sent, because an earlier message with the same ordering key failed"));
     }
 
     private CompletableFuture<Sent> dispatch() {
       return clientContext
           .topicRouteCache()
           .forSending(message.topic(), deadlineNanos)
-          .thenCompose(this::exchange)
-          .thenApply(this::sentOf);
+          .thenCompose(this::sendRequest)
+          .thenApply(this::toSendResult);
     }
 
-    private CompletableFuture<InboundFrame> exchange(PublishedRoute publishedRoute) {
+    private CompletableFuture<InboundFrame> sendRequest(PublishedRoute publishedRoute) {
       PublishedRoute.TargetQueue targetQueue = message.selectQueue(publishedRoute).orElse(null);
       if (targetQueue != null) {
         candidates = List.of(targetQueue.broker());
@@ -326,9 +329,10 @@ final class MessageDispatcher {
     }
 
     /**
-     * Builds the send result. A message with an idempotency key gets the id of the first message stored with that key.
+     * Builds the send result. A message with an idempotency key gets the id of the first message
+     * stored with that key.
      */
-    private Sent sentOf(InboundFrame response) {
+    private Sent toSendResult(InboundFrame response) {
       String stored = response.field("transactionId");
       return new Sent(
           stored.isEmpty() ? id : stored,

@@ -35,7 +35,8 @@ public final class Outgoing {
   private Outgoing(String topic, byte[] body, String properties, @Nullable IntUnaryOperator queue) {
     if (properties.length() > MAX_PROPERTY_CHARACTERS) {
       throw new IllegalArgumentException(
-          ("the tag, keys and properties together exceed %s characters; move some data into" + " the body")
+          ("the tag, keys and properties together exceed %s characters; move some data into"
+                  + " the body")
               .formatted(MAX_PROPERTY_CHARACTERS));
     }
     this.topic = topic;
@@ -53,7 +54,10 @@ public final class Outgoing {
   public static Outgoing to(String topic, byte[] body) {
     if (body.length > MAX_BODY_BYTES) {
       throw new IllegalArgumentException(
-          "a body of " + body.length + " bytes is too large for any server; store the data elsewhere and send a" + " reference to it");
+          "a body of "
+              + body.length
+              + " bytes is too large for any server; store the data elsewhere and send a"
+              + " reference to it");
     }
     return new Outgoing(PropertyCodec.checked("the topic", topic), body, "", null);
   }
@@ -85,8 +89,7 @@ public final class Outgoing {
    */
   public Outgoing property(String name, String value) {
     if (PropertyCodec.isReserved(PropertyCodec.checked("the name of a property", name))) {
-      throw new IllegalArgumentException(
-          "the property name " + name + " is reserved by servers");
+      throw new IllegalArgumentException("the property name " + name + " is reserved by servers");
     }
     return with(name, PropertyCodec.checked("the property " + name, value));
   }

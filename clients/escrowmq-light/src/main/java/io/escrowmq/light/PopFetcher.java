@@ -40,7 +40,7 @@ final class PopFetcher {
   private final Listening listening;
   private final SubscriptionFilter subscriptionFilter;
   private final ListenerPool listenerPool;
-  private final AckBatcher broker;
+  private final AckBatcher ackBatcher;
   private final AtomicBoolean idle = new AtomicBoolean(true);
   private int maxBatchSize = Listening.MAX_POP_BATCH_SIZE;
   private long nextHeartbeatNanos;
@@ -58,7 +58,7 @@ final class PopFetcher {
     this.subscriptionFilter = subscriptionFilter;
     this.listenerPool = listenerPool;
     this.nextHeartbeatNanos = clientContext.clock().nanos();
-    this.broker =
+    this.ackBatcher =
         new AckBatcher(
             clientContext,
             listening,
@@ -75,7 +75,10 @@ final class PopFetcher {
 
   /** Resumes fetching if the fetcher is idle and messages are needed. Does not block. */
   void resume() {
-    if (idle.get() && isWanted() && listenerPool.demand() > 0 && idle.compareAndSet(true, false)) {
+    if (idle.get()
+        && shouldFetch()
+        && listenerPool.demand() > 0
+        && idle.compareAndSet(true, false)) {
       next();
     }
   }
@@ -85,13 +88,13 @@ final class PopFetcher {
     return Optional.ofNullable(listed ? lastFailure : null);
   }
 
-  private boolean isWanted() {
+  private boolean shouldFetch() {
     return listed && !listenerPool.isClosing() && !clientContext.clientTransport().isClosed();
   }
 
   private void next() {
     int wanted = listenerPool.demand();
-    if (wanted == 0 || !isWanted()) {
+    if (wanted == 0 || !shouldFetch()) {
       idle.set(true);
       resume(); // capacity may have become available in the meantime
     } else if (clientContext.clock().nanos() - nextHeartbeatNanos >= 0) {
@@ -139,7 +142,7 @@ final class PopFetcher {
         (hasMore, failure) -> {
           listenerPool.unsettled().decrementAndGet();
           if (failure != null) {
-            failed(failure);
+            onFailure(failure);
           } else if (Boolean.TRUE.equals(hasMore)) {
             next();
           } else if (notified) {
@@ -156,7 +159,7 @@ final class PopFetcher {
   private boolean handleResponse(InboundFrame response) {
     if (lastFailure != null) {
       lastFailure = null;
-      log.info("{} resumed receiving from {}", listening, broker.channel());
+      log.info("{} resumed receiving from {}", listening, ackBatcher.channel());
     }
     List<StoredMessage> messages =
         response.code() == ProtocolCodes.SUCCESS ? StoredMessage.allOf(response.body()) : List.of();
@@ -168,10 +171,10 @@ final class PopFetcher {
     List<InFlightMessage> leases = new ArrayList<>(messages.size());
     for (int i = 0; i < messages.size(); i++) {
       if (subscriptionFilter.accepts(messages.get(i))) {
-        leases.add(new LeasedMessage(messages.get(i), leaseReceipts.get(i), broker));
+        leases.add(new LeasedMessage(messages.get(i), leaseReceipts.get(i), ackBatcher));
       } else {
         listenerPool.unsettled().incrementAndGet();
-        broker.acknowledge(leaseReceipts.get(i));
+        ackBatcher.acknowledge(leaseReceipts.get(i));
       }
     }
     if (!leases.isEmpty()) {
@@ -200,11 +203,11 @@ final class PopFetcher {
     // Safe to repeat: the messages in a lost response are redelivered automatically.
     RetryingRequest.FixedOperation fixedOperation =
         new RetryingRequest.FixedOperation(
-            broker.channel(),
+            ackBatcher.channel(),
             outboundRequest,
             "fetching messages for " + listening,
             acceptedCodes,
-            this::isWanted,
+            this::shouldFetch,
             true);
     return clientContext.sendLongPoll(fixedOperation);
   }
@@ -217,19 +220,19 @@ final class PopFetcher {
           if (failure == null) {
             then.accept(Objects.requireNonNull(response));
           } else {
-            failed(failure);
+            onFailure(failure);
           }
         });
   }
 
-  private void failed(ClientException failure) {
+  private void onFailure(ClientException failure) {
     if (maxBatchSize > APACHE_MAX_BATCH_SIZE
         && ("" + failure.getMessage()).contains("greater than 32")) {
       maxBatchSize = APACHE_MAX_BATCH_SIZE;
       next();
       return;
     }
-    if (lastFailure == null && isWanted()) {
+    if (lastFailure == null && shouldFetch()) {
       log.warn("{}; retrying every second", failure.getMessage());
     }
     lastFailure = failure;
@@ -240,6 +243,6 @@ final class PopFetcher {
   /** Leaves the group. Does not wait for an unavailable broker. */
   CompletableFuture<InboundFrame> leave() {
     return clientContext.sendIfConnected(
-        broker.channel(), listening.consumerGroupSpec().unregister(clientContext.clientId()));
+        ackBatcher.channel(), listening.consumerGroupSpec().unregister(clientContext.clientId()));
   }
 }

@@ -17,9 +17,7 @@ final class PrefetchLimiter {
 
   private static final int MAX_PREFETCH_BYTES = 32 << 20;
 
-  /**
-   * The inverse of a new sample's weight in the moving average.
-   */
+  /** The inverse of a new sample's weight in the moving average. */
   private static final int SMOOTHING_DIVISOR = 8;
 
   private final boolean ordered;

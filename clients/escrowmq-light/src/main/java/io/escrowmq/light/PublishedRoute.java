@@ -54,15 +54,17 @@ record PublishedRoute(
   /** One queue of one broker. */
   record TargetQueue(ServerChannel broker, int queue) {}
 
-  private static PublishedRoute of(List<BrokerQueues> shares, String cluster) {
+  private static PublishedRoute of(List<BrokerQueues> brokerQueueList, String cluster) {
     List<BrokerQueues> sorted =
-        shares.stream().sorted(Comparator.comparing(share -> share.broker().name())).toList();
+        brokerQueueList.stream()
+            .sorted(Comparator.comparing(entry -> entry.broker().name()))
+            .toList();
     List<ServerChannel> senders =
         sorted.stream()
             .filter(it -> it.listed() && it.writeQueues() > 0)
             .map(BrokerQueues::broker)
             .toList();
-    return new PublishedRoute(sorted, senders, cluster, !shares.isEmpty());
+    return new PublishedRoute(sorted, senders, cluster, !brokerQueueList.isEmpty());
   }
 
   /** Parses a name server's response and records the broker addresses in {@code brokerRegistry}. */
@@ -79,17 +81,18 @@ record PublishedRoute(
         cluster = broker.get("cluster").text();
       }
     }
-    List<BrokerQueues> shares = new ArrayList<>();
+    List<BrokerQueues> brokerQueueList = new ArrayList<>();
     for (JsonElement queues : route.get("queueDatas").items()) {
       ServerChannel broker = serverChannels.get(queues.get("brokerName").text());
       int permission = queues.get("perm").number();
       if (broker != null) {
         int write = (permission & WRITE) == 0 ? 0 : queues.get("writeQueueNums").number();
         int read = (permission & READ) == 0 ? 0 : queues.get("readQueueNums").number();
-        shares.add(new BrokerQueues(broker, Math.max(0, write), Math.max(0, read), true, nowNanos));
+        brokerQueueList.add(
+            new BrokerQueues(broker, Math.max(0, write), Math.max(0, read), true, nowNanos));
       }
     }
-    return of(shares, cluster);
+    return of(brokerQueueList, cluster);
   }
 
   /**
@@ -138,7 +141,7 @@ record PublishedRoute(
    * see either.
    */
   List<QueueName> readQueues(String topic) {
-    return queues(topic, share -> share.listed() ? share.readQueues() : 0);
+    return queues(topic, entry -> entry.listed() ? entry.readQueues() : 0);
   }
 
   /** Returns the writable queues, sorted. */
@@ -148,9 +151,9 @@ record PublishedRoute(
 
   private List<QueueName> queues(String topic, Function<BrokerQueues, Integer> count) {
     return brokerQueues.stream()
-        .flatMap(share ->
-            IntStream.range(0, count.apply(share))
-                .mapToObj(id -> new QueueName(topic, share.broker().name(), id)))
+        .flatMap(entry ->
+            IntStream.range(0, count.apply(entry))
+                .mapToObj(id -> new QueueName(topic, entry.broker().name(), id)))
         .toList();
   }
 
@@ -170,16 +173,17 @@ record PublishedRoute(
     int queues = brokerQueues.stream().mapToInt(BrokerQueues::writeQueues).sum();
     int chosen = choice.applyAsInt(queues);
     int index = chosen;
-    for (BrokerQueues share : brokerQueues) {
-      if (index < share.writeQueues()) {
-        return new TargetQueue(share.broker(), index);
+    for (BrokerQueues entry : brokerQueues) {
+      if (index < entry.writeQueues()) {
+        return new TargetQueue(entry.broker(), index);
       }
-      index -= share.writeQueues();
+      index -= entry.writeQueues();
     }
     throw new ClientException(
         ClientException.Kind.REFUSED,
         ProtocolCodes.MESSAGE_ILLEGAL,
-        ("the message selects queue %s, but the topic has only %s writable queues, numbered" + " from 0")
+        ("the message selects queue %s, but the topic has only %s writable queues, numbered"
+                + " from 0")
             .formatted(chosen, queues),
         null);
   }

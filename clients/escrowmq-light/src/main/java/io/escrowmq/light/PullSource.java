@@ -23,7 +23,7 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
   private final ListenerPool listenerPool;
   private final QueueRebalancer queueRebalancer;
   private final String owner;
-  private final QueueOwnership.StartPosition sinceTheStart;
+  private final QueueOwnership.StartPosition subscriptionStart;
 
   /** The assigned queues by topic. */
   private final Map<String, List<QueueName>> assignments = new ConcurrentHashMap<>();
@@ -31,9 +31,7 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
   /** A queue gets a new reader only after the previous reader has ended. */
   private final Map<QueueName, QueueReader> readers = new ConcurrentHashMap<>();
 
-  /**
-   * The readers that are waiting for the listener pool to have capacity.
-   */
+  /** The readers that are waiting for the listener pool to have capacity. */
   private final Queue<QueueReader> idleReaders = new ConcurrentLinkedQueue<>();
 
   /**
@@ -46,7 +44,7 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
   PullSource(ClientContext clientContext, ListenerPool listenerPool) {
     this.clientContext = clientContext;
     this.listenerPool = listenerPool;
-    this.sinceTheStart =
+    this.subscriptionStart =
         new QueueOwnership.StartPosition(
             ConsumerGroupSpec.NO_OFFSET, clientContext.clock().nowMs() - MAX_CLOCK_SKEW_MS);
     this.owner = clientContext.clientId() + "#" + clientContext.idGenerator().next();
@@ -58,7 +56,7 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
   public void onAssigned(String topic, List<QueueName> all, List<QueueName> assigned) {
     // A queue that appears later may be new and contain messages sent since this member started.
     QueueOwnership.StartPosition start =
-        assignments.containsKey(topic) ? sinceTheStart : QueueOwnership.StartPosition.END;
+        assignments.containsKey(topic) ? subscriptionStart : QueueOwnership.StartPosition.END;
     all.forEach(queue -> startPositions.putIfAbsent(queue, start));
     assignments.put(topic, assigned);
     for (QueueReader reader : readers.values()) {

@@ -37,9 +37,7 @@ final class QueueOwnership {
   private final QueueName queue;
   private final ServerChannel broker;
 
-  /**
-   * The id under which the queue is locked, or empty if no lock is needed.
-   */
+  /** The id under which the queue is locked, or empty if no lock is needed. */
   private final String lockOwner;
 
   private volatile long lockedNanos;
@@ -127,9 +125,9 @@ final class QueueOwnership {
     RetryingRequest.FixedOperation fixedOperation =
         readOnlyOperation(outboundRequest, Set.of(ProtocolCodes.NOTHING_STORED), () -> true);
     return RetryingRequest.begin(clientContext.clientTransport(), fixedOperation)
-        .thenApply(answer -> {
+        .thenApply(response -> {
           long offset =
-              answer.code() == ProtocolCodes.SUCCESS ? Math.max(0, answer.number("offset")) : 0;
+              response.code() == ProtocolCodes.SUCCESS ? Math.max(0, response.number("offset")) : 0;
           committed = offset;
           return offset;
         });
@@ -158,8 +156,8 @@ final class QueueOwnership {
                 consumerGroupSpec.lockRequest(ProtocolCodes.LOCK, queue, lockOwner),
                 Set.of(),
                 () -> true))
-        .thenApply(answer -> {
-          boolean acquired = !answer.jsonElement().get("lockOKMQSet").items().isEmpty();
+        .thenApply(response -> {
+          boolean acquired = !response.jsonElement().get("lockOKMQSet").items().isEmpty();
           lockedNanos = acquired ? requestedNanos : requestedNanos - LOCK_VALIDITY_NANOS;
           lockConnection = connection;
           return acquired;
@@ -230,7 +228,7 @@ final class QueueOwnership {
           pending
               .thenCompose(before ->
                   clientContext.sendIfConnected(broker, consumerGroupSpec.commit(queue, offset)))
-              .handle((answer, failure) -> {
+              .handle((response, failure) -> {
                 if (failure != null && offset != committed) {
                   log.warn(
                       "Messages of {} will be redelivered to group {}: {}",

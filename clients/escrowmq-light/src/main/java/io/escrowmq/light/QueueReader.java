@@ -56,6 +56,7 @@ final class QueueReader {
 
   /**
    * Creates a reader without starting it.
+   *
    * @param onIdle arranges for {@link #pull} to be called when the listener pool has capacity
    */
   QueueReader(
@@ -134,26 +135,31 @@ final class QueueReader {
   }
 
   /**
-   * Passes the pulled messages to the listener pool and returns the delay before the next pull, in milliseconds.
+   * Passes the pulled messages to the listener pool and returns the delay before the next pull, in
+   * milliseconds.
    */
   private long handleResponse(InboundFrame response) {
     long end = response.number("nextBeginOffset");
     if (response.code() == ProtocolCodes.OFFSET_MOVED && end < queueOffsetTracker.next()) {
-      log.warn("{} is rewinding, because its position is beyond the end offset {} of {}", listenerPool, end, queue());
+      log.warn(
+          "{} is rewinding, because its position is beyond the end offset {} of {}",
+          listenerPool,
+          end,
+          queue());
       moveTo(Math.min(end, queueOffsetTracker.committableOffset()));
       return 0;
     }
     SubscriptionFilter subscriptionFilter =
-        listenerPool.listening().consumerGroupSpec().selection(queue().topic());
+        listenerPool.listening().consumerGroupSpec().filterFor(queue().topic());
     List<StoredMessage> messages =
         response.code() == ProtocolCodes.SUCCESS
             ? StoredMessage.allOf(response.body())
             : new ArrayList<>();
     messages.removeIf(message -> !subscriptionFilter.accepts(message));
     if (queueOffsetTracker.fetched(messages, end) && !messages.isEmpty()) {
-      List<InFlightMessage> inFlightMessage = new ArrayList<>(messages.size());
-      messages.forEach(message -> inFlightMessage.add(new PulledMessage(message)));
-      listenerPool.accept(inFlightMessage, response.body().remaining());
+      List<InFlightMessage> inFlightMessages = new ArrayList<>(messages.size());
+      messages.forEach(message -> inFlightMessages.add(new PulledMessage(message)));
+      listenerPool.accept(inFlightMessages, response.body().remaining());
     }
     return response.code() == ProtocolCodes.NOT_FOUND ? EMPTY_PULL_BACKOFF_MS : 0;
   }
@@ -185,7 +191,8 @@ final class QueueReader {
       if (!queueOwnership.isSafe()) {
         close();
       } else if (!queueOffsetTracker
-          .isClosed()) { // after closing, the broker would mistake a periodic commit for the final commit
+          .isClosed()) { // after closing, the broker would mistake a periodic commit for the final
+                         // commit
         queueOwnership.commitIfDue(queueOffsetTracker.committableOffset(), nowNanos);
       }
     }

@@ -107,7 +107,7 @@ final class QueueRebalancer {
             .merge(
                 consumerGroupSpec.name(),
                 this,
-                (former, next) -> former.stage == Stage.IN ? former : follow(former)))) {
+                (former, next) -> former.stage == Stage.IN ? former : joinAfter(former)))) {
       throw new IllegalStateException(
           "this client already has a queue-based subscription for group "
               + consumerGroupSpec.name()
@@ -116,9 +116,10 @@ final class QueueRebalancer {
   }
 
   /**
-   * Makes this member wait until the previous member has unregistered, because brokers know both by the same client id. A broadcast does not depend on registration and does not wait.
+   * Makes this member wait until the previous member has unregistered, because brokers know both by
+   * the same client id. A broadcast does not depend on registration and does not wait.
    */
-  private QueueRebalancer follow(QueueRebalancer former) {
+  private QueueRebalancer joinAfter(QueueRebalancer former) {
     pendingOperation =
         consumerGroupSpec.mode() == ConsumerGroupSpec.ConsumeMode.BROADCAST
             ? ClientFutures.DONE
@@ -238,8 +239,8 @@ final class QueueRebalancer {
         .findFirst()
         .orElse(registrations.get(0))
         .thenCompose(broker -> send(broker, consumerGroupSpec.members()))
-        .thenApply(answer ->
-            answer.jsonElement().get("consumerIdList").items().stream()
+        .thenApply(response ->
+            response.jsonElement().get("consumerIdList").items().stream()
                 .map(JsonElement::text)
                 .sorted()
                 .toList());

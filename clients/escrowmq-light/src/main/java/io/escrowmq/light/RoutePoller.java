@@ -15,7 +15,8 @@ final class RoutePoller {
   private static final Logger log = LoggerFactory.getLogger(RoutePoller.class);
 
   /**
-   * The number of polls for a missing topic at the fast interval (190 ms, about one minute in total). Later polls are 2 s apart.
+   * The number of polls for a missing topic at the fast interval (190 ms, about one minute in
+   * total). Later polls are 2 s apart.
    */
   private static final int MAX_FAST_POLLS = 300;
 
@@ -70,7 +71,8 @@ final class RoutePoller {
   private void onResult(@Nullable PublishedRoute fresh, @Nullable ClientException failure) {
     ClientException found = fresh == null ? failure : permissionFailure(fresh);
     if (found != null && lastFailure == null && !topicRouteCache.isClosed()) {
-      log.warn("{} cannot receive messages and will retry: {}", consumerGroupSpec, found.getMessage());
+      log.warn(
+          "{} cannot receive messages and will retry: {}", consumerGroupSpec, found.getMessage());
     }
     lastFailure = found;
     if (fresh != null) {

@@ -28,7 +28,8 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
   private static final long RECONNECT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(90);
 
   /**
-   * The time without a connection after which the client reconnects only once per second. Longer than a leader election.
+   * The time without a connection after which the client reconnects only once per second. Longer
+   * than a leader election.
    */
   private static final long OUTAGE_THRESHOLD_NANOS = TimeUnit.SECONDS.toNanos(15);
 
@@ -181,7 +182,7 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
         HANDSHAKE_TIMEOUT_NANOS,
         new RequestAttempt.ResponseHandler() {
           @Override
-          public void onResponse(InboundFrame answer) {
+          public void onResponse(InboundFrame response) {
             if (!target.equals(established)) {
               connected(target);
             }

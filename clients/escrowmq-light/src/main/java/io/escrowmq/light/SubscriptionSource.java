@@ -9,9 +9,7 @@ interface SubscriptionSource {
   /** Performs periodic work. Called on the timer thread, ten times per second. */
   void tick(long nowNanos);
 
-  /**
-   * Called when the listener pool may have capacity for more messages.
-   */
+  /** Called when the listener pool may have capacity for more messages. */
   void resume();
 
   /**
@@ -23,9 +21,7 @@ interface SubscriptionSource {
   /** Returns the failure that prevents receiving from some or all brokers. */
   Optional<ClientException> currentFailure();
 
-  /**
-   * Called when the subscription begins to close.
-   */
+  /** Called when the subscription begins to close. */
   default void beginToClose() {}
 
   /** Sends the final requests to the brokers and leaves the group. */

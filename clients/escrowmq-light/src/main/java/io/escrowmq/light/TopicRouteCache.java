@@ -112,12 +112,12 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
   }
 
   private ClientException lookupTimeout(String topic) {
-    ServerChannel asked = currentNameServer;
-    IOException why = asked.failure();
+    ServerChannel nameServer = currentNameServer;
+    IOException why = nameServer.failure();
     return new ClientException(
         ClientException.Kind.UNAVAILABLE,
         "timed out looking up the route of topic %s; %s: %s"
-            .formatted(topic, asked, why == null ? "no response" : why),
+            .formatted(topic, nameServer, why == null ? "no response" : why),
         why);
   }
 
@@ -167,7 +167,10 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
       return other;
     }
     ClientFutures.whenComplete(
-        query(routeRequest(topic), "looking up the route of topic " + topic + " is", ProtocolCodes.NO_TOPIC)
+        query(
+                routeRequest(topic),
+                "looking up the route of topic " + topic + " is",
+                ProtocolCodes.NO_TOPIC)
             .thenApply(response -> updateCache(topic, response)),
         (publishedRoute, failure) -> {
           pendingLookups.remove(topic);

@@ -144,7 +144,9 @@ public final class Transaction {
         || !publishedRoute.writableBrokers().contains(holder)) {
       throw new ClientException(
           ClientException.Kind.REFUSED,
-          ("%s must go to a broker other than %s, which holds transaction %s. Create the" + " topic's queues on all brokers, send the message that has an ordering key first," + " or use one transaction per broker")
+          ("%s must go to a broker other than %s, which holds transaction %s. Create the"
+                  + " topic's queues on all brokers, send the message that has an ordering key first,"
+                  + " or use one transaction per broker")
               .formatted(message, holder.name(), key));
     }
     return targetQueue;

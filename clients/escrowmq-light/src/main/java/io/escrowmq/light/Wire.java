@@ -56,7 +56,10 @@ public final class Wire {
   public static Outgoing with(Outgoing message, String name, String value) {
     if (name.isEmpty() || PropertyCodec.hasSeparator(name) || PropertyCodec.hasSeparator(value)) {
       throw new IllegalArgumentException(
-          "the property '" + name + "' has an empty name, or contains the separator U+0001 or U+0002, which must be" + " encoded");
+          "the property '"
+              + name
+              + "' has an empty name, or contains the separator U+0001 or U+0002, which must be"
+              + " encoded");
     }
     return message.with(name, value);
   }

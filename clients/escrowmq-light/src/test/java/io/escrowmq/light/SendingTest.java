@@ -234,7 +234,8 @@ final class SendingTest {
     assertThat(failureOf(all.get(8_192)).kind()).isEqualTo(ClientException.Kind.BUSY);
 
     server.next().answer(16);
-    assertThat(failureOf(all.get(8_191))).hasMessageContaining("an earlier message with the same ordering key failed");
+    assertThat(failureOf(all.get(8_191)))
+        .hasMessageContaining("an earlier message with the same ordering key failed");
     assertThat(server.waiting()).isZero();
 
     CompletableFuture<Sent> afterwards = client.sendAsync(ordered);

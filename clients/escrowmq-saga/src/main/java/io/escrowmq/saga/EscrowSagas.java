@@ -70,7 +70,8 @@ public final class EscrowSagas {
   }
 
   /**
-   * Serves the server's requests to compose commands, by running the saga's two-parameter functions. The topic and the consumer group are {@code NAME-compose}.
+   * Serves the server's requests to compose commands, by running the saga's two-parameter
+   * functions. The topic and the consumer group are {@code NAME-compose}.
    */
   public Subscription serve(Saga<?> saga) {
     String topic = saga.composeTopic();

@@ -22,7 +22,10 @@ record PayloadCodec(SagaJson json) {
     int bytes = text.getBytes(UTF_8).length;
     if (bytes > MAX_BYTES) {
       throw new IllegalArgumentException(
-          description + " has " + bytes + " bytes, but the limit is 256 KiB: store the data elsewhere and send a reference");
+          description
+              + " has "
+              + bytes
+              + " bytes, but the limit is 256 KiB: store the data elsewhere and send a reference");
     }
     return text;
   }

@@ -25,7 +25,8 @@ record PlainTransactions(DataSource database) implements LocalTransactions {
   }
 
   /**
-   * Rolls back. Auto-commit is restored only if the rollback succeeds, because enabling it would commit the open transaction.
+   * Rolls back. Auto-commit is restored only if the rollback succeeds, because enabling it would
+   * commit the open transaction.
    */
   private static void rollBack(Connection connection, boolean autoCommit, Throwable cause) {
     try {

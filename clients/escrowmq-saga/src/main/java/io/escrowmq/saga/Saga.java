@@ -53,9 +53,7 @@ public final class Saga<T> {
     PIVOT
   }
 
-  /**
-   * The definition of a step. {@code atStart} is null if the step's command is composed later.
-   */
+  /** The definition of a step. {@code atStart} is null if the step's command is composed later. */
   private record StepDefinition<T>(
       String name,
       Place place,
@@ -140,7 +138,8 @@ public final class Saga<T> {
     if (steps.isEmpty()
         || steps.subList(0, steps.size() - 1).stream().anyMatch(it -> it.place() == Place.PIVOT)) {
       throw new IllegalArgumentException(
-          "within(..) must follow the step that it limits, and steps after the pivot cannot" + " have a time limit");
+          "within(..) must follow the step that it limits, and steps after the pivot cannot"
+              + " have a time limit");
     }
     if (limit.compareTo(Duration.ofSeconds(1)) < 0 || limit.compareTo(Duration.ofDays(30)) > 0) {
       throw new IllegalArgumentException("a time limit must be 1 s to 30 days, not " + limit);
@@ -169,11 +168,14 @@ public final class Saga<T> {
       throw duplicateStep(step);
     }
     if (List.of(TOPIC, endTopic(), composeTopic()).contains(step)) {
-      throw new IllegalArgumentException("a step of saga " + name + " cannot use the reserved name " + step);
+      throw new IllegalArgumentException(
+          "a step of saga " + name + " cannot use the reserved name " + step);
     }
     if (steps.size() == MAX_STEPS || !fits(place)) {
       throw new IllegalArgumentException(
-          ("saga %s cannot have the step %s at this position: a saga can have at most %s" + " steps, at most 16 in parallel, and one pivot, which runs alone; the first step" + " cannot be added with together(..)")
+          ("saga %s cannot have the step %s at this position: a saga can have at most %s"
+                  + " steps, at most 16 in parallel, and one pivot, which runs alone; the first step"
+                  + " cannot be added with together(..)")
               .formatted(name, step, MAX_STEPS));
     }
     List<StepDefinition<T>> all = new ArrayList<>(steps);
@@ -254,7 +256,9 @@ public final class Saga<T> {
             + "}";
     if (start.getBytes(UTF_8).length > MAX_START_BYTES) {
       throw new IllegalArgumentException(
-          "the commands of saga " + name + " exceed 1 MiB in total: store large data elsewhere and send references");
+          "the commands of saga "
+              + name
+              + " exceed 1 MiB in total: store large data elsewhere and send references");
     }
     return start;
   }

@@ -152,19 +152,22 @@ public final class Step<C, A> {
       throw new IllegalArgumentException(
           "step "
               + name()
-              + " does not declare how it is undone: give it an undo, or declare that there" + " is nothing to undo or that it cannot be undone");
+              + " does not declare how it is undone: give it an undo, or declare that there"
+              + " is nothing to undo or that it cannot be undone");
     }
     if (outside && !canBeUndone()) {
       throw new IllegalArgumentException(
           "step "
               + name()
-              + " has its effect outside the database, so it needs an undo even as the pivot:" + " one attempt may succeed before another one is refused");
+              + " has its effect outside the database, so it needs an undo even as the pivot:"
+              + " one attempt may succeed before another one is refused");
     }
     if (!hasDatabase && !outside) {
       throw new IllegalArgumentException(
           "step "
               + name()
-              + " has no database, so it could run twice: serve it with a database, or make" + " it idempotent and mark it as outside");
+              + " has no database, so it could run twice: serve it with a database, or make"
+              + " it idempotent and mark it as outside");
     }
   }
 
@@ -206,7 +209,8 @@ public final class Step<C, A> {
     String action = command.text("action");
     Sequel<C, A> sequel = action.equals("undo") ? undo : confirm;
     if (sequel == null) {
-      throw new IllegalStateException("this instance has no " + action + " function for step " + name());
+      throw new IllegalStateException(
+          "this instance has no " + action + " function for step " + name());
     }
     A answered =
         UncheckedCasts.cast(

@@ -134,7 +134,9 @@ record StepParticipant(
       throw new IllegalStateException(
           "step "
               + step.name()
-              + " was done, but this database has no row for it: either a service with" + " another database also serves the step, or escrow_step was cleaned up too" + " early");
+              + " was done, but this database has no row for it: either a service with"
+              + " another database also serves the step, or escrow_step was cleaned up too"
+              + " early");
     }
     boolean fits = state == Fence.State.DONE || (undoing && state != Fence.State.CONFIRMED);
     if (!fits) {

@@ -3,11 +3,11 @@ package io.escrowmq.saga;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.saga.coordinator.EventReader;
 import io.escrowmq.saga.coordinator.OperatorActions;
-import io.escrowmq.saga.coordinator.SagaEvent;
+import io.escrowmq.saga.coordinator.SagaInputMessage;
+import io.escrowmq.saga.coordinator.SagaMessageParser;
 import io.escrowmq.saga.coordinator.SagaMessages;
-import io.escrowmq.saga.coordinator.SagaRow;
+import io.escrowmq.saga.coordinator.SagaRowCodec;
 import io.escrowmq.saga.coordinator.SagaStateMachine;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
 import io.escrowmq.spi.protocol.sagas.SagaWish;
@@ -35,11 +35,12 @@ final class PlayedSaga {
 
   List<String> start(String body) {
     return write(
-        SagaStateMachine.start((SagaEvent.Start) read(body), "0".repeat(32), "secret", nowMs));
+        SagaStateMachine.start(
+            (SagaInputMessage.Start) read(body), "0".repeat(32), "secret", nowMs));
   }
 
   List<String> answer(String body) {
-    SagaEvent.Answer answer = (SagaEvent.Answer) read(body);
+    SagaInputMessage.Answer answer = (SagaInputMessage.Answer) read(body);
     assertThat(answer.token().isOf(saga())).isTrue();
     return write(turn().answer(answer));
   }
@@ -82,12 +83,12 @@ final class PlayedSaga {
     return conflicts;
   }
 
-  private static SagaEvent read(String body) {
-    return EventReader.read(ByteBuffer.wrap(body.getBytes(UTF_8)), 0);
+  private static SagaInputMessage read(String body) {
+    return SagaMessageParser.read(ByteBuffer.wrap(body.getBytes(UTF_8)), 0);
   }
 
   private io.escrowmq.saga.coordinator.SagaInstance saga() {
-    return SagaRow.read(row);
+    return SagaRowCodec.read(row);
   }
 
   private SagaStateMachine turn() {
@@ -96,7 +97,7 @@ final class PlayedSaga {
 
   private List<String> write(SagaStateMachine.Effects effects) {
     if (effects.changed()) {
-      row = SagaRow.write(effects.saga());
+      row = SagaRowCodec.write(effects.saga());
       assertThat(row.length).isLessThan(effects.saga().maxRowBytes());
     }
     payloads.putAll(effects.payloads());

@@ -43,6 +43,7 @@ public final class BusinessDatabase {
 
   /**
    * Runs an action within the current transaction.
+   *
    * @throws IllegalStateException if the current transaction does not belong to this database
    */
   <T> T inTransaction(OnConnection<T> action) throws SQLException {
@@ -66,7 +67,9 @@ public final class BusinessDatabase {
 
   private static IllegalStateException wrongDatabase() {
     return new IllegalStateException(
-        "the current transaction does not belong to the database that is used for" + " messaging: its transaction manager uses another DataSource. Mark the correct" + " DataSource as @Primary, or send outside the transaction");
+        "the current transaction does not belong to the database that is used for"
+            + " messaging: its transaction manager uses another DataSource. Mark the correct"
+            + " DataSource as @Primary, or send outside the transaction");
   }
 
   /**

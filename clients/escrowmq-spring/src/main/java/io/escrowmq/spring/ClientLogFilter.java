@@ -60,7 +60,8 @@ public final class ClientLogFilter extends TurboFilter {
   }
 
   /**
-   * Returns whether no server is reachable. The client wraps this failure when it looks up a topic route.
+   * Returns whether no server is reachable. The client wraps this failure when it looks up a topic
+   * route.
    */
   private static boolean isServerUnreachable(Throwable failure) {
     return failure instanceof RemotingException
@@ -68,9 +69,7 @@ public final class ClientLogFilter extends TurboFilter {
             && failure.getCause() instanceof RemotingException);
   }
 
-  /**
-   * Returns the exception of a log event, which the client often passes as the last argument.
-   */
+  /** Returns the exception of a log event, which the client often passes as the last argument. */
   private static @Nullable Throwable cause(Object[] values, @Nullable Throwable failure) {
     boolean isLast = values.length > 0 && values[values.length - 1] instanceof Throwable;
     return failure == null && isLast ? (Throwable) values[values.length - 1] : failure;

@@ -40,9 +40,7 @@ interface CommitPath {
   /** Messages that wait for the outcome of the transaction. Neither method throws. */
   interface PendingMessages {
 
-    /**
-     * An instance that needs no action after the transaction.
-     */
+    /** An instance that needs no action after the transaction. */
     PendingMessages NOTHING =
         new PendingMessages() {
           @Override

@@ -104,7 +104,8 @@ final class DecisionReporter {
   }
 
   /**
-   * Deletes journal rows. A row may be deleted once the server has confirmed the commit and no check-back can still be in flight.
+   * Deletes journal rows. A row may be deleted once the server has confirmed the commit and no
+   * check-back can still be in flight.
    */
   private void clean(long nowNanos) {
     List<String> keys = new ArrayList<>();

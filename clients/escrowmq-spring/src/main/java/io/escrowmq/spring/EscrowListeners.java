@@ -52,7 +52,7 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
   private final ObjectProvider<OnceInDatabase> database;
   private final Supplier<ObservationRegistry> registry;
   private final Supplier<EscrowTemplate> template;
-  private final List<ListenerFactory.AnnotatedMethod> annotatedMethod =
+  private final List<ListenerFactory.AnnotatedMethod> annotatedMethods =
       new CopyOnWriteArrayList<>();
 
   /** The containers by group. */
@@ -62,7 +62,8 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
   private @Nullable ConfigurableBeanFactory beans;
 
   /**
-   * The client that this registry created and must close. Set only if the application's outbox has no client for these servers.
+   * The client that this registry created and must close. Set only if the application's outbox has
+   * no client for these servers.
    */
   private @Nullable SharedClient ownClient;
 
@@ -112,7 +113,7 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
   public Object postProcessAfterInitialization(Object bean, String name) {
     listenerMethods(AopUtils.getTargetClass(bean))
         .forEach(method ->
-            annotatedMethod.add(
+            annotatedMethods.add(
                 new ListenerFactory.AnnotatedMethod(
                     bean,
                     AopUtils.selectInvocableMethod(method, bean.getClass()),
@@ -136,7 +137,8 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
   }
 
   /**
-   * Instantiates lazy beans that have listener methods. No other bean depends on a bean that only receives, so it would otherwise never be created.
+   * Instantiates lazy beans that have listener methods. No other bean depends on a bean that only
+   * receives, so it would otherwise never be created.
    */
   private void instantiateLazyListeners(ConfigurableListableBeanFactory factory) {
     for (String name : factory.getBeanDefinitionNames()) {
@@ -157,7 +159,7 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     }
     // Validates all listeners before any of them waits for a server.
     running.putAll(containers());
-    databaseTrouble().ifPresent(log::error);
+    databaseProblem().ifPresent(log::error);
     try {
       running.values().forEach(ListenerContainer::start);
       // One listener is enough to detect that no server is reachable; the application starts
@@ -187,7 +189,7 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
 
   private Map<String, ListenerContainer> containers() {
     Map<String, ListenerContainer> all = new LinkedHashMap<>();
-    if (annotatedMethod.isEmpty()) {
+    if (annotatedMethods.isEmpty()) {
       return all;
     }
     ConfigurableBeanFactory application =
@@ -200,7 +202,7 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
             database,
             new MessageObservations(registry.get()),
             template);
-    for (ListenerFactory.AnnotatedMethod one : annotatedMethod) {
+    for (ListenerFactory.AnnotatedMethod one : annotatedMethods) {
       ListenerContainer container = factory.container(one, defaults);
       String group = container.listenerConfig().group();
       ListenerContainer other = all.putIfAbsent(group, container);
@@ -277,11 +279,11 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
    * healthy.
    */
   public List<String> troubles() {
-    return Stream.concat(databaseTrouble().stream(), receiving()).toList();
+    return Stream.concat(databaseProblem().stream(), receiving()).toList();
   }
 
-  private Optional<String> databaseTrouble() {
-    return annotatedMethod.stream().anyMatch(ListenerFactory.AnnotatedMethod::once)
+  private Optional<String> databaseProblem() {
+    return annotatedMethods.stream().anyMatch(ListenerFactory.AnnotatedMethod::once)
         ? Optional.ofNullable(database.getIfAvailable()).flatMap(OnceInDatabase::trouble)
         : Optional.empty();
   }

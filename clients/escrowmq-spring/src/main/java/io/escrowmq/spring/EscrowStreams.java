@@ -82,10 +82,10 @@ public final class EscrowStreams implements SmartLifecycle {
   private static Stream<String> troubles(String application, Streams streams) {
     return Stream.concat(
         streams.trouble().stream(),
-        streams.tasks().stream().flatMap(it -> parking(application, it).stream()));
+        streams.tasks().stream().flatMap(it -> parkedDescription(application, it).stream()));
   }
 
-  private static Optional<String> parking(String application, Task task) {
+  private static Optional<String> parkedDescription(String application, Task task) {
     return task.stop()
         .map(reason ->
             "task %s on %s is parked until './mq streams resume %s': %s"
@@ -124,7 +124,8 @@ public final class EscrowStreams implements SmartLifecycle {
       throw failure(
           "The server rejected the topology " + topology.application(),
           e,
-          "Fix the cause. Until then, escrowmq.streams.enabled=false starts the application" + " without its topologies.");
+          "Fix the cause. Until then, escrowmq.streams.enabled=false starts the application"
+              + " without its topologies.");
     } catch (IllegalArgumentException e) {
       throw failure(
           "The topology " + topology.application() + " cannot run",
@@ -186,7 +187,7 @@ public final class EscrowStreams implements SmartLifecycle {
       this.application = application;
     }
 
-    private Streams now() {
+    private Streams delegate() {
       Streams streams = started.get(application);
       if (streams == null) {
         throw new IllegalStateException(
@@ -206,22 +207,22 @@ public final class EscrowStreams implements SmartLifecycle {
 
     @Override
     public <K, V> Optional<V> get(Table<K, V> table, K key) {
-      return now().get(table, key);
+      return delegate().get(table, key);
     }
 
     @Override
     public <K, V> Map<K, V> scan(Table<K, V> table, int limit) {
-      return now().scan(table, limit);
+      return delegate().scan(table, limit);
     }
 
     @Override
     public List<Task> tasks() {
-      return now().tasks();
+      return delegate().tasks();
     }
 
     @Override
     public Optional<String> trouble() {
-      return now().trouble();
+      return delegate().trouble();
     }
 
     @Override

@@ -130,7 +130,8 @@ public class EscrowTemplate {
 
   private static Object required(@Nullable Object payload, Type wanted) {
     if (payload == null) {
-      throw new MessageConversionException("no message converter can create a " + wanted + " from the message");
+      throw new MessageConversionException(
+          "no message converter can create a " + wanted + " from the message");
     }
     return payload;
   }

@@ -28,9 +28,7 @@ final class FailureNotices {
   /** A notice property: that client's correlation id. */
   private static final String CONFIRM_ID = "ESCROW_CONFIRM_ID";
 
-  /**
-   * The timeout for the confirmation, which is longer than the requester tries to send it.
-   */
+  /** The timeout for the confirmation, which is longer than the requester tries to send it. */
   private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(10);
 
   private static final long MAX_CLOCK_SKEW_MS = 60_000;
@@ -81,10 +79,12 @@ final class FailureNotices {
     }
     String failure = type + ": " + response.text();
     String unconfirmed =
-        "The listener failed and may process the request again, because its failure notice" + " could not be confirmed (%s): %s";
+        "The listener failed and may process the request again, because its failure notice"
+            + " could not be confirmed (%s): %s";
     try {
       if (!Wire.reply(response, confirmationOf(response))) {
-        throw new SendFailedException(unconfirmed.formatted("the listener is not connected", failure));
+        throw new SendFailedException(
+            unconfirmed.formatted("the listener is not connected", failure));
       }
     } catch (ClientException e) {
       throw new SendFailedException(unconfirmed.formatted(e.getMessage(), failure), e);

@@ -98,7 +98,8 @@ final class HalfMessagePath implements CommitPath {
       return pendingMessages;
     } catch (SQLException e) {
       throw new SendFailedException(
-          "the transaction could not be recorded in the journal escrow_tx, so its messages" + " are dropped: "
+          "the transaction could not be recorded in the journal escrow_tx, so its messages"
+              + " are dropped: "
               + e.getMessage(),
           e);
     } finally {
@@ -135,7 +136,8 @@ final class HalfMessagePath implements CommitPath {
       }
     } catch (SQLException | SendFailedException e) {
       log.warn(
-          "Could not resume check-backs: transactions that were open when this application" + " last stopped stay undecided until it sends its next transactional message",
+          "Could not resume check-backs: transactions that were open when this application"
+              + " last stopped stay undecided until it sends its next transactional message",
           e);
     }
   }

@@ -21,7 +21,8 @@ public final class IncomingMessage {
   private final Received message;
 
   /**
-   * The official client's form of the message. Takes precedence once it exists, because an interceptor may have modified it.
+   * The official client's form of the message. Takes precedence once it exists, because an
+   * interceptor may have modified it.
    */
   private @Nullable OfficialMessage official;
 
@@ -79,7 +80,8 @@ public final class IncomingMessage {
   }
 
   /**
-   * Returns the official client's form of the message. Call only if {@link OfficialClient#IS_PRESENT}.
+   * Returns the official client's form of the message. Call only if {@link
+   * OfficialClientDetector#IS_PRESENT}.
    */
   OfficialMessage official() {
     if (official == null) {
@@ -116,7 +118,7 @@ public final class IncomingMessage {
 
   /** Returns this message as an argument of the given type; empty if the type is a payload type. */
   Optional<Object> as(Class<?> type) {
-    if (OfficialClient.IS_PRESENT && OfficialMessage.fits(type)) {
+    if (OfficialClientDetector.IS_PRESENT && OfficialMessage.fits(type)) {
       return Optional.of(official().message());
     }
     return type.isInstance(this) ? Optional.of(this) : Optional.empty();

@@ -14,7 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table that {@code escrowmq_send} fills. The function's checks take as long as the insert itself, so messages that obviously pass them are inserted directly.
+ * The table that {@code escrowmq_send} fills. The function's checks take as long as the insert
+ * itself, so messages that obviously pass them are inserted directly.
+ *
  * @param insertMinimal inserts topic and body only, which needs no privileges on other columns
  * @param insertFull inserts everything except a delivery time
  * @param returning the clause that makes either statement return the id
@@ -39,7 +41,8 @@ record IntakeTable(
           + " intake, functions 2'";
 
   /**
-   * The interval between checks for an idle relay. An active relay stays active for longer than this after a message.
+   * The interval between checks for an idle relay. An active relay stays active for longer than
+   * this after a message.
    */
   private static final long AWAKE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 

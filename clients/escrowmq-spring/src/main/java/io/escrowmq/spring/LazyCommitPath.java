@@ -15,17 +15,17 @@ final class LazyCommitPath implements CommitPath {
 
   private static final Logger log = LoggerFactory.getLogger(LazyCommitPath.class);
 
-  private final Choice choice;
+  private final PathSelector pathSelector;
   private @Nullable CommitPath path;
 
   /** Selects the commit path. */
   @FunctionalInterface
-  interface Choice {
+  interface PathSelector {
     CommitPath make() throws SQLException;
   }
 
-  LazyCommitPath(Choice choice) {
-    this.choice = choice;
+  LazyCommitPath(PathSelector pathSelector) {
+    this.pathSelector = pathSelector;
   }
 
   @Override
@@ -75,7 +75,7 @@ final class LazyCommitPath implements CommitPath {
 
   private synchronized CommitPath chosen() throws SQLException {
     if (path == null) {
-      path = choice.make();
+      path = pathSelector.make();
     }
     return path;
   }

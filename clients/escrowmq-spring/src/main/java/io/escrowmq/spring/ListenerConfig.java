@@ -38,12 +38,12 @@ record ListenerConfig(
    * crashes.
    */
   Listening listening() {
-    ConsumerGroupSpec.ConsumeMode how =
+    ConsumerGroupSpec.ConsumeMode consumeMode =
         deliveryMode.broadcast()
             ? ConsumerGroupSpec.ConsumeMode.BROADCAST
             : ConsumerGroupSpec.ConsumeMode.PULL;
     Listening any =
-        Wire.listening(new ConsumerGroupSpec(group, how, subscriptionFilters))
+        Wire.listening(new ConsumerGroupSpec(group, consumeMode, subscriptionFilters))
             .concurrency(deliveryMode.concurrency())
             .attempts(listenerRetryPolicy.limit());
     return deliveryMode.ordered() ? any.ordered() : any;

@@ -38,10 +38,11 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
       throw new SetupException("topic of " + method + " is empty", "Specify a topic.");
     }
     String group = resolved(listener.group());
-    refuse(
+    rejectIf(
         group.isEmpty(),
         "group of " + method + " is empty",
-        "Specify a group that no other listener uses, and do not change it later: the" + " server tracks consumption progress by group.");
+        "Specify a group that no other listener uses, and do not change it later: the"
+            + " server tracks consumption progress by group.");
     topics.forEach(topic -> checkName("The topic of " + method, topic));
     checkName("The group of " + method, group);
     ListenerConfig.DeliveryMode deliveryMode =
@@ -50,15 +51,15 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
             listener.broadcast(),
             concurrency(listener, method),
             number("batch", listener.batch(), method));
-    refuse(
+    rejectIf(
         deliveryMode.batch() > MAX_BATCH,
         "batch of " + method + " is " + deliveryMode.batch(),
         "It must be at most " + MAX_BATCH + ".");
-    refuse(
+    rejectIf(
         deliveryMode.concurrency() > MAX_CONCURRENCY,
         "concurrency of " + method + " is " + deliveryMode.concurrency(),
         "It must be at most " + MAX_CONCURRENCY + ".");
-    refuse(
+    rejectIf(
         deliveryMode.batch() > 1 && deliveryMode.ordered(),
         method + " is both ordered and a batch listener",
         "Remove batch or ordered: one failed message would make the whole ordered batch fail.");
@@ -75,7 +76,7 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
   /** Returns the configuration of a dead-letter listener. */
   ListenerConfig of(EscrowDeadLetters deadLetters) {
     String group = resolved(deadLetters.of());
-    refuse(
+    rejectIf(
         group.isEmpty(),
         "A method with @EscrowDeadLetters does not specify the listener's group",
         "Specify the group, for example: of = \"billing\".");
@@ -90,16 +91,17 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
 
   /** With an invalid name, a listener would wait forever for a topic that cannot exist. */
   private static void checkName(String description, String name) {
-    refuse(
+    rejectIf(
         !NAME.matcher(name).matches(),
         description + " is '" + name + "', which is not a valid name",
-        "Use only letters from A to Z, digits, - and _, and no dots, for example" + " payments-done.");
+        "Use only letters from A to Z, digits, - and _, and no dots, for example"
+            + " payments-done.");
   }
 
   private SubscriptionFilter selection(String topic, EscrowListener listener, Method method) {
     String sql = resolved(listener.sql());
     String tags = resolved(listener.tags());
-    refuse(
+    rejectIf(
         !sql.isEmpty() && !tags.equals("*"),
         method + " filters by both tags and sql",
         "Use only one of them; in sql, refer to the tag as TAGS.");
@@ -118,7 +120,7 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
   }
 
   private ListenerRetryPolicy attempts(EscrowListener listener, Method method) {
-    refuse(
+    rejectIf(
         listener.broadcast()
             && (specifiesAttempts(listener)
                 || !listener.backOff().isEmpty()
@@ -157,13 +159,13 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
   }
 
   private static void check(Duration pause, boolean ordered, Method method) {
-    refuse(
+    rejectIf(
         ordered && pause.compareTo(ListenerRetryPolicy.MAX_ORDERED_BACK_OFF) > 0,
         "backOff of " + method + " has a delay of " + pause.toSeconds() + " s",
         "An ordered listener waits at most "
             + ListenerRetryPolicy.MAX_ORDERED_BACK_OFF.toSeconds()
             + " s.");
-    refuse(
+    rejectIf(
         pause.compareTo(ListenerRetryPolicy.MIN_BACK_OFF) < 0,
         "backOff of " + method + " has a delay of " + pause.toMillis() + " ms",
         "The minimum delay before a redelivery is one second.");
@@ -190,21 +192,21 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
   }
 
   private static int number(String description, int value, Method method) {
-    refuse(value < 1, description + " of " + method + " is " + value, "It must be 1 or more.");
+    rejectIf(value < 1, description + " of " + method + " is " + value, "It must be 1 or more.");
     return value;
   }
 
   private static boolean flag(String text, Method method) {
     boolean wanted = text.equalsIgnoreCase("true");
-    refuse(
+    rejectIf(
         !wanted && !text.equalsIgnoreCase("false"),
         "autoStartup of " + method + " is '" + text + "'",
         "It must be true or false.");
     return wanted;
   }
 
-  private static void refuse(boolean wrong, String description, String remedy) {
-    if (wrong) {
+  private static void rejectIf(boolean invalid, String description, String remedy) {
+    if (invalid) {
       throw new SetupException(description, remedy);
     }
   }

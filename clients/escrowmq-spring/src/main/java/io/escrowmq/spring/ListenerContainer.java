@@ -24,7 +24,7 @@ final class ListenerContainer {
   private boolean stopped;
 
   /** Completes when all earlier subscriptions are closed; each may take 20 s. */
-  private CompletableFuture<?> ends = CompletableFuture.completedFuture(true);
+  private CompletableFuture<?> closing = CompletableFuture.completedFuture(true);
 
   ListenerContainer(SharedClient client, ListenerInvoker listenerInvoker) {
     this.client = client;
@@ -75,7 +75,7 @@ final class ListenerContainer {
     if (failure == null) {
       return known;
     }
-    if (Wire.code(failure) == ProtocolCodes.WRONG_SELECTION) {
+    if (Wire.code(failure) == ProtocolCodes.INVALID_FILTER) {
       SetupException wrong =
           new SetupException(
               "The listener "
@@ -84,7 +84,8 @@ final class ListenerContainer {
                   + client.address()
                   + "): "
                   + failure.getMessage(),
-              "Correct the listener's annotation, or the server configuration that it" + " depends on.");
+              "Correct the listener's annotation, or the server configuration that it"
+                  + " depends on.");
       wrong.initCause(failure);
       throw wrong;
     }
@@ -100,7 +101,7 @@ final class ListenerContainer {
     if (enabled) {
       enabled = false;
       log.info("{} is paused", this);
-      end();
+      closeSubscription();
     }
   }
 
@@ -113,18 +114,18 @@ final class ListenerContainer {
   /** Stops receiving. The result completes when the messages in progress are finished. */
   synchronized CompletableFuture<?> stop() {
     stopped = true;
-    end();
-    return ends;
+    closeSubscription();
+    return closing;
   }
 
-  private void end() {
+  private void closeSubscription() {
     io.escrowmq.light.Subscription current = receiving;
     receiving = null;
     if (current != null) {
       Wire.beginToClose(current);
-      ends =
+      closing =
           CompletableFuture.allOf(
-              ends,
+              closing,
               CompletableFuture.runAsync(
                   current::close, task -> DaemonThreads.start("pause", task)));
     }

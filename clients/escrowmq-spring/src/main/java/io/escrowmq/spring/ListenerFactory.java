@@ -51,9 +51,9 @@ record ListenerFactory(
         new ListenerMethod(
             methods.createInvocableHandlerMethod(one.bean(), one.method()),
             listenerConfig.deliveryMode().batch() > 1
-                ? Optional.of(PayloadList.of(one.method(), template))
+                ? Optional.of(BatchPayloadBuilder.of(one.method(), template))
                 : Optional.empty());
-    ListenerBeans around = new ListenerBeans(beans);
+    ListenerBeanResolver beanResolver = new ListenerBeanResolver(beans);
     return new ListenerContainer(
         client,
         new ListenerInvoker(
@@ -63,8 +63,8 @@ record ListenerFactory(
             new ListenerInvoker.Collaborators(
                 observations,
                 template,
-                around.interceptors(),
-                around.errorHandler(
+                beanResolver.interceptors(),
+                beanResolver.errorHandler(
                     resolved(one.listener().map(EscrowListener::errorHandler).orElse("")),
                     one.method()))));
   }

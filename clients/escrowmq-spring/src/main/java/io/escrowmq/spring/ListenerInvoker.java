@@ -119,7 +119,8 @@ record ListenerInvoker(
                       attempt,
                       failure,
                       defaultStep));
-      return Objects.requireNonNull(wanted, "the error handler returned null") == NextStep.RETRY && last
+      return Objects.requireNonNull(wanted, "the error handler returned null") == NextStep.RETRY
+              && last
           ? NextStep.DEAD_LETTER
           : wanted;
     } catch (RuntimeException | LinkageError e) {

@@ -15,10 +15,11 @@ import org.springframework.messaging.support.GenericMessage;
  *
  * @param list builds the payload of a batch listener
  */
-record ListenerMethod(InvocableHandlerMethod method, Optional<PayloadList> list) {
+record ListenerMethod(InvocableHandlerMethod method, Optional<BatchPayloadBuilder> list) {
 
   private static final String LIST_HINT =
-      " (the List is the payload of one message; to receive several messages per call, set" + " batch = 100)";
+      " (the List is the payload of one message; to receive several messages per call, set"
+          + " batch = 100)";
 
   /**
    * Returns the result of the method, and rethrows its exceptions.

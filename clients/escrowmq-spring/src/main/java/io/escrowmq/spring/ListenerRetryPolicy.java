@@ -67,7 +67,9 @@ record ListenerRetryPolicy(
   }
 
   /**
-   * Returns the number of failed attempts since the message became a dead letter. The attempt at which that happened is missing from the history, so the entries after the gap are this listener's. If the server keeps no history, all attempts count, so that the retries end.
+   * Returns the number of failed attempts since the message became a dead letter. The attempt at
+   * which that happened is missing from the history, so the entries after the gap are this
+   * listener's. If the server keeps no history, all attempts count, so that the retries end.
    */
   private static int failuresAsDeadLetter(Received deadLetter, int all) {
     if (!deadLetter.topic().equals(deadLetter.property(PropertyCodec.RETRY_TOPIC).orElse(""))) {

@@ -69,7 +69,8 @@ record MessageDraft(
   }
 
   /**
-   * Adds headers to a message. Headers allow more names and characters than the client's own properties.
+   * Adds headers to a message. Headers allow more names and characters than the client's own
+   * properties.
    */
   static Outgoing withHeaders(Outgoing bare, Map<String, String> headers) {
     Outgoing message = bare;

@@ -11,6 +11,9 @@ final class NoDatabasePath implements CommitPath {
   @Override
   public PendingMessages hold(List<MessageDraft> messages) {
     throw new IllegalStateException(
-        "a message was sent within a transaction, but the application has no DataSource in" + " which to record the transaction's outcome, or has several and none is @Primary." + " Add a DataSource, mark one as @Primary, or use the mode AFTER_COMMIT, which may" + " lose messages");
+        "a message was sent within a transaction, but the application has no DataSource in"
+            + " which to record the transaction's outcome, or has several and none is @Primary."
+            + " Add a DataSource, mark one as @Primary, or use the mode AFTER_COMMIT, which may"
+            + " lose messages");
   }
 }

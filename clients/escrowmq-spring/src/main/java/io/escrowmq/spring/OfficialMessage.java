@@ -10,7 +10,7 @@ import org.apache.rocketmq.common.message.MessageExt;
 
 /**
  * A message in the form that the official consumer would deliver. Requires the {@link
- * OfficialClient}.
+ * OfficialClientDetector}.
  */
 final class OfficialMessage {
 

@@ -71,7 +71,9 @@ public final class OnceInDatabase {
       return ready
           ? Optional.empty()
           : Optional.of(
-              "The table escrow_inbox is missing, and @EscrowListener methods fail until it" + " exists: see docs/spring.md, Tables, or set" + " escrowmq.client.create-tables=always");
+              "The table escrow_inbox is missing, and @EscrowListener methods fail until it"
+                  + " exists: see docs/spring.md, Tables, or set"
+                  + " escrowmq.client.create-tables=always");
     } catch (SQLException e) {
       return Optional.of("@EscrowListener methods are waiting for the database: " + e.getMessage());
     }

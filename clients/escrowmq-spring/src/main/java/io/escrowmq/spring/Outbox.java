@@ -54,7 +54,8 @@ public final class Outbox implements AutoCloseable {
     if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
       throw new IllegalStateException(
           message
-              + " was sent within a read-only transaction, which messages cannot join: remove" + " readOnly, or send outside the transaction");
+              + " was sent within a read-only transaction, which messages cannot join: remove"
+              + " readOnly, or send outside the transaction");
     }
     TransactionMessages messages =
         (TransactionMessages) TransactionSynchronizationManager.getResource(this);
@@ -69,7 +70,8 @@ public final class Outbox implements AutoCloseable {
     if (inTransaction()) {
       throw new IllegalStateException(
           message
-              + " was sent asynchronously within a transaction, which is not supported: use" + " send, which defers the message until the commit");
+              + " was sent asynchronously within a transaction, which is not supported: use"
+              + " send, which defers the message until the commit");
     }
     return plain.sendAsync(message);
   }
@@ -116,7 +118,8 @@ public final class Outbox implements AutoCloseable {
     if (ReactiveTransaction.isActive()) {
       throw new IllegalStateException(
           message
-              + " was sent within a reactive transaction, which messages cannot join: send it" + " after the @Transactional method has completed, or use a JDBC transaction");
+              + " was sent within a reactive transaction, which messages cannot join: send it"
+              + " after the @Transactional method has completed, or use a JDBC transaction");
     }
   }
 

@@ -26,7 +26,8 @@ public record OutboxSettings(
 
   public OutboxSettings {
     if (commitPatience.isNegative() || commitPatience.isZero()) {
-      throw new IllegalArgumentException("the commit timeout (patience) must be positive, not " + commitPatience);
+      throw new IllegalArgumentException(
+          "the commit timeout (patience) must be positive, not " + commitPatience);
     }
   }
 }

@@ -60,7 +60,9 @@ public final class Outboxes {
     }
     if (!database.hasTable("escrow_tx")) {
       throw new IllegalStateException(
-          "messages cannot join transactions: the database has neither the function" + " escrowmq_send nor the table escrow_tx. Create one of them (docs/spring.md," + " Tables), or set escrowmq.client.create-tables=always");
+          "messages cannot join transactions: the database has neither the function"
+              + " escrowmq_send nor the table escrow_tx. Create one of them (docs/spring.md,"
+              + " Tables), or set escrowmq.client.create-tables=always");
     }
     log.info("Messages within transactions: half (held by the server until the commit)");
     return new HalfMessagePath(client, settings, database);

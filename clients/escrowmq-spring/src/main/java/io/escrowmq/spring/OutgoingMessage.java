@@ -61,7 +61,8 @@ public final class OutgoingMessage {
   public OutgoingMessage keys(String... names) {
     for (String name : names) {
       if (name.isBlank() || name.contains(" ")) {
-        throw new IllegalArgumentException("a key must not be empty or contain spaces: '" + name + "'");
+        throw new IllegalArgumentException(
+            "a key must not be empty or contain spaces: '" + name + "'");
       }
     }
     keys = List.of(names);

@@ -37,7 +37,9 @@ record PlainSender(SharedClient client) {
   }
 
   /**
-   * Sends the messages of a transaction that has already committed, so a failed send cannot roll it back. While no server accepts connections, only the first message waits for one.
+   * Sends the messages of a transaction that has already committed, so a failed send cannot roll it
+   * back. While no server accepts connections, only the first message waits for one.
+   *
    * @param lost notified of each message that is not known to be stored
    */
   void sendAfterCommit(

@@ -105,11 +105,14 @@ public final class SagaServices implements SmartLifecycle {
         database.create("escrow_step", Fence::ddl);
       } else if (!database.hasTable("escrow_step")) {
         log.error(
-            "The table escrow_step is missing, and @SagaStep methods fail until it exists:" + " './mq saga ddl --vendor postgresql' (or mariadb, mysql, h2) prints its" + " script; or set escrowmq.client.create-tables=always");
+            "The table escrow_step is missing, and @SagaStep methods fail until it exists:"
+                + " './mq saga ddl --vendor postgresql' (or mariadb, mysql, h2) prints its"
+                + " script; or set escrowmq.client.create-tables=always");
       }
     } catch (SQLException e) {
       log.error(
-          "The table escrow_step could not be found or created, and @SagaStep methods fail" + " until it exists",
+          "The table escrow_step could not be found or created, and @SagaStep methods fail"
+              + " until it exists",
           e);
     }
   }

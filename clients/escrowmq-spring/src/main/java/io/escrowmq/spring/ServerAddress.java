@@ -19,9 +19,7 @@ public record ServerAddress(String servers, String user, String secret, boolean 
     servers = servers.strip().replaceAll("\\s*[,;]\\s*", ";");
     if (!ADDRESSES.matcher(servers).matches()) {
       throw new IllegalArgumentException(
-          "a server address must be host:port, for example 127.0.0.1:9876, not '"
-              + servers
-              + "'");
+          "a server address must be host:port, for example 127.0.0.1:9876, not '" + servers + "'");
     }
   }
 

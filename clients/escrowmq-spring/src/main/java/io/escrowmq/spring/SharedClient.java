@@ -13,9 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedClient implements AutoCloseable {
 
-  /**
-   * The request timeout, which is longer than a server restart or a failover takes.
-   */
+  /** The request timeout, which is longer than a server restart or a failover takes. */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(8);
 
   private final ServerAddress address;

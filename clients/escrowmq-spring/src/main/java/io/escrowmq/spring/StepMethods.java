@@ -120,7 +120,8 @@ final class StepMethods {
     if (annotatedMethod.payloads().size() > maxPayloads) {
       throw new SetupException(
           annotatedMethod.declared() + " has too many parameters",
-          "A step method takes the command; an undo or confirm method may also take the" + " step's answer. Each may additionally take a StepCall.");
+          "A step method takes the command; an undo or confirm method may also take the"
+              + " step's answer. Each may additionally take a StepCall.");
     }
     if (isAsynchronous(annotatedMethod.declared())) {
       throw new SetupException(
@@ -166,7 +167,8 @@ final class StepMethods {
               + (undo == null
                   ? " has no method with @Undo"
                   : " has a method with @Undo, but declares undo = " + annotation.undo()),
-          "Use either an @Undo method, or undo = NOTHING (the effect may remain), or undo =" + " IMPOSSIBLE (the step is the pivot, or comes after it).");
+          "Use either an @Undo method, or undo = NOTHING (the effect may remain), or undo ="
+              + " IMPOSSIBLE (the step is the pivot, or comes after it).");
     }
     AnnotatedMethod confirmation = confirmations.get(name);
     Type command =

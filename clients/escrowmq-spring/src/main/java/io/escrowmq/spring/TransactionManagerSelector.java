@@ -19,7 +19,7 @@ record TransactionManagerSelector(
     DataSource target, Map<String, PlatformTransactionManager> managers) {
 
   /** Which resource a manager's transactions commit. */
-  private enum Commits {
+  private enum DatabaseMatch {
     THIS,
     /** Another database, or a resource of Kafka, JMS or the like. */
     OTHER,
@@ -34,10 +34,10 @@ record TransactionManagerSelector(
    * @throws SetupException if several managers match
    */
   PlatformTransactionManager select(@Nullable PlatformTransactionManager preferred) {
-    if (preferred != null && commits(preferred) != Commits.OTHER) {
+    if (preferred != null && commits(preferred) != DatabaseMatch.OTHER) {
       return preferred;
     }
-    for (Commits wanted : List.of(Commits.THIS, Commits.PERHAPS)) {
+    for (DatabaseMatch wanted : List.of(DatabaseMatch.THIS, DatabaseMatch.PERHAPS)) {
       List<Map.Entry<String, PlatformTransactionManager>> fitting =
           managers.entrySet().stream().filter(one -> commits(one.getValue()) == wanted).toList();
       if (fitting.size() == 1) {
@@ -47,19 +47,24 @@ record TransactionManagerSelector(
         throw new SetupException(
             "Several transaction managers match the database of the @EscrowListener methods: "
                 + String.join(", ", fitting.stream().map(Map.Entry::getKey).sorted().toList()),
-            "Mark one of them as @Primary, or declare a bean of type OnceInDatabase that" + " uses it.");
+            "Mark one of them as @Primary, or declare a bean of type OnceInDatabase that"
+                + " uses it.");
       }
     }
     return new JdbcTransactionManager(target);
   }
 
-  private Commits commits(PlatformTransactionManager manager) {
+  private DatabaseMatch commits(PlatformTransactionManager manager) {
     // The JDBC, JPA and Hibernate managers have this property, but no common type that declares it.
     BeanWrapperImpl properties = new BeanWrapperImpl(manager);
     if (properties.isReadableProperty("dataSource")
         && properties.getPropertyValue("dataSource") instanceof DataSource managed) {
-      return BusinessDatabase.target(managed).equals(target) ? Commits.THIS : Commits.OTHER;
+      return BusinessDatabase.target(managed).equals(target)
+          ? DatabaseMatch.THIS
+          : DatabaseMatch.OTHER;
     }
-    return manager instanceof ResourceTransactionManager ? Commits.OTHER : Commits.PERHAPS;
+    return manager instanceof ResourceTransactionManager
+        ? DatabaseMatch.OTHER
+        : DatabaseMatch.PERHAPS;
   }
 }

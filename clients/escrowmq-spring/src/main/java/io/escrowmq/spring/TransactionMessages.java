@@ -112,7 +112,8 @@ final class TransactionMessages implements TransactionSynchronization {
   }
 
   /**
-   * From here on, messages can join the transaction only if its manager is registered with {@link WatchedTransactions}.
+   * From here on, messages can join the transaction only if its manager is registered with {@link
+   * WatchedTransactions}.
    */
   @Override
   public void beforeCompletion() {

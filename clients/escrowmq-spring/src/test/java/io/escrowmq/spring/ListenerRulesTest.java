@@ -147,7 +147,7 @@ class ListenerRulesTest {
         };
 
     assertThat(
-            ListenerBeans.adapted(opening)
+            ListenerBeanResolver.adapted(opening)
                 .intercept("g", List.of(message), () -> message.withHeaders().getPayload()))
         .isEqualTo("k2".getBytes(UTF_8));
   }

@@ -6,9 +6,7 @@ import java.util.function.BinaryOperator;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
-/**
- * Implements the aggregates for any node that can maintain an {@link Aggregator} in a store.
- */
+/** Implements the aggregates for any node that can maintain an {@link Aggregator} in a store. */
 abstract sealed class AbstractAggregates<K, V> implements Aggregates<K, V>
     permits KeyedNode, WindowedNode {
 

@@ -35,7 +35,8 @@ record EventTimeSource(
   EventTimeSource setBy(TopologyNode step) {
     if (upstream.stream().anyMatch(it -> it.topic().isEmpty())) {
       throw new IllegalArgumentException(
-          "timestamps() must be called before keyBy(): results already have the time of" + " their events or windows");
+          "timestamps() must be called before keyBy(): results already have the time of"
+              + " their events or windows");
     }
     return new EventTimeSource(
         upstream,

@@ -30,7 +30,8 @@ record KeySlots(StateStore stateStore, KeyState state, ProcessingContext process
   }
 
   /**
-   * Returns the due time of a group's first slot, which is the slot's first number plus {@code afterMs}, or {@link StateStore#NEVER} if the group is empty.
+   * Returns the due time of a group's first slot, which is the slot's first number plus {@code
+   * afterMs}, or {@link StateStore#NEVER} if the group is empty.
    */
   static long due(KeyState state, int group, long afterMs) {
     StateSlot first = state.first(group);

@@ -34,7 +34,8 @@ public sealed interface Keyed<K, V> extends Aggregates<K, V> permits KeyedNode {
       Keyed<K, T> other, Duration within, BiFunction<V, @Nullable T, R> joiner, Format<R> values);
 
   /**
-   * Sets the grace period for a stream-stream join: the join accepts an event of this stream until the watermark has passed the event's time by more than this period. The default is 10 s.
+   * Sets the grace period for a stream-stream join: the join accepts an event of this stream until
+   * the watermark has passed the event's time by more than this period. The default is 10 s.
    */
   Keyed<K, V> grace(Duration lateness);
 

@@ -80,7 +80,7 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
             topologyGraph.node(aggregator.kind() + " " + name, topologyNode),
             keys,
             aggregator.format(),
-            new TableNode.Plain<>(step, stateStore, keys, aggregator.result()));
+            new TableNode.JoinAccess<>(step, stateStore, keys, aggregator.result()));
     step.follow(
         stateStore,
         (value, processingContext) -> {
@@ -134,7 +134,7 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
     requireDefaultLateness("a table join uses the table's current state, so no event is late");
     TableNode<K, T> table = (TableNode<K, T>) other;
     topologyGraph.requireOwn(table.topologyGraph());
-    TableNode.Plain<T> rows = table.joinedBy(keys);
+    TableNode.JoinAccess<T> rows = table.joinedBy(keys);
     step.waitFor(rows.step());
     StreamNode<R> joined =
         new StreamNode<>(

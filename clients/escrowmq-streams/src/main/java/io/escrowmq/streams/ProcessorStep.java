@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Runs a {@link Processor}. One slot holds the key's state, and there is one slot for each timer.
  */
 final class ProcessorStep<K, V, S, R> {
-  private static final int WAKE = 1;
+  private static final int TIMERS = 1;
   private static final byte[] NOTHING = {};
 
   private final Format<S> states;
@@ -37,7 +37,7 @@ final class ProcessorStep<K, V, S, R> {
     TopologyGraph topologyGraph = keyed.topologyGraph;
     topologyGraph.name(name, "processor by " + keyed.step.name(), false);
     this.states = states;
-    this.stateStore = StateStore.ofSlots(name, state -> KeySlots.due(state, WAKE, 0));
+    this.stateStore = StateStore.ofSlots(name, state -> KeySlots.due(state, TIMERS, 0));
     this.results =
         new StreamNode<>(
             topologyGraph,
@@ -56,7 +56,7 @@ final class ProcessorStep<K, V, S, R> {
                 context -> processor.event(key.apply(processingContext), value, context)));
     CompiledTopology.Sink<KeyState> drop =
         (state, processingContext) ->
-            processingContext.put(stateStore, state, requireNonNull(state.first(WAKE)), null);
+            processingContext.put(stateStore, state, requireNonNull(state.first(TIMERS)), null);
     CompiledTopology.Sink<KeyState> fire =
         (state, processingContext) -> {
           drop.accept(state, processingContext);
@@ -139,10 +139,11 @@ final class ProcessorStep<K, V, S, R> {
                 + due
                 + " at "
                 + time()
-                + ": the time must be in range and, in a timer callback, later than the" + " current timer");
+                + ": the time must be in range and, in a timer callback, later than the"
+                + " current timer");
       }
       requireRunning();
-      changes.put(new StateSlot(WAKE, dueMs, 0), Optional.of(NOTHING));
+      changes.put(new StateSlot(TIMERS, dueMs, 0), Optional.of(NOTHING));
     }
 
     @Override

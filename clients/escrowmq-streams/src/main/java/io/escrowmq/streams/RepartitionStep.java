@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The builder of a step that repartitions events by key. It collects the downstream steps while the topology is defined.
+ * The builder of a step that repartitions events by key. It collects the downstream steps while the
+ * topology is defined.
  */
 final class RepartitionStep<V> {
   private final String name;
@@ -20,7 +21,8 @@ final class RepartitionStep<V> {
   private final Set<String> tables = new LinkedHashSet<>();
 
   /**
-   * Creates the step. {@code table} is the topic if the events are the messages of a table, otherwise empty.
+   * Creates the step. {@code table} is the topic if the events are the messages of a table,
+   * otherwise empty.
    */
   RepartitionStep(
       String name, Format<V> values, List<CompiledTopology.Upstream> upstream, String table) {
@@ -59,7 +61,8 @@ final class RepartitionStep<V> {
   }
 
   /**
-   * Returns the executable form of the step. {@code timed} is true if any step waits for this step's watermark.
+   * Returns the executable form of the step. {@code timed} is true if any step waits for this
+   * step's watermark.
    */
   @SuppressWarnings("unchecked") // the step receives only the values that were repartitioned to it
   CompiledTopology.Repartition compile(boolean timed) {

@@ -79,8 +79,8 @@ final class RunningStreams implements Streams {
       }
       reportFailure(e);
     }
-    MissingInputs inputs =
-        new MissingInputs(
+    MissingTopicDetector inputs =
+        new MissingTopicDetector(
             compiledTopology.sources().keySet(), topic -> !wire.brokers(topic).isEmpty());
     run("brokers", () -> discoveryLoop(inputs));
     run("leases", () -> renew(instanceSettings.lease().toMillis() / 3));
@@ -135,7 +135,7 @@ final class RunningStreams implements Streams {
     trouble = StreamsInstance.describe(failure);
   }
 
-  private void discoveryLoop(MissingInputs inputs) throws InterruptedException {
+  private void discoveryLoop(MissingTopicDetector inputs) throws InterruptedException {
     while (!closing.await(
         trouble.isEmpty() ? DISCOVERY_INTERVAL_MS : DISCOVERY_RETRY_MS, TimeUnit.MILLISECONDS)) {
       try {
@@ -156,7 +156,8 @@ final class RunningStreams implements Streams {
 
   private void warnMissingTopic(String topic) {
     log.warn(
-        "{} reads topic {}, which does not exist; waiting for the topic to be created." + " Check its name, or create it: ./mq topic create {}",
+        "{} reads topic {}, which does not exist; waiting for the topic to be created."
+            + " Check its name, or create it: ./mq topic create {}",
         topologyGraph.application(),
         topic,
         topic);

@@ -39,7 +39,8 @@ final class StandardFormats {
     String text = new String(bytes, UTF_8);
     if (text.indexOf('\uFFFD') >= 0 && !Arrays.equals(utf8(text), bytes)) {
       throw new IllegalArgumentException(
-          "the bytes are not UTF-8 (they may be UTF-16 or a legacy code page); configure" + " the sender to use UTF-8");
+          "the bytes are not UTF-8 (they may be UTF-16 or a legacy code page); configure"
+              + " the sender to use UTF-8");
     }
     return text.startsWith("\uFEFF") ? text.substring(1) : text;
   }

@@ -46,7 +46,8 @@ final class StreamJoin<V, T, R> {
     KeyedNode.requireSameKeys(left.keys, right.keys);
     if (left.step.equals(right.step)) {
       throw new IllegalArgumentException(
-          "a keyed stream cannot be joined with itself; call keyBy twice, and join the two" + " results");
+          "a keyed stream cannot be joined with itself; call keyBy twice, and join the two"
+              + " results");
     }
     this.left = left;
     this.right = right;
@@ -156,9 +157,7 @@ final class StreamJoin<V, T, R> {
     return new StateSlot(UNMATCHED, event.first(), event.second());
   }
 
-  /**
-   * Emits a joined pair, with the later of its two event times.
-   */
+  /** Emits a joined pair, with the later of its two event times. */
   private void emit(KeySlots key, StateSlot partner, R result) {
     key.processingContext()
         .at(Math.max(key.processingContext().timeMs(), partner.first()), result, results);

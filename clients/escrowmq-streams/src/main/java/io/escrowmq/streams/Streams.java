@@ -108,7 +108,8 @@ public interface Streams extends AutoCloseable {
      */
     public Builder memory(long bytes) {
       if (bytes < 0) {
-        throw new IllegalArgumentException("the memory for state must not be negative, but is " + bytes + " bytes");
+        throw new IllegalArgumentException(
+            "the memory for state must not be negative, but is " + bytes + " bytes");
       }
       memoryBytes = bytes;
       return this;
@@ -125,7 +126,8 @@ public interface Streams extends AutoCloseable {
     }
 
     /**
-     * Sets the lease: how long an instance that hangs with its connection open keeps its tasks, from 1 s to 10 minutes. The default is 10 s.
+     * Sets the lease: how long an instance that hangs with its connection open keeps its tasks,
+     * from 1 s to 10 minutes. The default is 10 s.
      */
     public Builder lease(Duration time) {
       if (time.compareTo(Duration.ofSeconds(1)) < 0 || time.compareTo(Duration.ofMinutes(10)) > 0) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param keyOf builds the table's key from the current store key and window
  * @param stored maps a table key to its store key
  * @param rows extracts all table rows from the state of one store key
- * @param plain the access for joins; null if the table is windowed
+ * @param joinAccess the access for joins; null if the table is windowed
  */
 record TableNode<K, V>(
     TopologyGraph topologyGraph,
@@ -33,12 +33,12 @@ record TableNode<K, V>(
     BiFunction<StateKey, @Nullable Span, K> keyOf,
     Function<K, StateKey> stored,
     Function<KeyState, Map<K, V>> rows,
-    @Nullable Plain<V> plain,
+    @Nullable JoinAccess<V> joinAccess,
     List<Listener<V>> listeners)
     implements Table<K, V> {
 
   /** The parts of a non-windowed table that a join needs. */
-  record Plain<V>(
+  record JoinAccess<V>(
       RepartitionStep<?> step, StateStore stateStore, Format<?> keys, Function<byte[], V> read) {}
 
   /**
@@ -62,13 +62,13 @@ record TableNode<K, V>(
       TopologyNode topologyNode,
       Format<K> keys,
       Format<V> values,
-      Plain<V> plain) {
-    Function<byte[], V> read = plain.read();
+      JoinAccess<V> joinAccess) {
+    Function<byte[], V> read = joinAccess.read();
     return new TableNode<>(
         topologyGraph,
         topologyNode,
-        EventTimeSource.behind(plain.step().name(), 0),
-        plain.stateStore(),
+        EventTimeSource.behind(joinAccess.step().name(), 0),
+        joinAccess.stateStore(),
         values,
         (stateKey, window) -> StandardFormats.decoded(keys, stateKey.bytes()),
         key -> new StateKey(keys.encode(key)),
@@ -77,7 +77,7 @@ record TableNode<K, V>(
                 .map(it ->
                     Map.of(StandardFormats.decoded(keys, state.stateKey().bytes()), read.apply(it)))
                 .orElse(Map.of()),
-        plain,
+        joinAccess,
         new ArrayList<>());
   }
 
@@ -92,13 +92,14 @@ record TableNode<K, V>(
     }
   }
 
-  Plain<V> joinedBy(Format<?> keys) {
-    if (plain == null) {
+  JoinAccess<V> joinedBy(Format<?> keys) {
+    if (joinAccess == null) {
       throw new IllegalArgumentException(
-          "a table of windows cannot be joined; call changes() and keyBy(), and join that" + " stream");
+          "a table of windows cannot be joined; call changes() and keyBy(), and join that"
+              + " stream");
     }
-    KeyedNode.requireSameKeys(keys, plain.keys());
-    return plain;
+    KeyedNode.requireSameKeys(keys, joinAccess.keys());
+    return joinAccess;
   }
 
   @Override

@@ -215,7 +215,7 @@ public final class TestStreams implements Streams {
 
   /** Returns the cause of each dead letter, in order. */
   public List<String> deadLetters() {
-    return broker.letters().stream().map(Commit.Letter::cause).toList();
+    return broker.deadLetters().stream().map(Commit.Letter::cause).toList();
   }
 
   @Override

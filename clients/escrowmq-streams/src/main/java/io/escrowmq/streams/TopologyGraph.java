@@ -121,7 +121,7 @@ final class TopologyGraph implements Topology {
             topologyNode,
             keys,
             values,
-            new TableNode.Plain<>(
+            new TableNode.JoinAccess<>(
                 rows, stateStore, keys, bytes -> StandardFormats.decoded(values, bytes)));
     read(
         topic,
@@ -152,7 +152,8 @@ final class TopologyGraph implements Topology {
   private static <K> StateKey keyOf(ProcessingContext processingContext, Format<K> keys) {
     if (processingContext.orderingKey().isEmpty()) {
       throw new IllegalArgumentException(
-          "a message of a table has no ordering key; the producer must set the row's key as" + " the ordering key");
+          "a message of a table has no ordering key; the producer must set the row's key as"
+              + " the ordering key");
     }
     return new StateKey(
         keys.encode(
@@ -164,7 +165,8 @@ final class TopologyGraph implements Topology {
       throw new IllegalArgumentException(
           "topic "
               + topic
-              + " is already read by this topology; attach further steps to the existing" + " stream or table");
+              + " is already read by this topology; attach further steps to the existing"
+              + " stream or table");
     }
   }
 
@@ -196,9 +198,10 @@ final class TopologyGraph implements Topology {
   /**
    * Registers a step or store name. {@code stateSignature} describes how the state is interpreted.
    */
-  void name(String name, String stateSignature, boolean handsOver) {
+  void name(String name, String stateSignature, boolean repartitions) {
     if (named.putIfAbsent(
-            checkedName("a step or a store", name), new Plan.Step(name, stateSignature, handsOver))
+            checkedName("a step or a store", name),
+            new Plan.Step(name, stateSignature, repartitions))
         != null) {
       throw new IllegalArgumentException(
           "topology %s has two steps or stores with the name %s".formatted(application, name));

@@ -422,7 +422,8 @@ final class FailuresTest {
     assertThat(renewals)
         .containsExactly(
             "1 well",
-            "0 a function has not returned for five minutes, so the tasks on broker-0 are" + " released to other instances");
+            "0 a function has not returned for five minutes, so the tasks on broker-0 are"
+                + " released to other instances");
     assertThat(streamsInstance.trouble()).isEmpty();
   }
 
@@ -434,7 +435,8 @@ final class FailuresTest {
     assertThatThrownBy(
             () -> lab.start(version("in", it -> it.sum("counts", String::length)), OnPoison.STOP))
         .hasMessageContaining(
-            "has stored state for 'count by by-text', but this topology defines the step as" + " 'sum by by-text'");
+            "has stored state for 'count by by-text', but this topology defines the step as"
+                + " 'sum by by-text'");
     assertThatThrownBy(
             () -> lab.start(version("elsewhere", it -> it.count("counts")), OnPoison.STOP))
         .hasMessageContaining("it may be a different application");

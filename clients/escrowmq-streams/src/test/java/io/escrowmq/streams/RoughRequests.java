@@ -7,7 +7,7 @@ import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.ReadState;
-import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.StreamRejectedException;
 import io.escrowmq.stream.coordinator.StreamRequests;
 import io.escrowmq.stream.coordinator.Take;
 import java.util.ArrayList;
@@ -102,7 +102,7 @@ class RoughRequests implements StreamRequests {
       if (weather.chance(50)) {
         new Later<>(call).arrive();
       }
-      return CompletableFuture.failedFuture(new StreamRefusal("no answer", "Ask again."));
+      return CompletableFuture.failedFuture(new StreamRejectedException("no answer", "Ask again."));
     }
     if (!weather.chance(60)) {
       return call.get();

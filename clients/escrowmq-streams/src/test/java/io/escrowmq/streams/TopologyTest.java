@@ -46,7 +46,9 @@ final class TopologyTest {
             orders
                 .keyBy("by-json", it -> 1L, Format.json(Long.class))
                 .join(names, (one, other) -> one, TEXT));
-    refused("use Windows.grace() and Windowed.late()", () -> keyed.grace(SECOND).window(Windows.tumbling(SECOND)));
+    refused(
+        "use Windows.grace() and Windowed.late()",
+        () -> keyed.grace(SECOND).window(Windows.tumbling(SECOND)));
     refused(
         "belongs to topology other",
         () -> orders.merge(Topology.of("other").stream("orders", TEXT)));
@@ -143,8 +145,8 @@ final class TopologyTest {
   void aMissingInputIsToldOnceAndLookedForUntilItIsThere() {
     List<String> existing = new ArrayList<>(List.of("orders"));
     List<String> asked = new ArrayList<>();
-    MissingInputs inputs =
-        new MissingInputs(
+    MissingTopicDetector inputs =
+        new MissingTopicDetector(
             List.of("orders", "custmers"), it -> asked.add(it) && existing.contains(it));
 
     assertThat(inputs.findNewlyMissing()).containsExactly("custmers");

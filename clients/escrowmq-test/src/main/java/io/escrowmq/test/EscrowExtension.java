@@ -69,7 +69,7 @@ final class EscrowExtension
   private static Object steps(ExtensionContext context) {
     ExtensionContext.Store store = context.getStore(OURS);
     if (store.get(STEPS) == null) {
-      store.put(STEPS, ApplicationServer.steps(context));
+      store.put(STEPS, SpringTestServerLookup.steps(context));
     }
     return Objects.requireNonNull(store.get(STEPS));
   }
@@ -82,12 +82,12 @@ final class EscrowExtension
   }
 
   private static boolean hasApplication(ExtensionContext context) {
-    return SPRING && ApplicationServer.isUsedBy(context);
+    return SPRING && SpringTestServerLookup.isUsedBy(context);
   }
 
   private static EscrowServer server(ExtensionContext context) {
     if (hasApplication(context)) {
-      return ApplicationServer.of(context);
+      return SpringTestServerLookup.of(context);
     }
     return Objects.requireNonNull(
         context.getStore(OURS).get(context.getRequiredTestClass(), EscrowServer.class));

@@ -55,7 +55,8 @@ final class ServerJar {
             + library
             + ". Set the system property "
             + PROPERTY
-            + " to the mq-server.jar of a build; mq-server-testing.jar must be in the same" + " directory.");
+            + " to the mq-server.jar of a build; mq-server-testing.jar must be in the same"
+            + " directory.");
   }
 
   private static Path unpacked(Path library) {
@@ -93,7 +94,8 @@ final class ServerJar {
     for (JarEntry entry : files) {
       Path target = home.resolve(entry.getName().substring(INSIDE.length())).normalize();
       if (!target.startsWith(home)) {
-        throw new IOException("the jar entry is outside the server's directory: " + entry.getName());
+        throw new IOException(
+            "the jar entry is outside the server's directory: " + entry.getName());
       }
       Files.createDirectories(target.getParent());
       Path temporary = target.resolveSibling(target.getFileName() + ".new");

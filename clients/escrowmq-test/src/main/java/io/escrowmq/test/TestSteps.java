@@ -43,8 +43,8 @@ public final class TestSteps implements AutoCloseable {
   private final SagaJson json;
   private final EscrowSagas sagas;
   private final Predicate<String> servedByApplication;
-  private final Map<String, Played> played = new ConcurrentHashMap<>();
-  private final Map<String, Subscription> listened = new ConcurrentHashMap<>();
+  private final Map<String, Played> stubs = new ConcurrentHashMap<>();
+  private final Map<String, Subscription> endSubscriptions = new ConcurrentHashMap<>();
   private final Map<List<String>, Course> courses = new ConcurrentHashMap<>();
 
   /** Creates an instance without stubbed steps. */
@@ -83,14 +83,16 @@ public final class TestSteps implements AutoCloseable {
       throw new IllegalStateException(
           "step "
               + step
-              + " is served by this application, which would compete with the stub for its" + " commands: exclude its bean from the test, for example with @Profile, or do" + " not stub the step");
+              + " is served by this application, which would compete with the stub for its"
+              + " commands: exclude its bean from the test, for example with @Profile, or do"
+              + " not stub the step");
     }
-    return played.computeIfAbsent(step, Played::new);
+    return stubs.computeIfAbsent(step, Played::new);
   }
 
   /** Returns the saga with this name and key, which need not have started yet. */
   public Course saga(String name, String key) {
-    listened.computeIfAbsent(
+    endSubscriptions.computeIfAbsent(
         name,
         first ->
             client.listen(
@@ -194,7 +196,12 @@ public final class TestSteps implements AutoCloseable {
       SagaEnd found = ended();
       if (found.complete() || !Set.copyOf(undone).equals(Set.of(steps))) {
         throw new AssertionError(
-            "expected the saga to undo " + List.of(steps) + ", but it undid " + undone + ": " + found);
+            "expected the saga to undo "
+                + List.of(steps)
+                + ", but it undid "
+                + undone
+                + ": "
+                + found);
       }
       return found;
     }
@@ -213,7 +220,8 @@ public final class TestSteps implements AutoCloseable {
         return type.cast(json.read(command, type));
       } catch (Exception e) { // any exception of the application's JSON library
         throw new AssertionError(
-            "the command of step " + step + " is not a valid " + type.getName() + ": " + command, e);
+            "the command of step " + step + " is not a valid " + type.getName() + ": " + command,
+            e);
       }
     }
 
@@ -228,7 +236,8 @@ public final class TestSteps implements AutoCloseable {
         List<String> reached =
             commands.keySet().stream().filter(step -> commandOf(step).isDone()).toList();
         throw new AssertionError(
-            ("saga %s has not %s within %s s. Stubbed steps that received a command: %s. Is" + " every step either stubbed or served?")
+            ("saga %s has not %s within %s s. Stubbed steps that received a command: %s. Is"
+                    + " every step either stubbed or served?")
                 .formatted(nameAndKey, expectation, TIMEOUT.toSeconds(), reached),
             e);
       }

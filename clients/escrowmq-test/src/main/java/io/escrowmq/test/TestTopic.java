@@ -19,7 +19,8 @@ public final class TestTopic {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   /**
-   * The minimum number of polls before an assertion fails. An idle machine polls more often than this within the timeout.
+   * The minimum number of polls before an assertion fails. An idle machine polls more often than
+   * this within the timeout.
    */
   private static final int MIN_POLLS = 400;
 

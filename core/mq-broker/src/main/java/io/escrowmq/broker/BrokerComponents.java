@@ -4,8 +4,8 @@ import io.escrowmq.broker.consuming.PullService;
 import io.escrowmq.broker.devices.DeviceSupport;
 import io.escrowmq.broker.filter.FilterCompiler;
 import io.escrowmq.broker.intake.IntakeManager;
-import io.escrowmq.broker.intake.IntakeMessages;
 import io.escrowmq.broker.intake.IntakeMover;
+import io.escrowmq.broker.intake.IntakeRowConverter;
 import io.escrowmq.broker.letters.BrokerMessageAdmin;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.members.StartOffsets;
@@ -29,7 +29,7 @@ import io.escrowmq.broker.runtime.MessageWriter;
 import io.escrowmq.broker.sagas.BrokerSagaAdmin;
 import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.sagas.SagaMessageEncoder;
-import io.escrowmq.broker.sending.DelayedMessages;
+import io.escrowmq.broker.sending.DelayedMessageWriter;
 import io.escrowmq.broker.sending.IdempotentMessageWriter;
 import io.escrowmq.broker.sending.MessageAdmission;
 import io.escrowmq.broker.sending.RedeliveryService;
@@ -85,9 +85,11 @@ final class BrokerComponents {
   private final CounterRates counterRates;
 
   /**
-   * Removes the append listener, the retention registration and the poller when closed. Null once the broker is closed.
+   * Removes the append listener, the retention registration and the poller when closed. Null once
+   * the broker is closed.
    */
-  private final AtomicReference<@Nullable Registration> arrivals = new AtomicReference<>(() -> {});
+  private final AtomicReference<@Nullable Registration> registrations =
+      new AtomicReference<>(() -> {});
 
   /** The engines that run sagas and stream applications. */
   record Engines(SagaEngine sagas, StreamEngine streams) {}
@@ -105,8 +107,8 @@ final class BrokerComponents {
     AckLatencyHistogram acknowledged = core.brokerCounters().flow.acknowledged();
     MessageWriter messageWriter =
         new MessageWriter(core.storage(), core.brokerAdmissionControl(), acknowledged);
-    DelayedMessages delayed =
-        new DelayedMessages(
+    DelayedMessageWriter delayed =
+        new DelayedMessageWriter(
             messageWriter, core.idGenerator(), core.delivery(), core.brokerCounters());
     SendBackDeduplicator sendBackDeduplicator = new SendBackDeduplicator(time);
     RedeliveryService redeliveryService =
@@ -154,8 +156,8 @@ final class BrokerComponents {
             core.brokerRuntime(),
             core.authority(),
             retentionDependencies);
-    ReadContext readContext = readSide(redeliveryService);
-    pullService = consuming(readContext);
+    ReadContext readContext = createReadContext(redeliveryService);
+    pullService = createPullService(readContext);
     StartOffsets startOffsets =
         new StartOffsets(core.storage(), readContext.checks(), core.offsets());
     membershipService =
@@ -167,7 +169,7 @@ final class BrokerComponents {
     counterRates = new CounterRates(core.brokerCounters(), time);
     engines =
         new Engines(
-            new SagaEngine(sagaContext()),
+            new SagaEngine(sagaDependencies()),
             streams(readContext, messageWriter, sendRequestEncoder, admission));
     operations = operations(readContext, messageWriter, sendRequestEncoder, sendBackDeduplicator);
     periodicTaskRunner = new PeriodicTaskRunner(core.brokerRuntime(), core.brokerCounters());
@@ -184,7 +186,7 @@ final class BrokerComponents {
         core.brokerRuntime().time());
   }
 
-  private ReadContext readSide(RedeliveryService redeliveryService) {
+  private ReadContext createReadContext(RedeliveryService redeliveryService) {
     GroupRateLimiter groupRateLimiter = new GroupRateLimiter(core.brokerRuntime().time());
     return new ReadContext(
         core.storage(),
@@ -219,7 +221,7 @@ final class BrokerComponents {
             core.clock()));
   }
 
-  private SagaEngine.Dependencies sagaContext() {
+  private SagaEngine.Dependencies sagaDependencies() {
     SendRequestEncoder sendRequestEncoder = new SendRequestEncoder(identity::get);
     SagaMessageEncoder sagaEncoder =
         new SagaMessageEncoder(
@@ -237,7 +239,7 @@ final class BrokerComponents {
         core.clock());
   }
 
-  private PullService consuming(ReadContext readContext) {
+  private PullService createPullService(ReadContext readContext) {
     StoredRequestModes modes =
         new StoredRequestModes(
             core.storage(), core.topicManager(), core.registry().table(), core.audit());
@@ -278,7 +280,7 @@ final class BrokerComponents {
             sendRequestEncoder,
             brokerGroupDirectory),
         new BrokerSagaAdmin(
-            engines.sagas(), sagaContext(), core.settings().transactions().fourEyes()),
+            engines.sagas(), sagaDependencies(), core.settings().transactions().fourEyes()),
         engines.streams().admin(),
         deviceSupport.admin(),
         core.audit(),
@@ -307,7 +309,7 @@ final class BrokerComponents {
     Registration waiting = log.onAppend((queue, _) -> appended(queue));
     Registration readers = core.storage().maintenance().readBy(core.unread());
     AppendPoller poll = new AppendPoller(log, brokerRuntime, this::watchedQueues, this::appended);
-    arrivals.set(() -> {
+    registrations.set(() -> {
       waiting.close();
       readers.close();
       poll.close();
@@ -357,8 +359,8 @@ final class BrokerComponents {
   IntakeManager intakes(IdGenerator idGenerator) {
     TimeSource time = core.brokerRuntime().time();
     SendRequestEncoder sendRequestEncoder = new SendRequestEncoder(identity::get);
-    IntakeMessages messages =
-        new IntakeMessages(
+    IntakeRowConverter messages =
+        new IntakeRowConverter(
             core.settings(),
             core.topicManager(),
             sendRequestEncoder,
@@ -401,7 +403,7 @@ final class BrokerComponents {
 
   /** Returns true if this call closed the broker, or false if the broker was already closed. */
   boolean close() {
-    Registration listening = arrivals.getAndSet(null);
+    Registration listening = registrations.getAndSet(null);
     if (listening == null) {
       return false;
     }

@@ -18,7 +18,7 @@ import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.ClockMonitor;
 import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.sagas.SagaEngine;
-import io.escrowmq.broker.sending.DelayCorrection;
+import io.escrowmq.broker.sending.DelayRescheduler;
 import io.escrowmq.broker.sending.DelayedDelivery;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TransactionRules;
@@ -74,8 +74,8 @@ record BrokerCore(
     MembershipService.Registry registry =
         registry(settings, table, brokerRuntime, idGenerator, authority);
     DelayedDelivery delivery = new DelayedDelivery(storage, brokerRuntime, brokerCounters);
-    DelayCorrection correction =
-        new DelayCorrection(storage, brokerRuntime, delivery, DeliveryTimes.by(settings), table);
+    DelayRescheduler correction =
+        new DelayRescheduler(storage, brokerRuntime, delivery, DeliveryTimes.by(settings), table);
     ExternalChecks checks = new ExternalChecks(rules.external().get(), registry.producers(), time);
     TransactionCoordinator coordinator =
         TransactionCoordinator.open(
@@ -86,7 +86,7 @@ record BrokerCore(
             checks,
             event -> onTransactionEvent(event, brokerCounters, delivery, correction));
     checks.decideWith(coordinator::end);
-    registry.producers().onArrival(coordinator::memberArrived);
+    registry.producers().setJoinListener(coordinator::memberArrived);
     OffsetTable offsets =
         new OffsetTable(
             storage,
@@ -94,7 +94,7 @@ record BrokerCore(
             brokerCounters,
             settings.timings().offsetFlush().toMillis(),
             audit);
-    RetentionClock ages = retentionClockOf(storage, time);
+    RetentionClock retentionClock = retentionClockOf(storage, time);
     DeviceSessionAdmin sessions = new DeviceSessionAdmin(audit);
     return new BrokerCore(
         settings,
@@ -112,11 +112,11 @@ record BrokerCore(
         checks,
         authority,
         clock(brokerRuntime, coordinator, correction),
-        ages,
+        retentionClock,
         sessions,
         new UnreadMessageTracker(
             storage,
-            ages,
+            retentionClock,
             topicManager,
             registry,
             offsets,
@@ -138,14 +138,14 @@ record BrokerCore(
         new ClientRegistry(time, settings.timings().memberTimeout()),
         new ConsumerGroups(table::notifies, brokerRuntime),
         new ProducerGroups(
-            time, idGenerator, settings.transactions().questionsPerConnection(), authority));
+            time, idGenerator, settings.transactions().checkBacksPerConnection(), authority));
   }
 
   private static void onTransactionEvent(
       TransactionEvent event,
       BrokerCounters brokerCounters,
       DelayedDelivery delivery,
-      DelayCorrection correction) {
+      DelayRescheduler correction) {
     switch (event) {
       case TransactionEvent.Decided it -> brokerCounters.decisionTimes.add(it.openMs());
       case TransactionEvent.Scheduled it -> {
@@ -156,7 +156,9 @@ record BrokerCore(
   }
 
   private static ClockMonitor clock(
-      BrokerRuntime brokerRuntime, TransactionCoordinator coordinator, DelayCorrection correction) {
+      BrokerRuntime brokerRuntime,
+      TransactionCoordinator coordinator,
+      DelayRescheduler correction) {
     return new ClockMonitor(
         brokerRuntime,
         step -> {

@@ -1,7 +1,7 @@
 package io.escrowmq.broker;
 
 import io.escrowmq.broker.intake.IntakeManager;
-import io.escrowmq.broker.intake.IntakeTopics;
+import io.escrowmq.broker.intake.IntakeTopicAllowlist;
 import io.escrowmq.broker.intake.RelayedIntake;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.DelayScheduler;
@@ -165,12 +165,12 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
    * @throws io.escrowmq.spi.storage.StorageException.Unavailable if an administrator must act
    *     before the table can be used; the exception's remedy describes the action
    */
-  public void addIntake(String name, StoreIntake table, IntakeTopics topics) {
+  public void addIntake(String name, StoreIntake table, IntakeTopicAllowlist topics) {
     intakeManager.add(name, table, topics);
   }
 
   /** Registers an intake table in an external database. */
-  public void addIntake(String name, ForeignIntake table, IntakeTopics topics) {
+  public void addIntake(String name, ForeignIntake table, IntakeTopicAllowlist topics) {
     intakeManager.add(
         name,
         new RelayedIntake(components.core.storage(), table, components.core.brokerRuntime().time()),

@@ -3,7 +3,7 @@ package io.escrowmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.escrowmq.broker.runtime.FlowMeters;
+import io.escrowmq.broker.runtime.TrafficMeters;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.Flow;
 import io.escrowmq.spi.protocol.Flow.Kind;
@@ -89,7 +89,7 @@ final class FlowTest {
   @Test
   void everyWindowForgetsInItsTime() {
     ManualTimeSource time = new ManualTimeSource();
-    FlowMeters meters = new FlowMeters(time);
+    TrafficMeters meters = new TrafficMeters(time);
     meters.sent("t", 60, 600);
     pass(time, meters, Duration.ofSeconds(50));
     assertThat(volume(meters).minute().messages()).isEqualTo(60);
@@ -108,7 +108,7 @@ final class FlowTest {
   @Test
   void aSteadyStreamHasOneRateInEveryWindow() {
     ManualTimeSource time = new ManualTimeSource();
-    FlowMeters meters = new FlowMeters(time);
+    TrafficMeters meters = new TrafficMeters(time);
     for (int i = 0; i < 30 * 360; i++) {
       meters.sent("t", 50, 500);
       pass(time, meters, Duration.ofSeconds(10));
@@ -122,12 +122,12 @@ final class FlowTest {
 
   @Test
   void streamsBeyondTheLimitAreNotCounted() {
-    FlowMeters meters = new FlowMeters(new ManualTimeSource());
-    for (int i = 0; i <= FlowMeters.MAX_METERS; i++) {
+    TrafficMeters meters = new TrafficMeters(new ManualTimeSource());
+    for (int i = 0; i <= TrafficMeters.MAX_METERS; i++) {
       meters.sent("t" + i, 1, 1);
     }
     assertThat(meters.of(Kind.SENT, "t0", "")).isPresent();
-    assertThat(meters.of(Kind.SENT, "t" + FlowMeters.MAX_METERS, "")).isEmpty();
+    assertThat(meters.of(Kind.SENT, "t" + TrafficMeters.MAX_METERS, "")).isEmpty();
   }
 
   @Test
@@ -193,14 +193,14 @@ final class FlowTest {
     assertThat(fixture.messageBroker.offsets().look(QUEUE, 3, 1)).isEmpty();
   }
 
-  private static void pass(ManualTimeSource time, FlowMeters meters, Duration duration) {
+  private static void pass(ManualTimeSource time, TrafficMeters meters, Duration duration) {
     for (long left = duration.toSeconds(); left > 0; left -= 10) {
       time.advance(Duration.ofSeconds(10));
       meters.sample();
     }
   }
 
-  private static Flow.Volume volume(FlowMeters meters) {
+  private static Flow.Volume volume(TrafficMeters meters) {
     return meters.of(Kind.SENT, "t", "").orElseThrow();
   }
 

@@ -15,7 +15,7 @@ import static io.escrowmq.spi.protocol.messages.PropertyNames.ORDERING_KEY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.broker.intake.IntakeTopics;
+import io.escrowmq.broker.intake.IntakeTopicAllowlist;
 import io.escrowmq.broker.sending.SendOrigin;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BatchSendRequest;
@@ -316,7 +316,7 @@ final class MessageAdmissionTest {
     SingleRowIntake intake =
         new SingleRowIntake(
             new IntakeRow(1, request.topic(), "", 0, 0, properties, request.body(), ""));
-    fixture.messageBroker.addIntake("table", intake, IntakeTopics.ALL);
+    fixture.messageBroker.addIntake("table", intake, IntakeTopicAllowlist.ALL);
     fixture.messageBroker.startIntakes();
     return get(intake.done);
   }

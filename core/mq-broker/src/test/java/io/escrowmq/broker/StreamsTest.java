@@ -308,8 +308,7 @@ final class StreamsTest {
     refused(
         "bytes, and the limit is 8388608",
         () -> send(commit("app", row, List.of(), large, large, large)));
-    refused(
-        "a state row has 262145 bytes", () -> send(commit("app", row, newRows(0, 1, 262_145))));
+    refused("a state row has 262145 bytes", () -> send(commit("app", row, newRows(0, 1, 262_145))));
     refused("not its own", () -> send(commit("app", row, List.of(foreign))));
     refused(
         "does not send to in",

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Records each membership change of a store in the audit log of shard 0. The record is written
  * after the members have agreed, because the change itself is not a write to the store.
  */
-record AuditedStoreMembers(SharedStore store, ShardLeaseManager keeper, TimeSource time)
+record AuditedStoreMembers(SharedStore store, ShardLeaseManager leaseManager, TimeSource time)
     implements StoreMembers {
 
   private static final Logger log = LoggerFactory.getLogger(AuditedStoreMembers.class);
@@ -54,7 +54,7 @@ record AuditedStoreMembers(SharedStore store, ShardLeaseManager keeper, TimeSour
 
   private void change(String action, String member, Consumer<StoreMembers> change) {
     StoreMembers members = store.members();
-    OwnedShard first = keeper.owned(0);
+    OwnedShard first = leaseManager.owned(0);
     if (first == null && !members.addresses().isEmpty()) {
       throw new StorageException.Unavailable(
           StorageException.Kind.RETRIABLE,

@@ -19,12 +19,12 @@ final class ClusterAuthority implements Authority {
   private final SecuritySettings settings;
   private final Optional<Principal> administrator;
   private final Supplier<List<Authority>> localAuthorities;
-  private final NameServerOnly nameServer;
+  private final BrokerRequestRejector nameServer;
 
   ClusterAuthority(
       SecuritySettings settings,
       Supplier<List<Authority>> localAuthorities,
-      NameServerOnly nameServer) {
+      BrokerRequestRejector nameServer) {
     this.settings = settings;
     this.administrator =
         settings

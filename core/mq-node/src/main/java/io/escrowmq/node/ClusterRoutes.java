@@ -44,14 +44,10 @@ final class ClusterRoutes implements Routes {
 
   private static final long RETRY_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /**
-   * The time after startup by which the members are expected to have contacted each other.
-   */
+  /** The time after startup by which the members are expected to have contacted each other. */
   private static final long STARTUP_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /**
-   * The lag up to which a replica counts as up to date. Tolerates brief lag on a busy machine.
-   */
+  /** The lag up to which a replica counts as up to date. Tolerates brief lag on a busy machine. */
   private static final long MAX_LAG_MS = 2_000;
 
   private final ClusterSettings settings;
@@ -105,7 +101,8 @@ final class ClusterRoutes implements Routes {
       }
       try {
         if (shardsNow.isEmpty()) {
-          throw retriableFailure("this server has just started and has not discovered any broker yet");
+          throw retriableFailure(
+              "this server has just started and has not discovered any broker yet");
         }
         return cache(topic, new CachedRoutes(find(topic, shardsNow), shardsNow, time.nanos()));
       } catch (StorageException e) {
@@ -174,7 +171,8 @@ final class ClusterRoutes implements Routes {
   public int sending(String brokerName, boolean allowed) {
     throw new BrokerException(
         ErrorCode.ILLEGAL_OPERATION,
-        "a broker of this cluster is a shard that moves between servers, so it cannot be" + " removed from producers' routes",
+        "a broker of this cluster is a shard that moves between servers, so it cannot be"
+            + " removed from producers' routes",
         "To keep messages away from a server, stop it: other servers take over its shards.");
   }
 

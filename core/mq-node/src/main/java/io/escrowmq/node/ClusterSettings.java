@@ -9,14 +9,14 @@ import java.util.Map;
  * @param shards the number of shards, at least 1; clients see one broker per shard
  * @param serverName the name of this process, which no other process may ever use
  * @param lease how long an unresponsive server keeps its shards
- * @param front the options of the name server listener, by protocol id
+ * @param nameServerOptions the options of the name server listener, by protocol id
  */
 public record ClusterSettings(
     int shards,
     String serverName,
     Duration lease,
     ShardNodeSettings nodes,
-    Map<String, Map<String, String>> front) {
+    Map<String, Map<String, String>> nameServerOptions) {
 
   public ClusterSettings {
     if (shards < 1 || shards > 1024) {
@@ -25,7 +25,7 @@ public record ClusterSettings(
     if (lease.compareTo(Duration.ofSeconds(1)) < 0) {
       throw new IllegalArgumentException("the lease must be at least a second: " + lease);
     }
-    front = Map.copyOf(front);
+    nameServerOptions = Map.copyOf(nameServerOptions);
   }
 
   /** Provides the settings of each shard's node. */

@@ -26,7 +26,8 @@ record DuplicateAddressCheck(ServerRegister register, Duration lease) {
     Optional<ServerState> other = other(server, address);
     other.ifPresent(it ->
         log.info(
-            "server {} is also registered with the address {}; waiting up to {} s for its" + " lease to expire, in case it was killed",
+            "server {} is also registered with the address {}; waiting up to {} s for its"
+                + " lease to expire, in case it was killed",
             it.name(),
             address,
             lease.toSeconds()));
@@ -38,12 +39,7 @@ record DuplicateAddressCheck(ServerRegister register, Duration lease) {
       throw new NodeStartException(
           "Two servers have the same address",
           "escrowmq.advertised-address",
-          "server "
-              + server
-              + " and server "
-              + other.get().name()
-              + " both advertise "
-              + address,
+          "server " + server + " and server " + other.get().name() + " both advertise " + address,
           "Set it to each server's own host name or address.",
           null);
     }

@@ -51,10 +51,10 @@ public final class EscrowCluster implements RunningServer {
   private final ClusterSettings cluster;
   private final StorageContext context;
   private final SharedStore store;
-  private final ShardLeaseManager keeper;
+  private final ShardLeaseManager leaseManager;
   private final ClusterRoutes routes;
-  private final NameServerServices door;
-  private final SharedSettingsCheck common;
+  private final NameServerServices nameServerServices;
+  private final SharedSettingsCheck sharedSettingsCheck;
 
   /**
    * One set of providers for all shards, so that a protocol can share process-wide resources among
@@ -78,10 +78,11 @@ public final class EscrowCluster implements RunningServer {
         ServiceLoader.load(ProtocolProvider.class, EscrowCluster.class.getClassLoader()).stream()
             .map(ServiceLoader.Provider::get)
             .toList();
-    this.keeper = new ShardLeaseManager(cluster, store, context.time(), this::openShard);
-    this.routes = new ClusterRoutes(cluster, store, context.time(), this::nodeOf, keeper::view);
-    this.common = new SharedSettingsCheck(cluster.serverName(), this::isAlive);
-    this.door =
+    this.leaseManager = new ShardLeaseManager(cluster, store, context.time(), this::openShard);
+    this.routes =
+        new ClusterRoutes(cluster, store, context.time(), this::nodeOf, leaseManager::view);
+    this.sharedSettingsCheck = new SharedSettingsCheck(cluster.serverName(), this::isAlive);
+    this.nameServerServices =
         new NameServerServices(
             this::identity, routes, settings.broker().security(), this::localAuthorities);
   }
@@ -121,13 +122,15 @@ public final class EscrowCluster implements RunningServer {
   }
 
   private void listen() {
-    NodeBootstrap parts = new NodeBootstrap(settings.withProtocols(cluster.front()), context);
+    NodeBootstrap bootstrap =
+        new NodeBootstrap(settings.withProtocols(cluster.nameServerOptions()), context);
     DevicePlace devices =
         new DevicePlace(Optional.empty(), Optional.of(new DeviceShard(routes, store, cluster)));
     nameServerProtocols =
-        parts.startProtocols(
-            protocols, new ProtocolBackend(door, routes, this::recordListener).at(devices));
-    parts.open(
+        bootstrap.startProtocols(
+            protocols,
+            new ProtocolBackend(nameServerServices, routes, this::recordListener).at(devices));
+    bootstrap.open(
         settings.storageType(),
         () -> {
           String address = StoredAddresses.text(nameServerAddress());
@@ -135,11 +138,11 @@ public final class EscrowCluster implements RunningServer {
             new DuplicateAddressCheck(store.register(), cluster.lease())
                 .requireUnique(cluster.serverName(), address);
           }
-          keeper.start(address);
-          return keeper;
+          leaseManager.start(address);
+          return leaseManager;
         });
-    RuntimeException failure = keeper.openFailure();
-    if (failure != null && keeper.owned().isEmpty()) {
+    RuntimeException failure = leaseManager.openFailure();
+    if (failure != null && leaseManager.owned().isEmpty()) {
       throw failure;
     }
   }
@@ -163,25 +166,25 @@ public final class EscrowCluster implements RunningServer {
 
   private EscrowNode openShard(OwnedShard shard, boolean anyPort) {
     NodeSettings node = cluster.nodes().of(shard.shard(), anyPort);
-    NodeBootstrap parts = new NodeBootstrap(node, context);
-    parts.configureAsShard(shard.shard(), new DeviceShard(routes, store, cluster));
+    NodeBootstrap bootstrap = new NodeBootstrap(node, context);
+    bootstrap.configureAsShard(shard.shard(), new DeviceShard(routes, store, cluster));
     String name = settings.storageType() + ", shard " + shard.shard();
     Supplier<Storage> opened =
         () ->
-            parts.open(
+            bootstrap.open(
                 name, () -> checkSharedSettings(shard.shard(), store.open(shard.lease()), node));
-    return parts.start(
+    return bootstrap.start(
         opened, protocols, Optional.of(routes), () -> shard.isLeaseValid(context.time().nanos()));
   }
 
   private Storage checkSharedSettings(int shard, Storage storage, NodeSettings node) {
-    boolean agreed = false;
+    boolean accepted = false;
     try {
-      common.compareAndRecord(shard, storage, node);
-      agreed = true;
+      sharedSettingsCheck.compareAndRecord(shard, storage, node);
+      accepted = true;
       return storage;
     } finally {
-      if (!agreed) {
+      if (!accepted) {
         storage.close();
       }
     }
@@ -192,15 +195,15 @@ public final class EscrowCluster implements RunningServer {
   }
 
   private List<Authority> localAuthorities() {
-    return nodesHere().map(node -> node.messageBroker().authority()).toList();
+    return localNodes().map(node -> node.messageBroker().authority()).toList();
   }
 
-  private Stream<EscrowNode> nodesHere() {
-    return keeper.owned().stream().flatMap(shard -> Stream.ofNullable(nodeOf(shard.shard())));
+  private Stream<EscrowNode> localNodes() {
+    return leaseManager.owned().stream().flatMap(shard -> Stream.ofNullable(nodeOf(shard.shard())));
   }
 
   private @Nullable EscrowNode nodeOf(int shard) {
-    OwnedShard owned = keeper.owned(shard);
+    OwnedShard owned = leaseManager.owned(shard);
     return owned == null || owned.closing() ? null : owned.node();
   }
 
@@ -229,14 +232,14 @@ public final class EscrowCluster implements RunningServer {
 
   @Override
   public BrokerServices services() {
-    return door;
+    return nameServerServices;
   }
 
   /**
    * Announces the address of this server's admin API, as {@code host:port}, to the other servers.
    */
   public void announceAdminAddress(String http) {
-    keeper.announceAdminAddress(http);
+    leaseManager.announceAdminAddress(http);
   }
 
   /** Returns the names of all brokers, in shard order. */
@@ -246,7 +249,7 @@ public final class EscrowCluster implements RunningServer {
 
   /** Returns the named broker if this server serves it. */
   public Optional<BrokerServices> localBroker(String name) {
-    return keeper.owned().stream()
+    return leaseManager.owned().stream()
         .filter(shard -> brokerOf(shard.shard()).equals(name))
         .flatMap(shard -> Optional.ofNullable(nodeOf(shard.shard())).stream())
         .<BrokerServices>map(EscrowNode::messageBroker)
@@ -284,12 +287,12 @@ public final class EscrowCluster implements RunningServer {
 
   /** Returns every shard with its last known owner. */
   public List<ShardState> shards() {
-    return keeper.view().shards();
+    return leaseManager.view().shards();
   }
 
   /** Returns the servers last known to be alive. */
   public List<ServerState> servers() {
-    return keeper.view().servers();
+    return leaseManager.view().servers();
   }
 
   /** Returns the replicas of each shard; empty if the store has no built-in replication. */
@@ -313,7 +316,7 @@ public final class EscrowCluster implements RunningServer {
    * change the membership, and records each change in its audit log.
    */
   public StoreMembers members() {
-    return new AuditedStoreMembers(store, keeper, context.time());
+    return new AuditedStoreMembers(store, leaseManager, context.time());
   }
 
   /**
@@ -322,19 +325,19 @@ public final class EscrowCluster implements RunningServer {
    * ends when this server stops.
    */
   public void drain(boolean wanted) {
-    keeper.drain(wanted);
+    leaseManager.drain(wanted);
   }
 
   /** Whether this server is set to be drained. */
   public boolean isDrained() {
-    return keeper.isDrained();
+    return leaseManager.isDrained();
   }
 
   @Override
   public Map<String, InetSocketAddress> endpoints() {
     Map<String, InetSocketAddress> all = new LinkedHashMap<>();
     nameServerProtocols.forEach(protocol -> all.putAll(protocol.server().endpoints()));
-    for (OwnedShard shard : keeper.owned()) {
+    for (OwnedShard shard : leaseManager.owned()) {
       EscrowNode node = nodeOf(shard.shard());
       if (node != null) {
         node.endpoints().forEach((role, at) -> all.put(role + "-" + shard.shard(), at));
@@ -349,7 +352,7 @@ public final class EscrowCluster implements RunningServer {
    */
   @Override
   public Set<Mishap> survives() {
-    return nodesHere().findFirst().map(EscrowNode::survives).orElse(Set.of());
+    return localNodes().findFirst().map(EscrowNode::survives).orElse(Set.of());
   }
 
   @Override
@@ -359,7 +362,7 @@ public final class EscrowCluster implements RunningServer {
 
   @Override
   public NodeHealth health() {
-    ClusterView view = keeper.view();
+    ClusterView view = leaseManager.view();
     Map<String, Boolean> listening = new LinkedHashMap<>();
     nameServerProtocols.forEach(protocol ->
         listening.put(protocol.id(), !closing.get() && !protocol.server().endpoints().isEmpty()));
@@ -376,7 +379,7 @@ public final class EscrowCluster implements RunningServer {
                   + " automatically.");
       return new NodeHealth(false, down.reason(), down.remedy(), down, listening);
     }
-    for (OwnedShard shard : keeper.owned()) {
+    for (OwnedShard shard : leaseManager.owned()) {
       EscrowNode node = nodeOf(shard.shard());
       if (node != null && !node.health().canSend()) {
         NodeHealth health = node.health();
@@ -419,13 +422,13 @@ public final class EscrowCluster implements RunningServer {
    * Returns the statistics through an aggregator that remembers earlier calls, so that counters do
    * not drop when a shard moves away.
    */
-  public SortedMap<String, Long> statistics(ShardStatsAggregator<EscrowNode> figures) {
-    List<EscrowNode> serving = nodesHere().toList();
-    SortedMap<String, Long> all = figures.of(serving);
-    all.put("cluster-shards", (long) keeper.view().shards().size());
+  public SortedMap<String, Long> statistics(ShardStatsAggregator<EscrowNode> aggregator) {
+    List<EscrowNode> serving = localNodes().toList();
+    SortedMap<String, Long> all = aggregator.of(serving);
+    all.put("cluster-shards", (long) leaseManager.view().shards().size());
     all.put("cluster-shards-served-here", (long) serving.size());
-    all.put("cluster-servers", (long) keeper.view().servers().size());
-    all.put("cluster-drained", keeper.isDrained() ? 1L : 0L);
+    all.put("cluster-servers", (long) leaseManager.view().servers().size());
+    all.put("cluster-drained", leaseManager.isDrained() ? 1L : 0L);
     all.put("cluster-replica-troubles", (long) replicaTroubles().size());
     return all;
   }
@@ -435,7 +438,7 @@ public final class EscrowCluster implements RunningServer {
     if (!closing.compareAndSet(false, true)) {
       return;
     }
-    keeper.stop(settings.shutdownGrace());
+    leaseManager.stop(settings.shutdownGrace());
     nameServerProtocols.forEach(protocol -> protocol.server().close());
     store.close();
   }

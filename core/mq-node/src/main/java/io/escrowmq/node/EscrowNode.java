@@ -262,14 +262,15 @@ public final class EscrowNode implements RunningServer {
       log.info("store closed: {}", settings.storage().directory());
     } else {
       log.error(
-          "the store did not close in time; acknowledged messages are safe, and the next" + " start runs recovery");
+          "the store did not close in time; acknowledged messages are safe, and the next"
+              + " start runs recovery");
     }
   }
 
   private void awaitClosed() {
-    Duration patience =
+    Duration timeout =
         settings.shutdownGrace().plus(ShutdownDeadline.SLACK.multipliedBy(SHUTDOWN_STEPS));
-    if (!ShutdownDeadline.await(closed, patience)) {
+    if (!ShutdownDeadline.await(closed, timeout)) {
       log.warn("another thread is still closing the node");
     }
   }

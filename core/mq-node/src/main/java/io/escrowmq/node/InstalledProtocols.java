@@ -56,7 +56,8 @@ public record InstalledProtocols(List<ProtocolProvider> providers) {
   }
 
   /**
-   * Returns the options, in the form of {@link NodeSettings#protocols}, for each protocol's listener at the given place.
+   * Returns the options, in the form of {@link NodeSettings#protocols}, for each protocol's
+   * listener at the given place.
    */
   public Map<String, Map<String, String>> optionsAt(ListenerPlace place, ServerPlan plan) {
     Map<String, Map<String, String>> all = new HashMap<>();
@@ -102,7 +103,7 @@ public record InstalledProtocols(List<ProtocolProvider> providers) {
   }
 
   /** Returns the reasons why the server must not start on a network-reachable address. */
-  public List<String> dangers(ServerPlan plan) {
+  public List<String> securityProblems(ServerPlan plan) {
     return collect(ListenerRules::danger, plan);
   }
 

@@ -1,16 +1,19 @@
 package io.escrowmq.node;
 
-import io.escrowmq.broker.intake.IntakeTopics;
+import io.escrowmq.broker.intake.IntakeTopicAllowlist;
 import java.util.Map;
 
 /**
- * The settings of an intake table, into which applications insert messages within their own transactions.
- * @param options the table's location: {@code schema}, plus {@code url}, {@code username} and {@code password} unless the table is in the store's own database
+ * The settings of an intake table, into which applications insert messages within their own
+ * transactions.
+ *
+ * @param options the table's location: {@code schema}, plus {@code url}, {@code username} and
+ *     {@code password} unless the table is in the store's own database
  * @param part the index, from 0, of the share of the table's rows that this node moves into queues
  * @param parts the number of shares
  */
 public record IntakeSettings(
-    Map<String, String> options, IntakeTopics topics, int part, int parts) {
+    Map<String, String> options, IntakeTopicAllowlist topics, int part, int parts) {
 
   /** The option that selects a database other than the store's. */
   public static final String URL = "url";
@@ -19,10 +22,8 @@ public record IntakeSettings(
     options = Map.copyOf(options);
   }
 
-  /**
-   * Returns the settings for a node that moves all rows of the table into queues.
-   */
-  public static IntakeSettings of(Map<String, String> options, IntakeTopics topics) {
+  /** Returns the settings for a node that moves all rows of the table into queues. */
+  public static IntakeSettings of(Map<String, String> options, IntakeTopicAllowlist topics) {
     return new IntakeSettings(options, topics, 0, 1);
   }
 

@@ -28,7 +28,7 @@ final class NameServerServices implements BrokerServices, TopicServices {
 
   private final Supplier<BrokerIdentity> identity;
   private final ClusterRoutes routes;
-  private final NameServerOnly nameServer;
+  private final BrokerRequestRejector nameServer;
   private final Authority authority;
 
   /** Creates the services. The users of the locally served brokers may also log in here. */
@@ -39,7 +39,7 @@ final class NameServerServices implements BrokerServices, TopicServices {
       Supplier<List<Authority>> localAuthorities) {
     this.identity = identity;
     this.routes = routes;
-    this.nameServer = new NameServerOnly(routes::shards, routes::group);
+    this.nameServer = new BrokerRequestRejector(routes::shards, routes::group);
     this.authority = new ClusterAuthority(security, localAuthorities, nameServer);
   }
 
@@ -107,15 +107,18 @@ final class NameServerServices implements BrokerServices, TopicServices {
   public void createOrUpdate(TopicConfig topic) {
     throw new BrokerException(
         ErrorCode.ILLEGAL_OPERATION,
-        "topics must be created on each broker, not on the name server; the brokers are at " + nameServer.brokerAddresses(),
-        "If auto-creation is enabled, send a message to the topic; otherwise create it on" + " each broker (mqadmin updateTopic -c does that).");
+        "topics must be created on each broker, not on the name server; the brokers are at "
+            + nameServer.brokerAddresses(),
+        "If auto-creation is enabled, send a message to the topic; otherwise create it on"
+            + " each broker (mqadmin updateTopic -c does that).");
   }
 
   @Override
   public void delete(String topic) {
     throw new BrokerException(
         ErrorCode.ILLEGAL_OPERATION,
-        "topics must be deleted on each broker, not on the name server; the brokers are at " + nameServer.brokerAddresses(),
+        "topics must be deleted on each broker, not on the name server; the brokers are at "
+            + nameServer.brokerAddresses(),
         "Delete it on each broker (mqadmin deleteTopic -c does that).");
   }
 }

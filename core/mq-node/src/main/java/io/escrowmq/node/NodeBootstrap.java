@@ -94,7 +94,7 @@ final class NodeBootstrap {
       rejectUnfinishedCopy(storage);
       MessageBroker messageBroker = startBroker(storage);
       messageBroker.serveWhile(mayServe);
-      new NodeIntakes(settings, context.time()).open(messageBroker, storage);
+      new IntakeOpener(settings, context.time()).open(messageBroker, storage);
       List<RunningProtocol> running =
           settings.moreBrokerNames().isEmpty()
               ? startProtocols(

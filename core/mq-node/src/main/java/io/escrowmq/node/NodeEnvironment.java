@@ -25,7 +25,8 @@ public record NodeEnvironment(
   }
 
   /**
-   * Returns an environment with the given disk and clock. The clock must not jump, because timers run in real time.
+   * Returns an environment with the given disk and clock. The clock must not jump, because timers
+   * run in real time.
    */
   public static NodeEnvironment of(StorageContext storage) {
     return new NodeEnvironment(storage, ThreadScheduler::new, broker -> broker);

@@ -18,12 +18,11 @@ public record ReplicaTrouble(String text, String remedy) {
     remedy = OwnCommand.in(remedy);
   }
 
-  /**
-   * The lag above which a follower is reported. Tolerates brief lag on a busy machine.
-   */
+  /** The lag above which a follower is reported. Tolerates brief lag on a busy machine. */
   private static final long MAX_LAG_MS = Duration.ofSeconds(10).toMillis();
 
-  private static final String STOP_NO_OTHER = " Do not stop any other server until this one is up to date.";
+  private static final String STOP_NO_OTHER =
+      " Do not stop any other server until this one is up to date.";
 
   private static final ReplicaTrouble TWO_MEMBERS =
       new ReplicaTrouble(
@@ -64,7 +63,9 @@ public record ReplicaTrouble(String text, String remedy) {
   private static ReplicaTrouble refusing(String member, String reason) {
     return new ReplicaTrouble(
         "member %s rejects messages: %s".formatted(member, reason),
-        "Free disk space on that server. Until then other members lead, and it may fall" + " behind." + STOP_NO_OTHER);
+        "Free disk space on that server. Until then other members lead, and it may fall"
+            + " behind."
+            + STOP_NO_OTHER);
   }
 
   private static ReplicaTrouble leaderless(ShardReplicas shard) {
@@ -73,7 +74,8 @@ public record ReplicaTrouble(String text, String remedy) {
     return new ReplicaTrouble(
         "shard %s has no leader; %s of its %s members are connected"
             .formatted(shard.shard(), connected, members),
-        ("An election needs %s of them: start the others. If they are running, check their" + " logs.")
+        ("An election needs %s of them: start the others. If they are running, check their"
+                + " logs.")
             .formatted(members / 2 + 1));
   }
 
@@ -106,7 +108,8 @@ public record ReplicaTrouble(String text, String remedy) {
       all.add(
           new ReplicaTrouble(
               "%s is %s s behind in %s".formatted(member, seconds(lagging), names(lagging)),
-              "If the lag grows, its disk or its network is too slow: run './mq doctor' on" + " that server to measure the disk."
+              "If the lag grows, its disk or its network is too slow: run './mq doctor' on"
+                  + " that server to measure the disk."
                   + STOP_NO_OTHER));
     }
   }

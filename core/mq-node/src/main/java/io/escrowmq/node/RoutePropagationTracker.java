@@ -15,7 +15,8 @@ import java.util.Map;
 final class RoutePropagationTracker {
 
   /**
-   * The time after which all clients have refreshed their routes: the 30 s interval of official clients, plus a margin.
+   * The time after which all clients have refreshed their routes: the 30 s interval of official
+   * clients, plus a margin.
    */
   static final Duration CLIENT_ROUTE_REFRESH = Duration.ofSeconds(35);
 

@@ -34,7 +34,8 @@ final class ShardLeaseManager {
   private static final int MAX_DOUBLINGS = 6;
 
   /**
-   * The backoff limit if the store decides shard placement. It is low because no other server may be able to serve the shard.
+   * The backoff limit if the store decides shard placement. It is low because no other server may
+   * be able to serve the shard.
    */
   private static final int MAX_DOUBLINGS_IF_PLACED = 1;
 
@@ -60,10 +61,11 @@ final class ShardLeaseManager {
    */
   private final Map<Integer, OwnedShard> owned = new ConcurrentSkipListMap<>();
 
-  private final Map<Integer, Failure> failures = new ConcurrentHashMap<>();
+  private final Map<Integer, OpenFailure> openFailures = new ConcurrentHashMap<>();
   private final Semaphore wakeUp = new Semaphore(0);
   private final CountDownLatch ended = new CountDownLatch(1);
-  private volatile ClusterView view = new ClusterView(List.of(), List.of(), "the store has not been queried yet");
+  private volatile ClusterView view =
+      new ClusterView(List.of(), List.of(), "the store has not been queried yet");
   private volatile ServerState self;
   private volatile Phase phase = Phase.KEEPING;
 
@@ -94,7 +96,7 @@ final class ShardLeaseManager {
   }
 
   /** A failure to open a shard, and the time until which the shard is left to other servers. */
-  private record Failure(RuntimeException reason, int times, long untilNanos) {}
+  private record OpenFailure(RuntimeException reason, int times, long untilNanos) {}
 
   private enum Phase {
     KEEPING,
@@ -129,7 +131,7 @@ final class ShardLeaseManager {
 
   /** Returns the failure of a shard that could not be opened here, or null. */
   @Nullable RuntimeException openFailure() {
-    return failures.values().stream().findFirst().map(Failure::reason).orElse(null);
+    return openFailures.values().stream().findFirst().map(OpenFailure::reason).orElse(null);
   }
 
   /**
@@ -203,7 +205,8 @@ final class ShardLeaseManager {
       List<Thread> _ = runRound();
     } catch (StorageException e) {
       if (view.trouble().isEmpty()) {
-        log.warn("the shared store is not responding, so leases cannot be renewed: {}", e.getMessage());
+        log.warn(
+            "the shared store is not responding, so leases cannot be renewed: {}", e.getMessage());
       }
       view = new ClusterView(view.shards(), view.servers(), String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
@@ -218,7 +221,8 @@ final class ShardLeaseManager {
   private List<Thread> runRound() {
     long requestedNanos = time.nanos();
     boolean failing =
-        failures.values().stream().anyMatch(failure -> failure.untilNanos() - requestedNanos > 0);
+        openFailures.values().stream()
+            .anyMatch(openFailure -> openFailure.untilNanos() - requestedNanos > 0);
     store
         .register()
         .announce(
@@ -245,9 +249,9 @@ final class ShardLeaseManager {
     }
   }
 
-  private void renewLease(OwnedShard shard, long askedNanos) {
+  private void renewLease(OwnedShard shard, long requestedNanos) {
     if (store.leases().renew(shard.lease(), shard.address(), settings.lease())) {
-      shard.extendUntil(askedNanos + trustedNanos());
+      shard.extendUntil(requestedNanos + trustedNanos());
     } else {
       log.warn(
           "this server lost the lease of shard {}{}; closing the shard's node",
@@ -284,7 +288,7 @@ final class ShardLeaseManager {
     return (long) (settings.lease().toNanos() * TRUSTED_LEASE_FRACTION);
   }
 
-  private List<Thread> balance(ClusterView now, long askedNanos) {
+  private List<Thread> balance(ClusterView now, long requestedNanos) {
     Map<String, Integer> load = new TreeMap<>();
     now.servers().stream()
         .filter(ServerState::takesShards)
@@ -298,7 +302,7 @@ final class ShardLeaseManager {
         free.add(shard.shard());
       }
     }
-    List<Thread> opening = acquireFree(free, load, askedNanos);
+    List<Thread> opening = acquireFree(free, load, requestedNanos);
     if (free.isEmpty() && (isDrained() || store.placesShards())) {
       handOverOne(now);
     } else if (free.isEmpty()) {
@@ -318,7 +322,8 @@ final class ShardLeaseManager {
         });
   }
 
-  private List<Thread> acquireFree(List<Integer> free, Map<String, Integer> load, long askedNanos) {
+  private List<Thread> acquireFree(
+      List<Integer> free, Map<String, Integer> load, long requestedNanos) {
     int minLoad =
         load.entrySet().stream()
             .filter(other -> !other.getKey().equals(settings.serverName()))
@@ -329,15 +334,15 @@ final class ShardLeaseManager {
     List<Thread> opening = new ArrayList<>();
     for (int shard : free) {
       boolean forOthers = placement.shouldLeaveToOthers(shard, mine > minLoad);
-      Failure failure = failures.get(shard);
-      boolean notYet = failure != null && failure.untilNanos() - askedNanos > 0;
+      OpenFailure openFailure = openFailures.get(shard);
+      boolean notYet = openFailure != null && openFailure.untilNanos() - requestedNanos > 0;
       if (notYet || owned(shard) != null || forOthers) {
         continue;
       }
       var lease = store.leases().acquire(shard, settings.serverName(), settings.lease());
       if (lease.isPresent()) {
         mine++;
-        opening.add(open(new OwnedShard(lease.get(), askedNanos + trustedNanos())));
+        opening.add(open(new OwnedShard(lease.get(), requestedNanos + trustedNanos())));
       }
     }
     return opening;
@@ -372,13 +377,14 @@ final class ShardLeaseManager {
         () -> {
           if (before != null && !before.awaitListenersClosed(PREVIOUS_NODE_TIMEOUT)) {
             log.warn(
-                "the previous node of shard {} has not stopped and may keep its port, so" + " clients may have to look up a new port",
+                "the previous node of shard {} has not stopped and may keep its port, so"
+                    + " clients may have to look up a new port",
                 shard.shard());
           }
           try {
             EscrowNode node = opener.open(shard);
             shard.setNode(node);
-            failures.remove(shard.shard());
+            openFailures.remove(shard.shard());
             if (shard.isLost()) {
               node.abandon();
             } else if (shard.closing()) {
@@ -400,7 +406,7 @@ final class ShardLeaseManager {
     if (isFenced(reason) || isLost(shard)) {
       log.info("shard {} was lost while it was being opened: {}", shard.shard(), reason.toString());
     } else {
-      failures.compute(shard.shard(), (_, before) -> failed(reason, before));
+      openFailures.compute(shard.shard(), (_, before) -> failed(reason, before));
       log.error("shard {} cannot be served here: {}", shard.shard(), reason.toString());
     }
     owned.remove(shard.shard(), shard);
@@ -427,10 +433,10 @@ final class ShardLeaseManager {
   }
 
   /** Each failure doubles the time for which the shard is left to other servers. */
-  private Failure failed(RuntimeException reason, @Nullable Failure before) {
+  private OpenFailure failed(RuntimeException reason, @Nullable OpenFailure before) {
     int maxDoublings = store.placesShards() ? MAX_DOUBLINGS_IF_PLACED : MAX_DOUBLINGS;
     int times = before == null ? 0 : Math.min(before.times() + 1, maxDoublings);
-    return new Failure(reason, times, time.nanos() + (settings.lease().toNanos() << times));
+    return new OpenFailure(reason, times, time.nanos() + (settings.lease().toNanos() << times));
   }
 
   private Thread closeAndRelease(OwnedShard shard, String why) {

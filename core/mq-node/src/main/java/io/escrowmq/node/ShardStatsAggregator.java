@@ -47,8 +47,8 @@ public final class ShardStatsAggregator<S> {
   /** Not summed, because the shards' files are on one disk. */
   private static final String FREE = "storage-free-bytes";
 
-  private final Function<S, Map<String, Long>> figures;
-  private final Function<S, Map<String, Long>> lastFigures;
+  private final Function<S, Map<String, Long>> statistics;
+  private final Function<S, Map<String, Long>> lastStatistics;
   private final Map<String, Long> departedTotals = new HashMap<>();
   private final List<TrackedShard<S>> tracked = new ArrayList<>();
 
@@ -57,9 +57,9 @@ public final class ShardStatsAggregator<S> {
    * available after the shard has moved away.
    */
   ShardStatsAggregator(
-      Function<S, Map<String, Long>> figures, Function<S, Map<String, Long>> lastFigures) {
-    this.figures = figures;
-    this.lastFigures = lastFigures;
+      Function<S, Map<String, Long>> statistics, Function<S, Map<String, Long>> lastStatistics) {
+    this.statistics = statistics;
+    this.lastStatistics = lastStatistics;
   }
 
   /** Creates an aggregator for the nodes of a server. */
@@ -91,10 +91,10 @@ public final class ShardStatsAggregator<S> {
 
   private Map<String, Long> currentStatistics(S shard) {
     try {
-      return figures.apply(shard);
+      return statistics.apply(shard);
     } catch (StorageException e) {
       log.debug("a shard's store provides no statistics; reporting the other shards", e);
-      return lastFigures.apply(shard);
+      return lastStatistics.apply(shard);
     }
   }
 
@@ -122,7 +122,7 @@ public final class ShardStatsAggregator<S> {
 
   private void add(Map<String, Long> counted, @Nullable S shard) {
     if (shard != null) {
-      lastFigures
+      lastStatistics
           .apply(shard)
           .forEach((name, value) -> {
             if (isCounter(name)) {

@@ -89,7 +89,8 @@ final class SharedSettingsCheck {
           null);
     }
     log.warn(
-        "{}, which served shard {} before. This server's value applies from now on; use the" + " same value on all servers",
+        "{}, which served shard {} before. This server's value applies from now on; use the"
+            + " same value on all servers",
         mismatch,
         shard);
   }

@@ -25,7 +25,9 @@ public final class StorageCopy {
 
   /** The remedy for an incomplete target. */
   static final String REMEDY =
-      "Delete the target's contents (the files in its directory; for jdbc, the mq_ tables" + " in its schema) and run the command again ('./mq storage copy' or './mq restore');" + " the source is intact.";
+      "Delete the target's contents (the files in its directory; for jdbc, the mq_ tables"
+          + " in its schema) and run the command again ('./mq storage copy' or './mq restore');"
+          + " the source is intact.";
 
   private final StoreLocation from;
   private final StoreLocation to;
@@ -78,7 +80,10 @@ public final class StorageCopy {
         && from.name().equals(to.name())
         && from.shard() == to.shard()) {
       throw new StorageCopyException(
-          Reason.NOT_USABLE, "the source and the target are both " + from.name(), "Specify two different stores.", null);
+          Reason.NOT_USABLE,
+          "the source and the target are both " + from.name(),
+          "Specify two different stores.",
+          null);
     }
     if (!OfflineStore.exists(from)) {
       throw new StorageCopyException(
@@ -152,7 +157,10 @@ public final class StorageCopy {
     if (unfinished.isPresent()) {
       throw new StorageCopyException(
           Reason.NOT_USABLE,
-          to.name() + " contains only part of " + unfinished.get() + ", from a copy that did not finish",
+          to.name()
+              + " contains only part of "
+              + unfinished.get()
+              + ", from a copy that did not finish",
           CopyMark.remedy(target).orElse(REMEDY),
           null);
     }

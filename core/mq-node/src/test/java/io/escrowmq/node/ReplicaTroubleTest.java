@@ -87,7 +87,8 @@ final class ReplicaTroubleTest {
     assertThat(ReplicaTrouble.of(List.of(new ShardReplicas(3, List.of(here, gone, gone)))))
         .singleElement()
         .satisfies(it -> {
-          assertThat(it.text()).isEqualTo("shard 3 has no leader; 1 of its 3 members are connected");
+          assertThat(it.text())
+              .isEqualTo("shard 3 has no leader; 1 of its 3 members are connected");
           assertThat(it.remedy()).startsWith("An election needs 2 of them");
         });
   }

@@ -130,7 +130,12 @@ final class StorageCopyTest {
   void bothSidesCannotBeTheSame() throws Exception {
     StoreLocation from = side("commitlog", "from");
     fill(from);
-    refused(from, from, Reason.NOT_USABLE, "the source and the target are both", "two different stores");
+    refused(
+        from,
+        from,
+        Reason.NOT_USABLE,
+        "the source and the target are both",
+        "two different stores");
   }
 
   @Test

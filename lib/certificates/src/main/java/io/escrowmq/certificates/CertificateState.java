@@ -19,7 +19,8 @@ public record CertificateState(
 
   /** The remedy for every warning. */
   public static final String REMEDY =
-      "Replace the certificate and its key with new ones; the server reloads them within" + " seconds.";
+      "Replace the certificate and its key with new ones; the server reloads them within"
+          + " seconds.";
 
   /** The warning period before expiry. Automatic renewal has normally happened by then. */
   private static final Duration WARNING_PERIOD = Duration.ofDays(14);
@@ -46,7 +47,8 @@ public record CertificateState(
     } else if (problem.isPresent()) {
       warning =
           Optional.of(
-              ("%s was changed and cannot be used (%s); the previous certificate stays in" + " use until it expires on %s")
+              ("%s was changed and cannot be used (%s); the previous certificate stays in"
+                      + " use until it expires on %s")
                   .formatted(subject, problem.get(), ends));
     } else if (Duration.between(now, ends).compareTo(warningPeriod(certificate)) < 0) {
       warning = Optional.of(subject + " expires on " + ends);

@@ -37,7 +37,7 @@ public final class ByteWriter {
 
   /** Writes an unsigned number in groups of seven bits, least significant group first. */
   public ByteWriter varint(long value) {
-    room(10);
+    ensureCapacity(10);
     long rest = value;
     while ((rest & ~0x7FL) != 0) {
       bytes[size++] = (byte) (rest | 0x80);
@@ -58,7 +58,7 @@ public final class ByteWriter {
 
   /** Writes the bytes without a length. */
   public ByteWriter raw(byte[] value) {
-    room(value.length);
+    ensureCapacity(value.length);
     System.arraycopy(value, 0, bytes, size, value.length);
     size += value.length;
     return this;
@@ -166,14 +166,14 @@ public final class ByteWriter {
   }
 
   private ByteWriter bigEndian(long value, int length) {
-    room(length);
+    ensureCapacity(length);
     for (int shift = (length - 1) * Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
       bytes[size++] = (byte) (value >>> shift);
     }
     return this;
   }
 
-  private void room(int more) {
+  private void ensureCapacity(int more) {
     if (bytes.length - size < more) {
       bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, size + more));
     }

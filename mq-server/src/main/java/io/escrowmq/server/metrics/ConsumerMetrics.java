@@ -17,7 +17,8 @@ final class ConsumerMetrics {
   private static final String GROUP = "consumer_group";
 
   /**
-   * The maximum number of group and topic pairs, largest lag first, that are checked for abandonment. The limit exists because the check reads messages.
+   * The maximum number of group and topic pairs, largest lag first, that are checked for
+   * abandonment. The limit exists because the check reads messages.
    */
   private static final int MAX_ABANDONMENT_CHECKS = 200;
 
@@ -44,10 +45,12 @@ final class ConsumerMetrics {
       }
     }
     DeadLetterCount.of(broker, nowMs).stream()
-        .filter(count -> count.lately() > 0)
+        .filter(count -> count.lastDay() > 0)
         .forEach(count ->
             gaugeCollector.add(
-                "escrowmq_consumer_dead_letters", Labels.of(GROUP, count.group()), count.lately()));
+                "escrowmq_consumer_dead_letters",
+                Labels.of(GROUP, count.group()),
+                count.lastDay()));
     gaugeCollector.max("escrowmq_consumer_lag_max_messages", gaugeCollector.maxValue(LAG_METRIC));
     gaugeCollector.copy(LAG_METRIC, "rocketmq_consumer_lag_messages");
   }

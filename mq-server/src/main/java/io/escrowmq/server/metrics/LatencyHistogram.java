@@ -50,7 +50,7 @@ final class LatencyHistogram {
   /** Builds the histogram, and removes its buckets and its sum from the given values. */
   static LatencyHistogram extractFrom(Map<String, Long> values, Kind kind) {
     LatencyHistogram histogram = new LatencyHistogram(kind);
-    values.entrySet().removeIf(value -> histogram.take(value.getKey(), value.getValue()));
+    values.entrySet().removeIf(value -> histogram.tryAdd(value.getKey(), value.getValue()));
     return histogram;
   }
 
@@ -72,7 +72,7 @@ final class LatencyHistogram {
             .build());
   }
 
-  private boolean take(String name, long value) {
+  private boolean tryAdd(String name, long value) {
     if (!name.startsWith(kind.statisticPrefix)) {
       return false;
     }

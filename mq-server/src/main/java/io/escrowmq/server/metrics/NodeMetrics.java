@@ -5,7 +5,7 @@ import io.escrowmq.node.EscrowNode;
 import io.escrowmq.node.RunningServer;
 import io.escrowmq.node.ShardStatsAggregator;
 import io.escrowmq.server.NodeLifecycle;
-import io.escrowmq.server.tls.CertificateWatch;
+import io.escrowmq.server.tls.CertificateWatcher;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.storage.TimeSource;
@@ -33,12 +33,13 @@ final class NodeMetrics implements MultiCollector {
   private static final Logger log = LoggerFactory.getLogger(NodeMetrics.class);
 
   private final NodeLifecycle lifecycle;
-  private final CertificateWatch certificates;
+  private final CertificateWatcher certificates;
   private final MetricHelp help = new MetricHelp();
   private final TimeSource time = TimeSource.system();
   private final ShardStatsAggregator<EscrowNode> shards = ShardStatsAggregator.ofNodes();
 
-  NodeMetrics(NodeLifecycle lifecycle, CertificateWatch certificates, PrometheusRegistry registry) {
+  NodeMetrics(
+      NodeLifecycle lifecycle, CertificateWatcher certificates, PrometheusRegistry registry) {
     this.lifecycle = lifecycle;
     this.certificates = certificates;
     registry.register(this);

@@ -1,7 +1,7 @@
 package io.escrowmq.server.metrics;
 
+import io.escrowmq.server.streams.BrokerStreamSnapshot;
 import io.escrowmq.server.streams.StreamDetails;
-import io.escrowmq.server.streams.StreamPart;
 import io.escrowmq.server.streams.StreamSummary;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -17,7 +17,7 @@ final class StreamApplicationMetrics {
   private StreamApplicationMetrics() {}
 
   static void add(BrokerServices broker, long nowMs, GaugeCollector gaugeCollector) {
-    for (StreamPart part : StreamPart.all(broker, nowMs)) {
+    for (BrokerStreamSnapshot part : BrokerStreamSnapshot.all(broker, nowMs)) {
       StreamSummary it = part.summary();
       StreamDetails.Share share = part.share();
       Labels labels = Labels.of("stream", it.name(), "broker", share.broker());

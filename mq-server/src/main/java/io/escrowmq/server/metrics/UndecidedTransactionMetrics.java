@@ -1,6 +1,6 @@
 package io.escrowmq.server.metrics;
 
-import io.escrowmq.server.overview.UndecidedGroup;
+import io.escrowmq.server.overview.UndecidedTransactionSummary;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.State;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -15,8 +15,8 @@ final class UndecidedTransactionMetrics {
 
   static void add(BrokerServices broker, long nowMs, GaugeCollector gaugeCollector) {
     for (State state : new State[] {State.PARKED, State.HELD}) {
-      for (UndecidedGroup group :
-          UndecidedGroup.of(broker.operations().transactionDesk(), state, nowMs)) {
+      for (UndecidedTransactionSummary group :
+          UndecidedTransactionSummary.of(broker.operations().transactionDesk(), state, nowMs)) {
         Labels labels =
             Labels.of(GROUP, group.name(), "state", state.name().toLowerCase(Locale.ROOT));
         gaugeCollector.add("escrowmq_transactions_undecided", labels, group.count());

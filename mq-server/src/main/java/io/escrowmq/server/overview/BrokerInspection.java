@@ -4,7 +4,7 @@ import io.escrowmq.certificates.CertificateState;
 import io.escrowmq.node.NodeHealth;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.server.overview.GroupLags.Cause;
-import io.escrowmq.server.streams.StreamPart;
+import io.escrowmq.server.streams.BrokerStreamSnapshot;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.RetentionReport;
@@ -68,11 +68,11 @@ public final class BrokerInspection {
     Map<String, Long> statistics = broker.operations().statistics();
     long transactions = brokerInspection.transactions(statistics);
     brokerInspection.sagas(statistics);
-    List<StreamPart> applications = StreamPart.all(broker, nowMs);
+    List<BrokerStreamSnapshot> applications = BrokerStreamSnapshot.all(broker, nowMs);
     long streams = brokerInspection.streams(applications);
     long groups =
         brokerInspection.groups(
-            applications.stream().map(StreamPart::name).collect(Collectors.toSet()));
+            applications.stream().map(BrokerStreamSnapshot::name).collect(Collectors.toSet()));
     long deadLetters = brokerInspection.deadLetters();
     brokerInspection.devices();
     brokerInspection.retention();
@@ -109,8 +109,8 @@ public final class BrokerInspection {
   private long transactions(Map<String, Long> statistics) {
     Operations operations = broker.operations();
     TransactionDesk desk = operations.transactionDesk();
-    Collection<UndecidedGroup> parked =
-        UndecidedGroup.of(desk, TransactionEntry.State.PARKED, nowMs);
+    Collection<UndecidedTransactionSummary> parked =
+        UndecidedTransactionSummary.of(desk, TransactionEntry.State.PARKED, nowMs);
     parked.stream()
         .sorted(Comparator.comparingLong(it -> -it.count()))
         .limit(MAX_FINDINGS_PER_CODE)
@@ -121,17 +121,19 @@ public final class BrokerInspection {
       add(
           Code.DECISIONS_PROPOSED,
           new FindingSubject((long) proposals.size(), null, since),
-          "A second operator must confirm " + countOf(proposals.size(), "decision") + " made manually",
+          "A second operator must confirm "
+              + countOf(proposals.size(), "decision")
+              + " made manually",
           new DetailsLink(TRANSACTIONS, "tx proposals"));
     }
-    UndecidedGroup.of(desk, TransactionEntry.State.HELD, nowMs).stream()
+    UndecidedTransactionSummary.of(desk, TransactionEntry.State.HELD, nowMs).stream()
         .filter(it -> it.overdue() > 0)
         .sorted(Comparator.comparingLong(it -> -it.overdue()))
         .limit(MAX_FINDINGS_PER_CODE)
         .forEach(this::withoutProducer);
-    long found = parked.stream().mapToLong(UndecidedGroup::count).sum();
-    long inAll = statistics.getOrDefault("transactions-parked", found);
-    return inAll + proposals.size();
+    long found = parked.stream().mapToLong(UndecidedTransactionSummary::count).sum();
+    long total = statistics.getOrDefault("transactions-parked", found);
+    return total + proposals.size();
   }
 
   private void sagas(Map<String, Long> statistics) {
@@ -154,7 +156,7 @@ public final class BrokerInspection {
     if (statistics.getOrDefault("sagas-running", 0L)
             + statistics.getOrDefault("sagas-turning-back", 0L)
         > 0) {
-      UnservedStep.of(broker, nowMs - STALLED_AFTER.toMillis()).stream()
+      UnservedSagaStep.of(broker, nowMs - STALLED_AFTER.toMillis()).stream()
           .limit(MAX_FINDINGS_PER_CODE)
           .forEach(this::unserved);
     }
@@ -169,7 +171,7 @@ public final class BrokerInspection {
     }
   }
 
-  private void unserved(UnservedStep step) {
+  private void unserved(UnservedSagaStep step) {
     String id = step.saga().id();
     add(
         Code.SAGA_STEP_UNSERVED,
@@ -180,13 +182,13 @@ public final class BrokerInspection {
         new DetailsLink("sagas/" + id, "saga show " + id));
   }
 
-  private long streams(List<StreamPart> applications) {
+  private long streams(List<BrokerStreamSnapshot> applications) {
     Map<Code, Integer> reported = new EnumMap<>(Code.class);
-    long troubled = 0;
-    for (StreamPart part : applications) {
-      List<StreamProblem> troubles = StreamProblem.of(part, nowMs);
-      troubled += troubles.isEmpty() ? 0 : 1;
-      for (StreamProblem it : troubles) {
+    long withProblems = 0;
+    for (BrokerStreamSnapshot part : applications) {
+      List<StreamProblem> problems = StreamProblem.of(part, nowMs);
+      withProblems += problems.isEmpty() ? 0 : 1;
+      for (StreamProblem it : problems) {
         if (reported.merge(it.code(), 1, Integer::sum) <= MAX_FINDINGS_PER_CODE) {
           add(
               it.code(),
@@ -196,10 +198,10 @@ public final class BrokerInspection {
         }
       }
     }
-    return troubled;
+    return withProblems;
   }
 
-  private void withoutProducer(UndecidedGroup it) {
+  private void withoutProducer(UndecidedTransactionSummary it) {
     add(
         Code.TRANSACTIONS_WITHOUT_PRODUCER,
         new FindingSubject(it.overdue(), it.name(), it.oldestMs()),
@@ -210,7 +212,7 @@ public final class BrokerInspection {
             "tx list --state held --group " + DetailsLink.shellQuote(it.name())));
   }
 
-  private void parked(UndecidedGroup it) {
+  private void parked(UndecidedTransactionSummary it) {
     add(
         Code.TRANSACTIONS_PARKED,
         new FindingSubject(it.count(), it.name(), it.oldestMs()),
@@ -229,26 +231,26 @@ public final class BrokerInspection {
    */
   private long groups(Set<String> streamGroups) {
     GroupLags lags = GroupLags.ofAll(broker);
-    List<LaggingGroup> laggingGroup = new ArrayList<>();
+    List<LaggingGroup> laggingGroups = new ArrayList<>();
     for (String group : GroupLags.names(broker)) {
       sharedClientIds(group);
       Cause cause = streamGroups.contains(group) ? Cause.NONE : lags.cause(group, nowMs);
       if (cause != Cause.NONE) {
         long messages = cause == Cause.SLOW ? lags.lagInSubscribedTopics(group) : lags.lag(group);
-        laggingGroup.add(new LaggingGroup(group, cause, messages));
+        laggingGroups.add(new LaggingGroup(group, cause, messages));
       }
     }
     for (Cause cause : Cause.values()) {
-      laggingGroup.stream()
+      laggingGroups.stream()
           .filter(it -> it.cause() == cause)
           .sorted(Comparator.comparingLong(it -> -it.messages()))
           .limit(MAX_FINDINGS_PER_CODE)
-          .forEach(it -> behind(it, lags));
+          .forEach(it -> reportLag(it, lags));
     }
-    return laggingGroup.size();
+    return laggingGroups.size();
   }
 
-  private void behind(LaggingGroup it, GroupLags lags) {
+  private void reportLag(LaggingGroup it, GroupLags lags) {
     String group = it.group();
     long failed = lags.waitingForRetry(group);
     OptionalLong oldestMs = lags.oldestUnreadMs(group);
@@ -307,16 +309,16 @@ public final class BrokerInspection {
   private long deadLetters() {
     List<DeadLetterCount> counts = DeadLetterCount.of(broker, nowMs);
     counts.stream()
-        .filter(it -> it.lately() > 0)
-        .sorted(Comparator.comparingLong(it -> -it.lately()))
+        .filter(it -> it.lastDay() > 0)
+        .sorted(Comparator.comparingLong(it -> -it.lastDay()))
         .limit(MAX_FINDINGS_PER_CODE)
         .forEach(it ->
             add(
                 Code.DEAD_LETTERS,
-                new FindingSubject(it.lately(), it.group(), it.sinceMs()),
+                new FindingSubject(it.lastDay(), it.group(), it.sinceMs()),
                 it.group()
                     + " dead-lettered "
-                    + countOf(it.lately(), "message")
+                    + countOf(it.lastDay(), "message")
                     + " in the last 24 hours",
                 new DetailsLink(
                     "dead-letters/" + DetailsLink.urlEncode(it.group()),
@@ -325,9 +327,9 @@ public final class BrokerInspection {
   }
 
   private void devices() {
-    List<DeviceTrouble> troubles = broker.operations().deviceDesk().troubles();
+    List<DeviceTrouble> problems = broker.operations().deviceDesk().troubles();
     for (DeviceTrouble.Kind kind : DeviceTrouble.Kind.values()) {
-      troubles.stream()
+      problems.stream()
           .filter(it -> it.kind() == kind)
           .sorted(Comparator.comparingLong(it -> -it.count()))
           .limit(MAX_FINDINGS_PER_CODE)
@@ -376,7 +378,9 @@ public final class BrokerInspection {
           new FindingSubject(null, null, null),
           "The clock jumped ahead by "
               + formatDuration(unseen)
-              + ", which this server did not observe passing. Correct the clock if it is" + " wrong; otherwise no action is needed: old messages are deleted that much" + " later",
+              + ", which this server did not observe passing. Correct the clock if it is"
+              + " wrong; otherwise no action is needed: old messages are deleted that much"
+              + " later",
           new DetailsLink("cluster", "cluster info"));
     }
   }
@@ -405,7 +409,8 @@ public final class BrokerInspection {
     add(
         Code.UNREAD_EXPIRING,
         new FindingSubject(it.messages(), it.consumerGroup(), null),
-        ("%s has not read %s of %s that retention will delete soon: start its consumers, or" + " increase the retention")
+        ("%s has not read %s of %s that retention will delete soon: start its consumers, or"
+                + " increase the retention")
             .formatted(it.consumerGroup(), countOf(it.messages(), "message"), it.topic()),
         DetailsLink.group(it.consumerGroup()));
   }

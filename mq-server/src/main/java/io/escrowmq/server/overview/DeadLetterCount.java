@@ -14,11 +14,11 @@ import java.util.List;
  * The number of a consumer group's dead letters that have not been resent.
  *
  * @param all the count regardless of age
- * @param lately the count for the last 24 hours
+ * @param lastDay the count for the last 24 hours
  * @param sinceMs when the oldest dead letter of the last 24 hours was stored, in milliseconds since
  *     the epoch
  */
-public record DeadLetterCount(String group, long all, long lately, long sinceMs) {
+public record DeadLetterCount(String group, long all, long lastDay, long sinceMs) {
 
   private static final long DAY_MS = Duration.ofDays(1).toMillis();
 
@@ -38,7 +38,7 @@ public record DeadLetterCount(String group, long all, long lately, long sinceMs)
   private static DeadLetterCount of(
       BrokerServices broker, DeadLetterDesk desk, TopicConfig topic, long nowMs) {
     long all = 0;
-    long lately = 0;
+    long lastDay = 0;
     long sinceMs = nowMs;
     for (int number = 0; number < topic.readQueues(); number++) {
       QueueId queue = new QueueId(topic.name(), number);
@@ -52,12 +52,12 @@ public record DeadLetterCount(String group, long all, long lately, long sinceMs)
           all += desk.open(queue, bounds.min(), first).count();
         }
         if (open.count() > 0) {
-          lately += open.count();
+          lastDay += open.count();
           long firstMs = GroupLags.storedAtMs(broker, queue, open.firstOffset()).orElse(sinceMs);
           sinceMs = Math.min(sinceMs, firstMs);
         }
       }
     }
-    return new DeadLetterCount(TopicNames.groupOf(topic.name()), all, lately, sinceMs);
+    return new DeadLetterCount(TopicNames.groupOf(topic.name()), all, lastDay, sinceMs);
   }
 }

@@ -81,9 +81,7 @@ public record Finding(
     GROUP_FAILING(Severity.LOOK),
     /** A group does not keep up. */
     GROUP_SLOW(Severity.LOOK),
-    /**
-     * Clients of a group share a client id, so they all receive the same messages.
-     */
+    /** Clients of a group share a client id, so they all receive the same messages. */
     CLIENT_ID_SHARED(Severity.ACT),
     /** Devices with the same client id keep disconnecting each other. */
     DEVICE_ID_SHARED(Severity.ACT),
@@ -100,7 +98,8 @@ public record Finding(
     /** Retention will soon delete messages that a group has not read. */
     UNREAD_EXPIRING(Severity.ACT),
     /**
-     * The clock jumped ahead without the server observing that time pass. Messages are retained longer by that amount.
+     * The clock jumped ahead without the server observing that time pass. Messages are retained
+     * longer by that amount.
      */
     TIME_UNSEEN(Severity.LOOK),
     /** Messages were rejected in the last minute because too many were in flight. */

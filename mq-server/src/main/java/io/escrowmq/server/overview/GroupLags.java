@@ -164,8 +164,8 @@ public final class GroupLags {
         .groups()
         .progress()
         .all()
-        .forEach((group, places) ->
-            places.forEach((queue, offset) -> {
+        .forEach((group, groupOffsets) ->
+            groupOffsets.forEach((queue, offset) -> {
               // Offsets can outlive their topics and queues.
               if (exists(queue)) {
                 behind.merge(

@@ -50,9 +50,7 @@ public final class LiveMetricsSampler implements SmartLifecycle {
     this.lifecycle = lifecycle;
   }
 
-  /**
-   * The sampling state of one broker. Only the timer thread accesses the mutable fields.
-   */
+  /** The sampling state of one broker. Only the timer thread accesses the mutable fields. */
   private static final class BrokerSamples {
     private final LivePointHistory livePointHistory = new LivePointHistory();
     private Flow.@Nullable Totals before;
@@ -69,14 +67,14 @@ public final class LiveMetricsSampler implements SmartLifecycle {
    * Returns the history of a broker, which receives new points while this server serves the broker.
    */
   public LivePointHistory of(String broker) {
-    LivePointHistory livePointHistory = watched(broker).livePointHistory;
+    LivePointHistory livePointHistory = samplesOf(broker).livePointHistory;
     if (timer == null) {
       livePointHistory.close(); // otherwise a client that connects during shutdown would delay it
     }
     return livePointHistory;
   }
 
-  private BrokerSamples watched(String broker) {
+  private BrokerSamples samplesOf(String broker) {
     return brokers.computeIfAbsent(broker, _ -> new BrokerSamples(time.nanos()));
   }
 
@@ -112,13 +110,13 @@ public final class LiveMetricsSampler implements SmartLifecycle {
       if (server == null) {
         return;
       }
-      Set<String> here = new HashSet<>();
+      Set<String> localBrokers = new HashSet<>();
       for (BrokerServices broker : NodeLifecycle.brokers(server)) {
-        here.add(broker.identity().name());
+        localBrokers.add(broker.identity().name());
         sample(broker, server);
       }
       brokers.forEach((name, brokerSamples) -> {
-        if (!here.contains(name)) {
+        if (!localBrokers.contains(name)) {
           brokers.remove(name);
           brokerSamples.livePointHistory.close();
         }
@@ -133,7 +131,7 @@ public final class LiveMetricsSampler implements SmartLifecycle {
     if (now == null) {
       return;
     }
-    BrokerSamples brokerSamples = watched(broker.identity().name());
+    BrokerSamples brokerSamples = samplesOf(broker.identity().name());
     long nanos = time.nanos();
     if (nanos - brokerSamples.nextStoreQueryNanos >= 0) {
       brokerSamples.stored = stored(broker, server);

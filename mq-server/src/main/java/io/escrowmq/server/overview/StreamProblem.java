@@ -3,7 +3,7 @@ package io.escrowmq.server.overview;
 import static io.escrowmq.server.overview.BrokerInspection.countOf;
 
 import io.escrowmq.server.overview.Finding.Code;
-import io.escrowmq.server.streams.StreamPart;
+import io.escrowmq.server.streams.BrokerStreamSnapshot;
 import io.escrowmq.server.streams.StreamState;
 import io.escrowmq.server.streams.StreamSummary;
 import io.escrowmq.server.streams.StreamTask;
@@ -22,7 +22,7 @@ record StreamProblem(Code code, @Nullable Long count, @Nullable Long sinceMs, St
   private static final long NEAR_RETENTION_PERCENT = 50;
 
   /** Returns all problems that apply. Each has a different remedy. */
-  static List<StreamProblem> of(StreamPart part, long nowMs) {
+  static List<StreamProblem> of(BrokerStreamSnapshot part, long nowMs) {
     StreamSummary it = part.summary();
     String name = "Stream application " + it.name();
     if (it.state() == StreamState.HALF_RESET) {
@@ -31,7 +31,9 @@ record StreamProblem(Code code, @Nullable Long count, @Nullable Long sinceMs, St
               Code.STREAM_HALF_RESET,
               null,
               null,
-              name + " is only partly reset and cannot start: wait for the reset to finish, or" + " repeat it"));
+              name
+                  + " is only partly reset and cannot start: wait for the reset to finish, or"
+                  + " repeat it"));
     }
     List<StreamProblem> found = new ArrayList<>();
     if (it.parkedTasks() > 0) {
@@ -46,17 +48,18 @@ record StreamProblem(Code code, @Nullable Long count, @Nullable Long sinceMs, St
     String refusal = part.share().refusal();
     if (refusal != null) {
       found.add(
-          new StreamProblem(Code.STREAM_REFUSED, null, null, name + " had its last commit rejected: " + refusal));
+          new StreamProblem(
+              Code.STREAM_REFUSED, null, null, name + " had its last commit rejected: " + refusal));
     }
     Long lagMs = it.lagMs();
     if (lagMs != null) {
-      waiting(
+      addLagProblems(
           it, name + " has " + countOf(it.lag(), "event") + " to process", nowMs - lagMs, found);
     }
     return found;
   }
 
-  private static void waiting(
+  private static void addLagProblems(
       StreamSummary it, String fact, long sinceMs, List<StreamProblem> found) {
     if (it.instances().isEmpty()) {
       String text =

@@ -24,7 +24,7 @@ public record TopicBacklog(
    * Returns the number of messages in the queue that some group has not received yet, or all of
    * them if no group reads the topic.
    */
-  public long in(int number) {
+  public long inQueue(int number) {
     QueueId queue = new QueueId(topic, number);
     QueueBounds bounds = broker.offsets().bounds(queue);
     long read =

@@ -17,7 +17,8 @@ public @interface AnsweredBy {
   RouteTarget value();
 
   /**
-   * The target of a route. Except for {@code THIS_SERVER} and {@code FIRST_BROKER}, a request that names a broker goes to that broker only.
+   * The target of a route. Except for {@code THIS_SERVER} and {@code FIRST_BROKER}, a request that
+   * names a broker goes to that broker only.
    */
   enum RouteTarget {
     /** The receiving server: the route is about this server or about the whole cluster. */

@@ -23,7 +23,7 @@ import tools.jackson.databind.json.JsonMapper;
 @RestController
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/audit")
-record AuditController(BrokerResolver doors, RestCaller caller) {
+record AuditController(BrokerResolver brokers, RestCaller caller) {
 
   private static final int DEFAULT_LIMIT = 100;
   private static final JsonMapper JSON = new JsonMapper();
@@ -157,6 +157,6 @@ record AuditController(BrokerResolver doors, RestCaller caller) {
   }
 
   private AuditLog log() {
-    return doors.current().operations().auditLog();
+    return brokers.current().operations().auditLog();
   }
 }

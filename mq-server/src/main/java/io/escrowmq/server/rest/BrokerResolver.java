@@ -72,7 +72,8 @@ public record BrokerResolver(
   }
 
   /**
-   * Whether a consumer group belongs to a stream application. Needs no permission beyond that to view the group.
+   * Whether a consumer group belongs to a stream application. Needs no permission beyond that to
+   * view the group.
    */
   boolean isStreamApplication(String group) {
     return !broker().streams().inputs(group).isEmpty();

@@ -20,7 +20,8 @@ public record BrokerResponse(int status, String type, String body) {
   }
 
   /**
-   * Returns a successful response with the merged body. Keeps the first {@link OmissionNotice} found among the successful parts.
+   * Returns a successful response with the merged body. Keeps the first {@link OmissionNotice}
+   * found among the successful parts.
    */
   public static BrokerResponse merged(Record sum, Collection<BrokerResponse> parts) {
     ObjectNode json = JSON.valueToTree(sum);
@@ -43,10 +44,8 @@ public record BrokerResponse(int status, String type, String body) {
     return JSON.readValue(body, bodyType);
   }
 
-  /**
-   * Returns the same error with a different detail, and with a sentence appended to the hint.
-   */
-  BrokerResponse explained(String detail, String moreHint) {
+  /** Returns the same error with a different detail, and with a sentence appended to the hint. */
+  BrokerResponse withDetail(String detail, String moreHint) {
     return of(
         new ApiException(
             HttpStatus.valueOf(status), text("code"), detail, text("hint") + moreHint));
@@ -62,7 +61,7 @@ public record BrokerResponse(int status, String type, String body) {
   }
 
   /** Whether the broker is in the requested state, even if it already was before the request. */
-  boolean asWished(String method) {
+  boolean isInRequestedState(String method) {
     return ok()
         || (method.equals("POST") && status == HttpStatus.CONFLICT.value())
         || (method.equals("DELETE") && status == HttpStatus.NOT_FOUND.value());

@@ -23,7 +23,7 @@ import org.springframework.web.method.annotation.MethodArgumentTypeMismatchExcep
 @RestController
 @ForApplications
 @RequestMapping("/api/v1/checks/{group}")
-record CheckController(BrokerResolver doors) {
+record CheckController(BrokerResolver brokers) {
 
   /** Lists the open transactions of a producer group that the caller may decide. */
   @GetMapping
@@ -31,7 +31,7 @@ record CheckController(BrokerResolver doors) {
       @PathVariable String group,
       @RequestParam(required = false) @Nullable Integer limit,
       @RequestParam(required = false) @Nullable String cursor) {
-    return doors.transactions().openChecks(group, limit, cursor);
+    return brokers.transactions().openChecks(group, limit, cursor);
   }
 
   /** Decides a transaction as a producer of the group. */
@@ -40,7 +40,7 @@ record CheckController(BrokerResolver doors) {
       @PathVariable String group,
       @PathVariable String handle,
       @RequestBody TransactionHandlers.CheckAnswer answer) {
-    return doors.transactions().answerCheck(group, handle, answer);
+    return brokers.transactions().answerCheck(group, handle, answer);
   }
 
   @ExceptionHandler(MethodArgumentTypeMismatchException.class)

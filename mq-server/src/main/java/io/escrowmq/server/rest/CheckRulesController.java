@@ -1,7 +1,7 @@
 package io.escrowmq.server.rest;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.escrowmq.server.files.DurationText;
+import io.escrowmq.server.files.DurationParser;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk;
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.OnGiveUp;
@@ -25,7 +25,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/transactions/rules")
-record CheckRulesController(BrokerResolver doors, RestCaller caller) {
+record CheckRulesController(BrokerResolver brokers, RestCaller caller) {
 
   /**
    * Check-back rules. An absent value is inherited from the wider scope. Durations are written like
@@ -79,7 +79,7 @@ record CheckRulesController(BrokerResolver doors, RestCaller caller) {
 
     private static Optional<Duration> duration(String name, @Nullable String text) {
       try {
-        return Optional.ofNullable(text).map(DurationText::parse);
+        return Optional.ofNullable(text).map(DurationParser::parse);
       } catch (IllegalArgumentException | ArithmeticException e) {
         throw invalid("'" + name + "' is not a duration: " + e.getMessage());
       }
@@ -163,6 +163,6 @@ record CheckRulesController(BrokerResolver doors, RestCaller caller) {
   }
 
   private CheckRulesDesk desk() {
-    return doors.current().operations().transactionDesk().rules();
+    return brokers.current().operations().transactionDesk().rules();
   }
 }

@@ -12,7 +12,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/clients")
-record ClientController(BrokerResolver doors) {
+record ClientController(BrokerResolver brokers) {
 
   private static final int DEFAULT_LIMIT = 100;
 
@@ -40,7 +40,7 @@ record ClientController(BrokerResolver doors) {
     int limit = query.limit() == null ? DEFAULT_LIMIT : query.limit();
     ResultPage<ClientView> resultPage =
         ResultPage.of(
-            ClientView.all(doors.current().operations().groups()),
+            ClientView.all(brokers.current().operations().groups()),
             ResultPage.PageRequest.of(limit, query.cursor(), query.search()),
             ClientView::clientId,
             client -> client.clientId() + " " + client.address());

@@ -49,13 +49,13 @@ final class ClusterForwarding extends OncePerRequestFilter {
           OmissionNotice.HEADER);
 
   private final NodeLifecycle lifecycle;
-  private final PeerConnection peers;
+  private final PeerHttpClientProvider peers;
   private final ForwardedRequestFilter forwardedRequestFilter;
   private final RouteResolver routeResolver;
 
   ClusterForwarding(
       NodeLifecycle lifecycle,
-      PeerConnection peers,
+      PeerHttpClientProvider peers,
       ForwardedRequestFilter forwardedRequestFilter,
       RouteResolver routeResolver) {
     this.lifecycle = lifecycle;
@@ -151,13 +151,16 @@ final class ClusterForwarding extends OncePerRequestFilter {
       HttpServletRequest request,
       HttpServletResponse response)
       throws IOException {
-    HttpResponse<InputStream> answer =
+    HttpResponse<InputStream> brokerResponse =
         send(cluster, broker, request, new byte[0], BodyHandlers.ofInputStream());
-    response.setStatus(answer.statusCode());
+    response.setStatus(brokerResponse.statusCode());
     for (String header : FORWARDED_HEADERS) {
-      answer.headers().firstValue(header).ifPresent(value -> response.setHeader(header, value));
+      brokerResponse
+          .headers()
+          .firstValue(header)
+          .ifPresent(value -> response.setHeader(header, value));
     }
-    try (InputStream body = answer.body()) {
+    try (InputStream body = brokerResponse.body()) {
       copy(body, response.getOutputStream());
     }
   }
@@ -202,11 +205,12 @@ final class ClusterForwarding extends OncePerRequestFilter {
   private BrokerResponse forward(
       EscrowCluster cluster, String broker, HttpServletRequest request, byte[] body) {
     try {
-      HttpResponse<String> answer = send(cluster, broker, request, body, BodyHandlers.ofString());
+      HttpResponse<String> brokerResponse =
+          send(cluster, broker, request, body, BodyHandlers.ofString());
       return new BrokerResponse(
-          answer.statusCode(),
-          answer.headers().firstValue("Content-Type").orElse("application/json"),
-          answer.body());
+          brokerResponse.statusCode(),
+          brokerResponse.headers().firstValue("Content-Type").orElse("application/json"),
+          brokerResponse.body());
     } catch (ApiException e) {
       return BrokerResponse.of(e);
     }
@@ -269,7 +273,7 @@ final class ClusterForwarding extends OncePerRequestFilter {
         URI.create(peers.scheme() + "://" + server.http() + request.getRequestURI() + "?" + query);
     HttpRequest.Builder forwarded =
         HttpRequest.newBuilder(uri)
-            .timeout(PeerConnection.TIMEOUT)
+            .timeout(PeerHttpClientProvider.TIMEOUT)
             .header("Content-Type", "application/json")
             .method(request.getMethod(), BodyPublishers.ofByteArray(body));
     String user = request.getHeader(HttpHeaders.AUTHORIZATION);
@@ -286,10 +290,10 @@ final class ClusterForwarding extends OncePerRequestFilter {
     return URLEncoder.encode(text, StandardCharsets.UTF_8);
   }
 
-  private static void write(HttpServletResponse response, BrokerResponse answer)
+  private static void write(HttpServletResponse response, BrokerResponse brokerResponse)
       throws IOException {
-    response.setStatus(answer.status());
-    response.setContentType(answer.type());
-    response.getOutputStream().write(answer.body().getBytes(StandardCharsets.UTF_8));
+    response.setStatus(brokerResponse.status());
+    response.setContentType(brokerResponse.type());
+    response.getOutputStream().write(brokerResponse.body().getBytes(StandardCharsets.UTF_8));
   }
 }

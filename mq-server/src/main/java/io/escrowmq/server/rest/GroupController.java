@@ -27,7 +27,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/groups")
-record GroupController(BrokerResolver doors) {
+record GroupController(BrokerResolver brokers) {
 
   /**
    * The filter for groups.
@@ -110,9 +110,9 @@ record GroupController(BrokerResolver doors) {
   @GetMapping
   Groups list(GroupQuery query) {
     boolean byLag = byLag(query.sort());
-    List<String> names = GroupLags.names(doors.current());
+    List<String> names = GroupLags.names(brokers.current());
     if (query.limit() == null) {
-      GroupLags lags = GroupLags.ofAll(doors.current());
+      GroupLags lags = GroupLags.ofAll(brokers.current());
       return new Groups(
           names.stream()
               .filter(name -> ResultPage.matches(name, query.search()))
@@ -123,7 +123,8 @@ record GroupController(BrokerResolver doors) {
     }
     ResultPage.PageRequest pageRequest =
         ResultPage.PageRequest.of(query.limit(), query.cursor(), query.search());
-    GroupLags lags = byLag ? GroupLags.ofAll(doors.current()) : GroupLags.ofSome(doors.current());
+    GroupLags lags =
+        byLag ? GroupLags.ofAll(brokers.current()) : GroupLags.ofSome(brokers.current());
     ResultPage<String> resultPage =
         ResultPage.of(
             names, pageRequest, name -> name, name -> byLag ? lagKey(lags.lag(name), name) : name);
@@ -135,8 +136,8 @@ record GroupController(BrokerResolver doors) {
   }
 
   /** Returns a key that sorts larger lags first. */
-  private static String lagKey(long behind, String name) {
-    return String.format(Locale.ROOT, "%019d %s", Long.MAX_VALUE - behind, name);
+  private static String lagKey(long lag, String name) {
+    return String.format(Locale.ROOT, "%019d %s", Long.MAX_VALUE - lag, name);
   }
 
   private static boolean byLag(@Nullable String sort) {
@@ -166,17 +167,18 @@ record GroupController(BrokerResolver doors) {
   /** Describes a group, its members, and its progress in each queue. */
   @GetMapping("/{name}")
   GroupDetails describe(@PathVariable String name) {
-    if (doors.current().topics().configured(TopicNames.retryOf(name)).isEmpty()) {
+    if (brokers.current().topics().configured(TopicNames.retryOf(name)).isEmpty()) {
       throw NotFoundErrors.group(name);
     }
-    GroupLags lags = GroupLags.ofSome(doors.current());
+    GroupLags lags = GroupLags.ofSome(brokers.current());
     long nowMs = TimeSource.system().nowMs();
     List<QueueLag> queues = new ArrayList<>();
     directory()
         .progress()
         .of(name)
         .forEach((queue, offset) -> {
-          if (isRead(queue, doors.current().topics().configured(queue.topic()).orElse(null))) {
+          if (isReadable(
+              queue, brokers.current().topics().configured(queue.topic()).orElse(null))) {
             queues.add(lag(queue, offset, nowMs));
           }
         });
@@ -188,17 +190,17 @@ record GroupController(BrokerResolver doors) {
         queues.stream().map(QueueLag::lagMs).filter(Objects::nonNull).reduce(0L, Math::max),
         lags.waitingForRetry(name),
         lags.cause(name, nowMs),
-        doors.current().groups().sharedClientIds(name),
+        brokers.current().groups().sharedClientIds(name),
         ClientView.consumers(directory().consumers(name)),
         queues,
-        doors.isStreamApplication(name));
+        brokers.isStreamApplication(name));
   }
 
   private QueueLag lag(QueueId queue, long offset, long nowMs) {
-    QueueBounds bounds = doors.current().offsets().bounds(queue);
+    QueueBounds bounds = brokers.current().offsets().bounds(queue);
     long lag = bounds.sizeFrom(offset);
     OptionalLong storedMs =
-        lag == 0 ? OptionalLong.empty() : GroupLags.storedAtMs(doors.current(), queue, offset);
+        lag == 0 ? OptionalLong.empty() : GroupLags.storedAtMs(brokers.current(), queue, offset);
     return new QueueLag(
         queue.topic(),
         queue.queue(),
@@ -208,15 +210,15 @@ record GroupController(BrokerResolver doors) {
         storedMs.isEmpty() ? null : (Long) ageMs(storedMs, nowMs));
   }
 
-  private static boolean isRead(QueueId queue, @Nullable TopicConfig topic) {
+  private static boolean isReadable(QueueId queue, @Nullable TopicConfig topic) {
     return topic != null && queue.queue() < topic.readQueues();
   }
 
   private List<String> members(String group) {
-    return doors.current().groups().members(group);
+    return brokers.current().groups().members(group);
   }
 
   private GroupDirectory directory() {
-    return doors.current().operations().groups();
+    return brokers.current().operations().groups();
   }
 }

@@ -29,7 +29,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.OPERATE)
 @RequestMapping("/api/v1/groups/{name}")
-record GroupWriteController(BrokerResolver doors, RestCaller caller) {
+record GroupWriteController(BrokerResolver brokers, RestCaller caller) {
 
   /**
    * A request to reset a group's offsets in a topic.
@@ -74,14 +74,14 @@ record GroupWriteController(BrokerResolver doors, RestCaller caller) {
     }
     ToLongBiFunction<QueueId, QueueBounds> target = target(request);
     requireGroup(name);
-    Optional<TopicConfig> known = doors.current().topics().configured(topic);
+    Optional<TopicConfig> known = brokers.current().topics().configured(topic);
     TopicConfig config = known.orElseThrow(() -> NotFoundErrors.topic(topic));
     Map<QueueId, Place> places = groups().progress().places(name, Set.of(topic));
     Map<QueueId, Long> offsets = new LinkedHashMap<>();
     List<QueueMove> queues = new ArrayList<>();
     for (int number = 0; number < config.readQueues(); number++) {
       QueueId queue = new QueueId(topic, number);
-      QueueBounds bounds = doors.current().offsets().bounds(queue);
+      QueueBounds bounds = brokers.current().offsets().bounds(queue);
       Place place = places.get(queue);
       long at = place == null ? bounds.min() : place.offset();
       long to = target.applyAsLong(queue, bounds);
@@ -93,7 +93,7 @@ record GroupWriteController(BrokerResolver doors, RestCaller caller) {
     boolean applied = !Boolean.TRUE.equals(request.preview());
     if (applied) {
       caller.recordReason(request.reason());
-      ExpectedLoss.require(
+      MessageLossGuard.require(
           request.expected(), skipped, "messages that " + name + " has not received yet");
       groups().progress().move(name, offsets);
       groups().progress().announce(name, topic, offsets);
@@ -110,7 +110,7 @@ record GroupWriteController(BrokerResolver doors, RestCaller caller) {
           throw invalid("'at' is required when 'to' is TIME");
         }
         long atMs = TimeParameters.ms("at", request.at(), 0);
-        yield (queue, _) -> doors.current().offsets().offsetAt(queue, atMs, false);
+        yield (queue, _) -> brokers.current().offsets().offsetAt(queue, atMs, false);
       }
       default -> throw invalid("'to' must be EARLIEST, LATEST or TIME, not " + request.to());
     };
@@ -147,10 +147,10 @@ record GroupWriteController(BrokerResolver doors, RestCaller caller) {
   @DeleteMapping
   ResponseEntity<GroupLoss> delete(@PathVariable String name, Deletion request) {
     requireGroup(name);
-    GroupLags lags = GroupLags.ofSome(doors.current());
+    GroupLags lags = GroupLags.ofSome(brokers.current());
     long waiting = lags.waitingForRetry(name);
     long deadLetters = messages(TopicNames.deadLetterOf(name));
-    List<String> members = doors.current().groups().members(name);
+    List<String> members = brokers.current().groups().members(name);
     if (Boolean.TRUE.equals(request.preview())) {
       return ResponseEntity.ok(
           new GroupLoss(
@@ -159,37 +159,40 @@ record GroupWriteController(BrokerResolver doors, RestCaller caller) {
     if (!members.isEmpty()) {
       throw ApiException.conflict(
           "GROUP_IN_USE",
-          "Group "
-              + name
-              + " has members, which would recreate it: "
-              + String.join(", ", members),
+          "Group " + name + " has members, which would recreate it: " + String.join(", ", members),
           "Stop them first.");
     }
-    ExpectedLoss.require(request.expected(), deadLetters + waiting, "failed messages of " + name);
+    MessageLossGuard.require(
+        request.expected(), deadLetters + waiting, "failed messages of " + name);
     groups().delete(name, true);
     return ResponseEntity.noContent().build();
   }
 
   private long messages(String topic) {
     long messages = 0;
-    int queues = doors.current().topics().configured(topic).map(TopicConfig::readQueues).orElse(0);
+    int queues =
+        brokers.current().topics().configured(topic).map(TopicConfig::readQueues).orElse(0);
     for (int queue = 0; queue < queues; queue++) {
-      messages += doors.current().offsets().bounds(new QueueId(topic, queue)).size();
+      messages += brokers.current().offsets().bounds(new QueueId(topic, queue)).size();
     }
     return messages;
   }
 
   /**
-   * Checks that the group exists and does not belong to a stream application. Also runs for a preview, so that no operator is asked to confirm a change that the broker would reject.
+   * Checks that the group exists and does not belong to a stream application. Also runs for a
+   * preview, so that no operator is asked to confirm a change that the broker would reject.
    */
   private void requireGroup(String name) {
-    if (doors.isStreamApplication(name)) {
+    if (brokers.isStreamApplication(name)) {
       throw ApiException.conflict(
           "GROUP_OF_STREAM",
-          "Group " + name + " belongs to a stream application, and its offsets are part of that application's" + " state",
+          "Group "
+              + name
+              + " belongs to a stream application, and its offsets are part of that application's"
+              + " state",
           "To delete both the offsets and the state, run './mq streams reset " + name + "'.");
     }
-    if (doors.current().topics().configured(TopicNames.retryOf(name)).isEmpty()) {
+    if (brokers.current().topics().configured(TopicNames.retryOf(name)).isEmpty()) {
       throw NotFoundErrors.group(name);
     }
   }
@@ -201,6 +204,6 @@ record GroupWriteController(BrokerResolver doors, RestCaller caller) {
   }
 
   private GroupDirectory groups() {
-    return doors.current().operations().groups();
+    return brokers.current().operations().groups();
   }
 }

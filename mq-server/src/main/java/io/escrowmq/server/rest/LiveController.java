@@ -20,9 +20,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RequestMapping("/api/v1/live")
 final class LiveController {
 
-  /**
-   * The maximum number of concurrent clients, each of which holds a connection.
-   */
+  /** The maximum number of concurrent clients, each of which holds a connection. */
   private static final int MAX_WATCHERS = 500;
 
   /**
@@ -31,9 +29,7 @@ final class LiveController {
    */
   private static final Duration MAX_STREAM_DURATION = Duration.ofMinutes(10);
 
-  /**
-   * The keep-alive interval. Proxies close a connection that is idle for a minute.
-   */
+  /** The keep-alive interval. Proxies close a connection that is idle for a minute. */
   private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(15);
 
   /**
@@ -43,16 +39,17 @@ final class LiveController {
   static final String BUFFERING = "X-Accel-Buffering";
 
   private final BrokerResolver brokerResolver;
-  private final LiveMetricsSampler figures;
+  private final LiveMetricsSampler sampler;
   private final Semaphore permits = new Semaphore(MAX_WATCHERS);
 
-  LiveController(BrokerResolver brokerResolver, LiveMetricsSampler figures) {
+  LiveController(BrokerResolver brokerResolver, LiveMetricsSampler sampler) {
     this.brokerResolver = brokerResolver;
-    this.figures = figures;
+    this.sampler = sampler;
   }
 
   /**
-   * Streams an event {@code history} with the points of the last ten minutes, then an event {@code point} every two seconds.
+   * Streams an event {@code history} with the points of the last ten minutes, then an event {@code
+   * point} every two seconds.
    */
   @GetMapping
   void live(HttpServletResponse response) throws IOException {
@@ -64,7 +61,7 @@ final class LiveController {
           "Close some pages, or read /actuator/prometheus.");
     }
     try {
-      LivePointHistory livePointHistory = figures.of(brokerResolver.current().identity().name());
+      LivePointHistory livePointHistory = sampler.of(brokerResolver.current().identity().name());
       response.setContentType(MediaType.TEXT_EVENT_STREAM_VALUE);
       response.setHeader(HttpHeaders.CACHE_CONTROL, "no-store, no-transform");
       response.setHeader(BUFFERING, "no");

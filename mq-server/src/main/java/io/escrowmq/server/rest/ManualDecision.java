@@ -61,7 +61,9 @@ public record ManualDecision(TransactionDesk desk, String operator, String reaso
           throw ApiException.conflict(
               "TRANSACTION_DECIDED",
               "Transaction " + handle + " was decided " + it.recorded() + " before",
-              "A decision is never reversed. Show its audit record with './mq tx show " + handle + "'.");
+              "A decision is never reversed. Show its audit record with './mq tx show "
+                  + handle
+                  + "'.");
       case Verdict.SecondOperatorNeeded it ->
           throw ApiException.conflict(
               "SECOND_OPERATOR_NEEDED",
@@ -87,7 +89,10 @@ public record ManualDecision(TransactionDesk desk, String operator, String reaso
       throw ApiException.conflict(
           "NOT_PARKED",
           "Transaction " + handle + " is not parked",
-          "Only parked transactions can be re-armed. Show the transaction's state with" + " './mq tx show " + handle + "'.");
+          "Only parked transactions can be re-armed. Show the transaction's state with"
+              + " './mq tx show "
+              + handle
+              + "'.");
     }
     return new TransactionOutcome("rearmed", null, null);
   }

@@ -14,7 +14,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Builds the response to one request from the responses of several brokers. A route selects its function with {@link MergedBy}. The nested classes are the functions that several routes share.
+ * Builds the response to one request from the responses of several brokers. A route selects its
+ * function with {@link MergedBy}. The nested classes are the functions that several routes share.
  */
 public interface MergeFunction {
 
@@ -22,7 +23,8 @@ public interface MergeFunction {
   BrokerResponse merge(ScatterGather request);
 
   /**
-   * Returns the response of the one broker that has the object. The other brokers respond with 404 and change nothing.
+   * Returns the response of the one broker that has the object. The other brokers respond with 404
+   * and change nothing.
    */
   final class FirstMatch implements MergeFunction {
     @Override
@@ -42,11 +44,12 @@ public interface MergeFunction {
   }
 
   /**
-   * Concatenates the brokers' paged lists. Each page comes from one broker, the cursor names that broker, and each listed object gets the member {@code broker}.
+   * Concatenates the brokers' paged lists. Each page comes from one broker, the cursor names that
+   * broker, and each listed object gets the member {@code broker}.
    */
   final class ConcatenatedPages implements MergeFunction {
     /** Separates a broker's name from its cursor. Broker names do not contain this character. */
-    private static final char IN_CURSOR = '~';
+    private static final char CURSOR_SEPARATOR = '~';
 
     private static final String NEXT = "nextCursor";
 
@@ -67,13 +70,15 @@ public interface MergeFunction {
         List<String> brokers,
         @Nullable String cursor,
         BiFunction<String, String, BrokerResponse> fetch) {
-      String text = cursor == null || cursor.isBlank() ? brokers.getFirst() + IN_CURSOR : cursor;
-      int end = text.indexOf(IN_CURSOR);
+      String text =
+          cursor == null || cursor.isBlank() ? brokers.getFirst() + CURSOR_SEPARATOR : cursor;
+      int end = text.indexOf(CURSOR_SEPARATOR);
       String broker = text.substring(0, Math.max(0, end));
       int number = brokers.indexOf(broker);
       if (number < 0) {
         return BrokerResponse.of(
-            ApiException.invalid("'cursor' was not issued by this API", "Restart the listing without 'cursor'."));
+            ApiException.invalid(
+                "'cursor' was not issued by this API", "Restart the listing without 'cursor'."));
       }
       BrokerResponse response = fetch.apply(broker, text.substring(end + 1));
       if (!response.ok()) {
@@ -85,17 +90,15 @@ public interface MergeFunction {
           .filter(JsonNode::isObject)
           .forEach(entry -> ((ObjectNode) entry).put(BrokerResolver.BROKER, broker));
       if (page.hasNonNull(NEXT)) {
-        page.put(NEXT, broker + IN_CURSOR + page.path(NEXT).asString());
+        page.put(NEXT, broker + CURSOR_SEPARATOR + page.path(NEXT).asString());
       } else if (number + 1 < brokers.size()) {
-        page.put("complete", false).put(NEXT, brokers.get(number + 1) + IN_CURSOR);
+        page.put("complete", false).put(NEXT, brokers.get(number + 1) + CURSOR_SEPARATOR);
       }
       return new BrokerResponse(response.status(), response.type(), page.toString());
     }
   }
 
-  /**
-   * Applies a change on every broker.
-   */
+  /** Applies a change on every broker. */
   final class ReplicatedChange implements MergeFunction {
     /**
      * Merges the brokers' responses. A rejection takes precedence over a success, and a success
@@ -103,26 +106,29 @@ public interface MergeFunction {
      */
     @Override
     public BrokerResponse merge(ScatterGather request) {
-      Map<String, BrokerResponse> answers = request.sendToAll(Map.of());
-      Map<String, BrokerResponse> refused = new LinkedHashMap<>(answers);
-      refused.values().removeIf(answer -> answer.asWished(request.method()));
-      BrokerResponse first = answers.values().iterator().next();
-      if (refused.isEmpty()) {
-        return answers.values().stream().filter(BrokerResponse::ok).findFirst().orElse(first);
+      Map<String, BrokerResponse> responses = request.sendToAll(Map.of());
+      Map<String, BrokerResponse> rejected = new LinkedHashMap<>(responses);
+      rejected.values().removeIf(response -> response.isInRequestedState(request.method()));
+      BrokerResponse first = responses.values().iterator().next();
+      if (rejected.isEmpty()) {
+        return responses.values().stream().filter(BrokerResponse::ok).findFirst().orElse(first);
       }
       BrokerResponse worst =
-          Collections.max(refused.values(), Comparator.comparingInt(BrokerResponse::status));
-      if (refused.size() == answers.size()
-          && refused.values().stream().allMatch(it -> it.status() == worst.status())) {
+          Collections.max(rejected.values(), Comparator.comparingInt(BrokerResponse::status));
+      if (rejected.size() == responses.size()
+          && rejected.values().stream().allMatch(it -> it.status() == worst.status())) {
         return worst;
       }
-      List<String> done = answers.keySet().stream().filter(it -> !refused.containsKey(it)).toList();
+      List<String> done =
+          responses.keySet().stream().filter(it -> !rejected.containsKey(it)).toList();
       String detail =
-          refused.entrySet().stream()
+          rejected.entrySet().stream()
               .map(it -> "broker " + it.getKey() + " refused: " + it.getValue().text("detail"))
               .collect(Collectors.joining("; "));
-      return worst.explained(
-          (done.isEmpty() ? "Not applied on any broker: " : "Applied on " + String.join(", ", done) + " only: ")
+      return worst.withDetail(
+          (done.isEmpty()
+                  ? "Not applied on any broker: "
+                  : "Applied on " + String.join(", ", done) + " only: ")
               + detail,
           " Then repeat the request: brokers that have already applied it do not apply it"
               + " again.");

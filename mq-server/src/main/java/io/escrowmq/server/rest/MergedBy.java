@@ -14,8 +14,6 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface MergedBy {
-  /**
-   * The merge function's class, which must have a no-argument constructor.
-   */
+  /** The merge function's class, which must have a no-argument constructor. */
   Class<? extends MergeFunction> value();
 }

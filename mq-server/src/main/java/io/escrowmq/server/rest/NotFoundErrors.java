@@ -16,14 +16,16 @@ public final class NotFoundErrors {
     return ApiException.notFound(
         "GROUP_NOT_FOUND",
         "Group " + name + " does not exist",
-        "List groups with './mq group list'. A group is created when its first consumer" + " connects.");
+        "List groups with './mq group list'. A group is created when its first consumer"
+            + " connects.");
   }
 
   public static ApiException transaction(String handle) {
     return ApiException.notFound(
         "TRANSACTION_NOT_FOUND",
         "There is no transaction " + handle,
-        "Its decision may be older than the decision retention. List open transactions with" + " './mq tx list', or search by message key with './mq tx list --key KEY'.");
+        "Its decision may be older than the decision retention. List open transactions with"
+            + " './mq tx list', or search by message key with './mq tx list --key KEY'.");
   }
 
   public static ApiException message(String what) {

@@ -3,7 +3,7 @@ package io.escrowmq.server.rest;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.overview.BrokerInspection;
 import io.escrowmq.server.overview.Overview;
-import io.escrowmq.server.tls.CertificateWatch;
+import io.escrowmq.server.tls.CertificateWatcher;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.TimeSource;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -15,16 +15,16 @@ import org.springframework.web.bind.annotation.RestController;
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/overview")
 record OverviewController(
-    BrokerResolver doors, NodeLifecycle lifecycle, CertificateWatch certificates) {
+    BrokerResolver brokers, NodeLifecycle lifecycle, CertificateWatcher certificates) {
 
   /** Lists the conditions that need an operator's attention, most urgent first. */
   @GetMapping
   Overview overview() {
     return BrokerInspection.of(
-        doors.current(),
+        brokers.current(),
         lifecycle.require().health(),
         certificates.states(),
         TimeSource.system().nowMs(),
-        doors.brokerNameIfSeveral());
+        brokers.brokerNameIfSeveral());
   }
 }

@@ -27,7 +27,7 @@ public record RestCaller(HttpServletRequest request) {
   public static final String PRINCIPAL = "io.escrowmq.principal";
 
   /** The request attribute with the operator name that the request supplies. */
-  public static final String NAMED = "io.escrowmq.operator";
+  public static final String OPERATOR_NAME = "io.escrowmq.operator";
 
   /** The request attribute with the reason from the request's body. */
   public static final String REASON = "io.escrowmq.reason";
@@ -94,7 +94,7 @@ public record RestCaller(HttpServletRequest request) {
           "Send 'operator' as name@host, for example {\"operator\":\"ann@desk-7\","
               + "\"reason\":\"ticket 7\"}.");
     }
-    request.setAttribute(NAMED, named);
+    request.setAttribute(OPERATOR_NAME, named);
     return named;
   }
 

@@ -29,6 +29,7 @@ record RouteResolver(ObjectProvider<RequestMappingHandlerMapping> mappings) {
 
   /**
    * A route of the REST API.
+   *
    * @param answeredBy the server or broker that handles the route
    * @param streamed whether the response is streamed and can have any length
    * @param merge the function that the route declares with {@link MergedBy}

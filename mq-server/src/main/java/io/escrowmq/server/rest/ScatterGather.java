@@ -39,7 +39,8 @@ public record ScatterGather(
   }
 
   /**
-   * Runs a merge function. If the function throws an HTTP problem, returns that problem as the response.
+   * Runs a merge function. If the function throws an HTTP problem, returns that problem as the
+   * response.
    */
   BrokerResponse run(Class<? extends MergeFunction> function) {
     try {
@@ -50,16 +51,12 @@ public record ScatterGather(
     }
   }
 
-  /**
-   * Parses the request's body by the same rules as a controller.
-   */
+  /** Parses the request's body by the same rules as a controller. */
   public <T> T body(Class<T> type) {
     return JsonRequests.read(bodyBytes(), type);
   }
 
-  /**
-   * Returns a copy of this request with a different body.
-   */
+  /** Returns a copy of this request with a different body. */
   public ScatterGather withBody(Record changed) {
     return new ScatterGather(
         brokers, method, parameters, ByteBuffer.wrap(JSON.writeValueAsBytes(changed)), transport);
@@ -74,9 +71,7 @@ public record ScatterGather(
     return transport.send(broker, changedParameters, bodyBytes());
   }
 
-  /**
-   * Sends the request to each broker in turn, and returns the responses by broker name.
-   */
+  /** Sends the request to each broker in turn, and returns the responses by broker name. */
   Map<String, BrokerResponse> sendToAll(Map<String, String> changedParameters) {
     Map<String, BrokerResponse> responses = new LinkedHashMap<>();
     brokers.forEach(broker -> responses.put(broker, send(broker, changedParameters)));

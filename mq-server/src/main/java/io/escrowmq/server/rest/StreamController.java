@@ -1,9 +1,9 @@
 package io.escrowmq.server.rest;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.server.streams.BrokerStreamSnapshot;
 import io.escrowmq.server.streams.SilentBroker;
 import io.escrowmq.server.streams.StreamDetails;
-import io.escrowmq.server.streams.StreamPart;
 import io.escrowmq.server.streams.StreamSummary;
 import io.escrowmq.server.streams.StreamTask;
 import io.escrowmq.spi.protocol.security.Role;
@@ -23,7 +23,8 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Lists stream applications, resumes their tasks and resets them. Each broker responds with its own part; {@link StreamResponses} merges the parts.
+ * Lists stream applications, resumes their tasks and resets them. Each broker responds with its own
+ * part; {@link StreamResponses} merges the parts.
  */
 @RestController
 @RequiresRole(Role.LOOK)
@@ -95,8 +96,9 @@ record StreamController(BrokerResolver doors, RestCaller caller) {
   @GetMapping
   @MergedBy(StreamResponses.ListMerge.class)
   Applications list() {
-    List<StreamPart> parts = StreamPart.all(doors.current(), TimeSource.system().nowMs());
-    return new Applications(parts.stream().map(StreamPart::summary).toList(), List.of());
+    List<BrokerStreamSnapshot> parts =
+        BrokerStreamSnapshot.all(doors.current(), TimeSource.system().nowMs());
+    return new Applications(parts.stream().map(BrokerStreamSnapshot::summary).toList(), List.of());
   }
 
   /**
@@ -110,17 +112,18 @@ record StreamController(BrokerResolver doors, RestCaller caller) {
   }
 
   /**
-   * Resumes parked tasks. Without {@code broker}, applies to all brokers. To skip an event when tasks of the same name are parked on several brokers, name one broker.
+   * Resumes parked tasks. Without {@code broker}, applies to all brokers. To skip an event when
+   * tasks of the same name are parked on several brokers, name one broker.
    */
   @RequiresRole(Role.OPERATE)
   @PostMapping("/{name}/resume")
   @MergedBy(StreamResponses.ResumeMerge.class)
   Resumed resume(@PathVariable String name, @RequestBody Resume request) {
-    StreamPart part = part(name);
+    BrokerStreamSnapshot part = part(name);
     String task = task(name, part, request);
-    Map<TaskName, StreamTask.Parked> stops = part.parkedTasks();
+    Map<TaskName, StreamTask.Parked> parkedTasks = part.parkedTasks();
     List<TaskName> tasks =
-        stops.entrySet().stream()
+        parkedTasks.entrySet().stream()
             .filter(it -> task.isEmpty() || task.equals(it.getKey().toString()))
             .filter(
                 it -> request.origin() == null || request.origin().equals(it.getValue().origin()))
@@ -139,7 +142,9 @@ record StreamController(BrokerResolver doors, RestCaller caller) {
                 new Freed(
                     it.toString(),
                     broker,
-                    Optional.ofNullable(stops.get(it)).map(StreamTask.Parked::origin).orElse(null)))
+                    Optional.ofNullable(parkedTasks.get(it))
+                        .map(StreamTask.Parked::origin)
+                        .orElse(null)))
             .toList(),
         List.of());
   }
@@ -148,7 +153,7 @@ record StreamController(BrokerResolver doors, RestCaller caller) {
    * Returns the task's name, or an empty string for all tasks. An empty name in a request is
    * rejected, so that a mistake cannot skip events in every task.
    */
-  private static String task(String name, StreamPart part, Resume request) {
+  private static String task(String name, BrokerStreamSnapshot part, Resume request) {
     String task = request.task();
     if (task == null && request.origin() != null) {
       throw ApiException.invalid(
@@ -180,7 +185,10 @@ record StreamController(BrokerResolver doors, RestCaller caller) {
     if (!part.instances().isEmpty()) {
       throw ApiException.conflict(
           "STREAM_RUNS",
-          "Stream application " + name + " is still running: " + String.join(", ", part.instances()),
+          "Stream application "
+              + name
+              + " is still running: "
+              + String.join(", ", part.instances()),
           "Stop its instances first.");
     }
     boolean applied = !Boolean.TRUE.equals(request.preview());
@@ -191,8 +199,8 @@ record StreamController(BrokerResolver doors, RestCaller caller) {
     return new Forgotten(applied, part.stateRows(), part.stateBytes(), part.brokers());
   }
 
-  private StreamPart part(String name) {
-    return StreamPart.of(doors.current(), name, TimeSource.system().nowMs())
+  private BrokerStreamSnapshot part(String name) {
+    return BrokerStreamSnapshot.of(doors.current(), name, TimeSource.system().nowMs())
         .orElseThrow(() -> notFound(name));
   }
 
@@ -200,7 +208,8 @@ record StreamController(BrokerResolver doors, RestCaller caller) {
     return ApiException.notFound(
         StreamResponses.NOT_FOUND,
         "There is no stream application " + name,
-        "List them with './mq streams list'. An application exists from its first start" + " until it is reset.");
+        "List them with './mq streams list'. An application exists from its first start"
+            + " until it is reset.");
   }
 
   private StreamDesk desk() {

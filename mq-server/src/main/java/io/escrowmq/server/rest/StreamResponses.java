@@ -23,7 +23,7 @@ import org.springframework.http.HttpStatus;
  * The responses of all brokers to one request about stream applications. Each broker has a part of
  * an application and knows no other part. The nested classes are the routes' merge functions.
  */
-record StreamResponses(Map<String, BrokerResponse> answers) {
+record StreamResponses(Map<String, BrokerResponse> responses) {
 
   static final String NOT_FOUND = "STREAM_NOT_FOUND";
   static final String TASK_NOT_FOUND = "TASK_NOT_FOUND";
@@ -32,57 +32,55 @@ record StreamResponses(Map<String, BrokerResponse> answers) {
     return new StreamResponses(request.sendToAll(Map.of()));
   }
 
-  private static boolean lacksIt(BrokerResponse answer) {
-    return !answer.ok() && List.of(NOT_FOUND, TASK_NOT_FOUND).contains(answer.text("code"));
+  private static boolean isNotFound(BrokerResponse response) {
+    return !response.ok() && List.of(NOT_FOUND, TASK_NOT_FOUND).contains(response.text("code"));
   }
 
   /**
    * Whether the broker gave no usable response. This includes a server of an earlier release, which
    * does not know the route.
    */
-  private static boolean isSilent(BrokerResponse answer) {
-    return answer.status() >= HttpStatus.INTERNAL_SERVER_ERROR.value()
-        || (answer.status() == HttpStatus.NOT_FOUND.value() && !lacksIt(answer));
+  private static boolean isUnavailable(BrokerResponse response) {
+    return response.status() >= HttpStatus.INTERNAL_SERVER_ERROR.value()
+        || (response.status() == HttpStatus.NOT_FOUND.value() && !isNotFound(response));
   }
 
   /** Returns the rejection of any broker or, if no broker succeeded, the most relevant error. */
   Optional<BrokerResponse> failure() {
-    List<BrokerResponse> failed = answers.values().stream().filter(it -> !it.ok()).toList();
+    List<BrokerResponse> failed = responses.values().stream().filter(it -> !it.ok()).toList();
     Optional<BrokerResponse> refusal =
-        failed.stream().filter(it -> !lacksIt(it) && !isSilent(it)).findFirst();
-    if (refusal.isPresent() || failed.size() < answers.size()) {
+        failed.stream().filter(it -> !isNotFound(it) && !isUnavailable(it)).findFirst();
+    if (refusal.isPresent() || failed.size() < responses.size()) {
       return refusal;
     }
     return failed.stream()
-        .filter(StreamResponses::isSilent) // that broker may have the application
+        .filter(StreamResponses::isUnavailable) // that broker may have the application
         .findFirst()
         .or(() -> failed.stream().filter(it -> it.text("code").equals(TASK_NOT_FOUND)).findFirst())
         .or(() -> failed.stream().findFirst());
   }
 
   <T> List<T> parts(Class<T> type) {
-    return answers.values().stream().filter(BrokerResponse::ok).map(it -> it.read(type)).toList();
+    return responses.values().stream().filter(BrokerResponse::ok).map(it -> it.read(type)).toList();
   }
 
-  List<String> answered() {
-    return answers.entrySet().stream()
-        .filter(it -> !isSilent(it.getValue()))
+  List<String> respondingBrokers() {
+    return responses.entrySet().stream()
+        .filter(it -> !isUnavailable(it.getValue()))
         .map(Map.Entry::getKey)
         .toList();
   }
 
   List<SilentBroker> silent() {
-    return answers.entrySet().stream()
-        .filter(it -> isSilent(it.getValue()))
+    return responses.entrySet().stream()
+        .filter(it -> isUnavailable(it.getValue()))
         .map(it -> new SilentBroker(it.getKey(), it.getValue().text("detail")))
         .toList();
   }
 
-  /**
-   * Returns the failure if there is one, otherwise a response with the given merged body.
-   */
+  /** Returns the failure if there is one, otherwise a response with the given merged body. */
   private BrokerResponse merged(Supplier<Record> sum) {
-    return failure().orElseGet(() -> BrokerResponse.merged(sum.get(), answers.values()));
+    return failure().orElseGet(() -> BrokerResponse.merged(sum.get(), responses.values()));
   }
 
   private Applications applications() {
@@ -91,10 +89,11 @@ record StreamResponses(Map<String, BrokerResponse> answers) {
             .flatMap(it -> it.applications().stream())
             .collect(Collectors.groupingBy(StreamSummary::name, TreeMap::new, Collectors.toList()));
     return new Applications(
-        parts.values().stream().map(it -> StreamSummary.of(it, answered())).toList(), silent());
+        parts.values().stream().map(it -> StreamSummary.of(it, respondingBrokers())).toList(),
+        silent());
   }
 
-  private List<Freed> freed() {
+  private List<Freed> resumedTasks() {
     return parts(Resumed.class).stream().flatMap(it -> it.tasks().stream()).toList();
   }
 
@@ -110,8 +109,8 @@ record StreamResponses(Map<String, BrokerResponse> answers) {
     @Override
     public BrokerResponse merge(ScatterGather request) {
       StreamResponses all = gather(request);
-      return all.merged(
-          () -> StreamDetails.of(all.parts(StreamDetails.class), all.answered(), all.silent()));
+      return all.merged(() ->
+          StreamDetails.of(all.parts(StreamDetails.class), all.respondingBrokers(), all.silent()));
     }
   }
 
@@ -131,20 +130,21 @@ record StreamResponses(Map<String, BrokerResponse> answers) {
       // A task that reads a queue can exist under the same name on each broker, with different
       // events.
       if (Boolean.TRUE.equals(resume.skip()) && task.indexOf('@') > 0) {
-        List<String> meant = new ArrayList<>(preview.freed().stream().map(Freed::broker).toList());
-        preview.silent().forEach(it -> meant.add(it.broker()));
-        if (meant.size() > 1) {
+        List<String> candidateBrokers =
+            new ArrayList<>(preview.resumedTasks().stream().map(Freed::broker).toList());
+        preview.silent().forEach(it -> candidateBrokers.add(it.broker()));
+        if (candidateBrokers.size() > 1) {
           return BrokerResponse.of(
               ApiException.conflict(
                   "BROKER_NEEDED",
                   "Nothing was skipped: task %s is or may be parked on several brokers: %s"
-                      .formatted(task, String.join(", ", meant)),
+                      .formatted(task, String.join(", ", candidateBrokers)),
                   "Name one broker with ?broker= (command line: --broker)."));
         }
       }
       boolean applied = !Boolean.TRUE.equals(resume.preview());
       StreamResponses done = applied ? gather(request) : preview;
-      return done.merged(() -> new Resumed(applied, done.freed(), done.silent()));
+      return done.merged(() -> new Resumed(applied, done.resumedTasks(), done.silent()));
     }
   }
 
@@ -174,21 +174,22 @@ record StreamResponses(Map<String, BrokerResponse> answers) {
                     + " server serves each broker."));
       }
       List<Forgotten> parts = preview.parts(Forgotten.class);
-      List<String> having = parts.stream().flatMap(it -> it.brokers().stream()).toList();
+      List<String> brokersWithPart = parts.stream().flatMap(it -> it.brokers().stream()).toList();
       boolean applied = !Boolean.TRUE.equals(reset.preview());
-      for (int done = 0; applied && done < having.size(); done++) {
-        BrokerResponse answer = request.send(having.get(done));
-        if (!answer.ok() && !lacksIt(answer)) {
-          String after = done == 0 ? "" : ", after " + String.join(", ", having.subList(0, done));
-          return answer.explained(
+      for (int done = 0; applied && done < brokersWithPart.size(); done++) {
+        BrokerResponse response = request.send(brokersWithPart.get(done));
+        if (!response.ok() && !isNotFound(response)) {
+          String after =
+              done == 0 ? "" : ", after " + String.join(", ", brokersWithPart.subList(0, done));
+          return response.withDetail(
               "The reset was aborted at broker %s%s: %s"
-                  .formatted(having.get(done), after, answer.text("detail")),
+                  .formatted(brokersWithPart.get(done), after, response.text("detail")),
               " Then repeat the reset: a partly reset application cannot start.");
         }
       }
       long rows = parts.stream().mapToLong(Forgotten::stateRows).sum();
       long bytes = parts.stream().mapToLong(Forgotten::stateBytes).sum();
-      return preview.merged(() -> new Forgotten(applied, rows, bytes, having));
+      return preview.merged(() -> new Forgotten(applied, rows, bytes, brokersWithPart));
     }
   }
 }

@@ -21,7 +21,7 @@ final class TopicChangeMerge implements MergeFunction {
       if (!loss.ok()) {
         return loss;
       }
-      ExpectedLoss.require(ExpectedLoss.parse(expected), loss.read(TopicLoss.class));
+      MessageLossGuard.require(MessageLossGuard.parse(expected), loss.read(TopicLoss.class));
     }
     return new MergeFunction.ReplicatedChange().merge(request);
   }
@@ -32,7 +32,7 @@ final class TopicChangeMerge implements MergeFunction {
   private static BrokerResponse lossOfAll(ScatterGather request) {
     Collection<BrokerResponse> previews = request.sendToAll(Map.of("preview", "true")).values();
     Optional<BrokerResponse> refusal =
-        previews.stream().filter(it -> !it.asWished(request.method())).findFirst();
+        previews.stream().filter(it -> !it.isInRequestedState(request.method())).findFirst();
     List<TopicLoss> losses =
         previews.stream().filter(BrokerResponse::ok).map(it -> it.read(TopicLoss.class)).toList();
     if (refusal.isPresent() || losses.isEmpty()) {

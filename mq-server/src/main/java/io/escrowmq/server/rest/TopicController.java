@@ -268,8 +268,10 @@ final class TopicController {
 
   /**
    * The options of a change that may lose messages.
+   *
    * @param preview true to report the loss without changing anything
-   * @param expected the maximum number of unread messages that may be lost, as in {@code unread} of the preview
+   * @param expected the maximum number of unread messages that may be lost, as in {@code unread} of
+   *     the preview
    * @param reason the reason, which is kept in the audit log
    */
   record ChangeOptions(
@@ -322,7 +324,11 @@ final class TopicController {
                 + " have unread messages: they accept no new messages and stay readable."
                 + " Repeat the request when they have been read.";
       } else {
-        note = queues + " have unread messages; raising the read queues to " + unread + " makes those messages readable again.";
+        note =
+            queues
+                + " have unread messages; raising the read queues to "
+                + unread
+                + " makes those messages readable again.";
       }
     }
     if (options.isPreview() || options.expected() != null) {
@@ -330,7 +336,7 @@ final class TopicController {
       if (options.isPreview()) {
         return ResponseEntity.ok(loss);
       }
-      ExpectedLoss.require(options.expected(), loss);
+      MessageLossGuard.require(options.expected(), loss);
     }
     brokerResolver.current().topics().createOrUpdate(requested);
     return ResponseEntity.status(before.isPresent() ? HttpStatus.OK : HttpStatus.CREATED)
@@ -342,7 +348,7 @@ final class TopicController {
     TopicBacklog topicBacklog = TopicBacklog.of(brokerResolver.current(), topic.name());
     return new TopicLoss(
         messages(topic, fromQueue),
-        IntStream.range(fromQueue, queues(topic)).mapToLong(topicBacklog::in).sum(),
+        IntStream.range(fromQueue, queues(topic)).mapToLong(topicBacklog::inQueue).sum(),
         brokerResolver.current().operations().groups().consuming(topic.name()),
         note);
   }
@@ -357,7 +363,7 @@ final class TopicController {
     }
     TopicBacklog topicBacklog = TopicBacklog.of(brokerResolver.current(), topic.name());
     for (int number = topic.readQueues() - 1; number >= requested; number--) {
-      if (topicBacklog.in(number) > 0) {
+      if (topicBacklog.inQueue(number) > 0) {
         return number + 1;
       }
     }
@@ -386,7 +392,7 @@ final class TopicController {
       return ResponseEntity.ok(loss(topic, 0, null));
     }
     if (options.expected() != null) {
-      ExpectedLoss.require(options.expected(), loss(topic, 0, null));
+      MessageLossGuard.require(options.expected(), loss(topic, 0, null));
     }
     brokerResolver.current().topics().delete(name);
     return ResponseEntity.noContent().build();

@@ -33,7 +33,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/transactions")
-record TransactionController(BrokerResolver doors, RestCaller caller) {
+record TransactionController(BrokerResolver brokers, RestCaller caller) {
 
   static final int DEFAULT_LIMIT = 100;
 
@@ -281,7 +281,8 @@ record TransactionController(BrokerResolver doors, RestCaller caller) {
   static ApiException invalid(String text) {
     return ApiException.invalid(
         text,
-        "Write times like 2026-11-23T00:00:00Z and ages like 5m. The states are held," + " parked, committed and rolled-back; the decisions are commit and rollback.");
+        "Write times like 2026-11-23T00:00:00Z and ages like 5m. The states are held,"
+            + " parked, committed and rolled-back; the decisions are commit and rollback.");
   }
 
   private ManualDecision manualDecision(Wish request) {
@@ -289,6 +290,6 @@ record TransactionController(BrokerResolver doors, RestCaller caller) {
   }
 
   private TransactionDesk desk() {
-    return doors.current().operations().transactionDesk();
+    return brokers.current().operations().transactionDesk();
   }
 }

@@ -34,7 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
 @RestController
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/transactions/export")
-record TransactionExport(BrokerResolver doors, RestCaller caller) {
+record TransactionExport(BrokerResolver brokers, RestCaller caller) {
 
   /**
    * The header that says whether the trail still reaches back to the start of the requested range.
@@ -109,7 +109,7 @@ record TransactionExport(BrokerResolver doors, RestCaller caller) {
     if (!format.equals("csv") && !format.equals("json")) {
       throw TransactionController.invalid("'format' must be csv or json, not " + format);
     }
-    TransactionDesk desk = doors.current().operations().transactionDesk();
+    TransactionDesk desk = brokers.current().operations().transactionDesk();
     TransactionDesk.Trail first = desk.trail(span.query(Optional.empty()));
     response.setHeader(TRAIL_COMPLETE, Boolean.toString(first.complete()));
     Writer out =
@@ -215,7 +215,9 @@ record TransactionExport(BrokerResolver doors, RestCaller caller) {
           day.plusDays(1).atStartOfDay(zone).toInstant().toEpochMilli());
     } catch (DateTimeException e) {
       throw TransactionController.invalid(
-          "'day' must be a date such as 2026-11-23, and 'zone' a time zone such as" + " Europe/Berlin: " + e.getMessage());
+          "'day' must be a date such as 2026-11-23, and 'zone' a time zone such as"
+              + " Europe/Berlin: "
+              + e.getMessage());
     }
   }
 

@@ -1,6 +1,6 @@
 package io.escrowmq.server.rest;
 
-import io.escrowmq.server.files.DurationText;
+import io.escrowmq.server.files.DurationParser;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.State;
@@ -56,7 +56,7 @@ public record TransactionFilter(
       return 0;
     }
     try {
-      return DurationText.parse(minAge).toMillis();
+      return DurationParser.parse(minAge).toMillis();
     } catch (IllegalArgumentException | ArithmeticException e) {
       throw TransactionController.invalid("'minAge' is not a duration: " + e.getMessage());
     }

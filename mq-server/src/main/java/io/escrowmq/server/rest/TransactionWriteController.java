@@ -21,15 +21,18 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Opens, adds to and decides multi-message transactions, for applications without a client library. Every request may be retried until it gets a response. If authentication is enabled, a request needs the same permissions as on the remoting port.
+ * Opens, adds to and decides multi-message transactions, for applications without a client library.
+ * Every request may be retried until it gets a response. If authentication is enabled, a request
+ * needs the same permissions as on the remoting port.
  */
 @RestController
 @ForApplications
 @RequestMapping("/api/v1/transactions")
-record TransactionWriteController(BrokerResolver doors) {
+record TransactionWriteController(BrokerResolver brokers) {
 
   /**
-   * The timeout for the store's response. It is shorter than the timeout of a server that forwards the request.
+   * The timeout for the store's response. It is shorter than the timeout of a server that forwards
+   * the request.
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(12);
 
@@ -40,7 +43,7 @@ record TransactionWriteController(BrokerResolver doors) {
   @PostMapping
   ResponseEntity<TransactionHandlers.OpenResponse> open(
       @RequestBody TransactionHandlers.OpenRequest request) {
-    TransactionHandlers.OpenResponse opened = await(doors.transactions().open(request));
+    TransactionHandlers.OpenResponse opened = await(brokers.transactions().open(request));
     return ResponseEntity.status(opened.statusCode()).body(opened);
   }
 
@@ -48,25 +51,25 @@ record TransactionWriteController(BrokerResolver doors) {
   @PostMapping("/{id}/messages")
   TransactionHandlers.AddResponse add(
       @PathVariable String id, @RequestBody AddMessageRequest request) {
-    return await(doors.transactions().add(id, request, TimeSource.system().nowMs()));
+    return await(brokers.transactions().add(id, request, TimeSource.system().nowMs()));
   }
 
   /** Commits the transaction, which makes its messages visible. */
   @PostMapping("/{id}/commit")
   EndResponse commit(@PathVariable String id, @RequestBody EndRequest request) {
-    return await(doors.transactions().commit(id, request));
+    return await(brokers.transactions().commit(id, request));
   }
 
   /** Rolls the transaction back, which discards its messages. */
   @PostMapping("/{id}/rollback")
   EndResponse rollback(@PathVariable String id, @RequestBody EndRequest request) {
-    return await(doors.transactions().rollback(id, request));
+    return await(brokers.transactions().rollback(id, request));
   }
 
   /** Lists the messages of an open transaction. */
   @GetMapping("/{id}/messages")
   JointServices.View messages(@PathVariable String id, GroupQuery query) {
-    return await(doors.transactions().messages(id, query.group()));
+    return await(brokers.transactions().messages(id, query.group()));
   }
 
   private static <T> T await(CompletionStage<T> stage) {
@@ -93,7 +96,8 @@ record TransactionWriteController(BrokerResolver doors) {
             HttpStatus.SERVICE_UNAVAILABLE,
             "OUTCOME_UNKNOWN",
             "The store did not respond within " + timeout.toSeconds() + " s",
-            "Repeat the request: it is idempotent, and returns the same response as the" + " first one would have.");
+            "Repeat the request: it is idempotent, and returns the same response as the"
+                + " first one would have.");
       }
       throw e;
     }

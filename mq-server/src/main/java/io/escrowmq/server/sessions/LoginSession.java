@@ -5,9 +5,11 @@ import io.escrowmq.spi.protocol.security.Secret;
 
 /**
  * The session of a logged-in user.
+ *
  * @param user the user at the time of the login
  * @param secret the secret of the login, which is needed to forward requests to other servers
- * @param csrf the token that modifying requests must present, and that pages of other sites cannot know
+ * @param csrf the token that modifying requests must present, and that pages of other sites cannot
+ *     know
  */
 public record LoginSession(Principal user, Secret secret, String csrf) {
 

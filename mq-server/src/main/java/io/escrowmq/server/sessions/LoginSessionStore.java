@@ -41,7 +41,7 @@ public final class LoginSessionStore {
 
   private static final int RANDOM_BYTES = 32;
 
-  private final Duration idle;
+  private final Duration idleTimeout;
   private final TimeSource time;
   private final RandomBytesSource random;
 
@@ -53,9 +53,9 @@ public final class LoginSessionStore {
     this(settings.security().sessionIdle(), TimeSource.system(), RandomBytesSource.system());
   }
 
-  /** Creates a store in which an unused session expires after {@code idle}. */
-  public LoginSessionStore(Duration idle, TimeSource time, RandomBytesSource random) {
-    this.idle = idle;
+  /** Creates a store in which an unused session expires after {@code idleTimeout}. */
+  public LoginSessionStore(Duration idleTimeout, TimeSource time, RandomBytesSource random) {
+    this.idleTimeout = idleTimeout;
     this.time = time;
     this.random = random;
   }
@@ -135,7 +135,7 @@ public final class LoginSessionStore {
   }
 
   private boolean isExpired(StoredSession storedSession, long nowNanos) {
-    return nowNanos - storedSession.usedNanos() >= idle.toNanos()
+    return nowNanos - storedSession.usedNanos() >= idleTimeout.toNanos()
         || nowNanos - storedSession.openedNanos() >= MAX_LIFETIME.toNanos();
   }
 

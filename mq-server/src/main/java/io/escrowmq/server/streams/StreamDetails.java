@@ -63,7 +63,7 @@ public record StreamDetails(
   public static StreamDetails of(
       List<StreamDetails> parts, List<String> answered, List<SilentBroker> silent) {
     Map<StreamTask, StreamTask> tasks = new TreeMap<>(ORDER);
-    parts.forEach(part -> part.tasks.forEach(it -> tasks.merge(it, it, StreamTask::plus)));
+    parts.forEach(part -> part.tasks.forEach(it -> tasks.merge(it, it, StreamTask::merge)));
     StreamDetails first = parts.getFirst();
     return new StreamDetails(
         StreamSummary.of(parts.stream().map(StreamDetails::application).toList(), answered),

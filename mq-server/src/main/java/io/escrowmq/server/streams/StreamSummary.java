@@ -84,7 +84,7 @@ public record StreamSummary(
   }
 
   /** The event time of a queue, or of all queues of a broker. */
-  record Clock(boolean eventsWait, @Nullable Long ageMs) {}
+  record Clock(boolean hasPendingEvents, @Nullable Long ageMs) {}
 
   /**
    * Returns the watermark age. Queues with pending events take precedence, because a fully read
@@ -92,7 +92,7 @@ public record StreamSummary(
    */
   static @Nullable Long watermarkAgeMs(List<Clock> clocks) {
     return clocks.stream()
-        .filter(Clock::eventsWait)
+        .filter(Clock::hasPendingEvents)
         .map(Clock::ageMs)
         .filter(Objects::nonNull)
         .max(Long::compare)

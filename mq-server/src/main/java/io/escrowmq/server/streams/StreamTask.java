@@ -51,7 +51,7 @@ public record StreamTask(
   public record Parked(String step, String origin, String cause, Instant at) {}
 
   /** Merges this task with another broker's report on the same task. */
-  StreamTask plus(StreamTask other) {
+  StreamTask merge(StreamTask other) {
     Long oldest =
         lagMs == null || (other.lagMs != null && other.lagMs > lagMs) ? other.lagMs : lagMs;
     return new StreamTask(

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param failures the planned failures
  * @param clients the recorded keep-alive requests
  */
-record BrokerInterceptor(TimeLine timeLine, PlannedFailures failures, KeepAliveReplayer clients) {
+record BrokerInterceptor(
+    EventTimeline timeLine, PlannedFailures failures, KeepAliveReplayer clients) {
 
   private static final Set<Class<?>> SERVICES =
       Set.of(

@@ -25,7 +25,8 @@ record TestedServer(ConfigurableApplicationContext context, TestEnvironment envi
     implements AutoCloseable {
 
   /**
-   * The maximum step by which the clock advances. It is shorter than the timeout after which the server considers a client without heartbeats dead.
+   * The maximum step by which the clock advances. It is shorter than the timeout after which the
+   * server considers a client without heartbeats dead.
    */
   private static final Duration STEP = Duration.ofSeconds(20);
 
@@ -39,11 +40,12 @@ record TestedServer(ConfigurableApplicationContext context, TestEnvironment envi
       MovableTimeSource time = new MovableTimeSource();
       return new TestEnvironment(
           time,
-          new BrokerInterceptor(new TimeLine(time), new PlannedFailures(), new KeepAliveReplayer()),
+          new BrokerInterceptor(
+              new EventTimeline(time), new PlannedFailures(), new KeepAliveReplayer()),
           new AtomicReference<>());
     }
 
-    NodeEnvironment surroundings() {
+    NodeEnvironment nodeEnvironment() {
       return new NodeEnvironment(
           new StorageContext(time, Disk.real()),
           () -> {
@@ -58,7 +60,7 @@ record TestedServer(ConfigurableApplicationContext context, TestEnvironment envi
   static TestedServer start(List<String> arguments) {
     TestEnvironment environment = TestEnvironment.create();
     return new TestedServer(
-        EscrowServer.run(environment.surroundings(), arguments.toArray(String[]::new)),
+        EscrowServer.run(environment.nodeEnvironment(), arguments.toArray(String[]::new)),
         environment);
   }
 

@@ -1,6 +1,6 @@
 /**
  * The certificates that this server presents on its ports. They are reloaded where the web server
- * does not do that itself, and reported before they expire. Start at {@code CertificateWatch}.
+ * does not do that itself, and reported before they expire. Start at {@code CertificateWatcher}.
  */
 @NullMarked
 package io.escrowmq.server.tls;

@@ -108,7 +108,7 @@ final class HttpCheckTest {
     service.stop(0);
     try (HttpCheck nobody = at(port)) {
       assertThatThrownBy(
-              () -> nobody.ask(question()).toCompletableFuture().get(60, TimeUnit.SECONDS))
+              () -> nobody.checkBack(question()).toCompletableFuture().get(60, TimeUnit.SECONDS))
           .hasRootCauseInstanceOf(java.nio.channels.ClosedChannelException.class);
     }
   }
@@ -121,7 +121,7 @@ final class HttpCheckTest {
   }
 
   private Answer ask() throws Exception {
-    return check.ask(question()).toCompletableFuture().get(60, TimeUnit.SECONDS);
+    return check.checkBack(question()).toCompletableFuture().get(60, TimeUnit.SECONDS);
   }
 
   private static HttpCheck at(int port) {

@@ -125,6 +125,6 @@ final class BindPolicyTest {
   }
 
   private static EscrowSettings settings(Map<String, String> values) {
-    return SettingsText.bind(values);
+    return CommandSettingsBinder.bind(values);
   }
 }

@@ -48,9 +48,15 @@ final class HostNameDiagnosticsTest {
   @Test
   void aNameOfAnotherMachineAndOneWithoutAnAddress() {
     names.put("a.bank", "10.0.0.9");
-    assertThat(troubles(CLUSTER)).singleElement().asString().contains("not an address of this machine");
+    assertThat(troubles(CLUSTER))
+        .singleElement()
+        .asString()
+        .contains("not an address of this machine");
     names.remove("a.bank");
-    assertThat(troubles(CLUSTER)).first().asString().contains("a.bank cannot be resolved on this machine");
+    assertThat(troubles(CLUSTER))
+        .first()
+        .asString()
+        .contains("a.bank cannot be resolved on this machine");
   }
 
   @Test

@@ -98,7 +98,7 @@ final class UnknownKeyCheckTest {
       links.put(service + "_PORT_9876_TCP_ADDR", "10.0.0.11");
     }
     StandardEnvironment environment = with(variables(links));
-    ServiceLinks.hide(environment, SettingsCatalog.instance());
+    KubernetesServiceLinks.hide(environment, SettingsCatalog.instance());
     SettingsProblems settingsProblems = new SettingsProblems();
     check.check(environment, settingsProblems);
     assertThat(SettingsBinder.bind(environment, settingsProblems).protocols().get("remoting"))

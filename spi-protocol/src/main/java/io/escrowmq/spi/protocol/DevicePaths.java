@@ -104,7 +104,10 @@ public final class DevicePaths {
     if (topicOf(text).length() > MAX_TOPIC_LENGTH) {
       throw invalid(
           "the first level of the " + what + " '" + text + "' is too long for a topic",
-          "Use at most " + MAX_TOPIC_LENGTH + " letters and digits; most other bytes are percent-encoded and count as three" + " characters.");
+          "Use at most "
+              + MAX_TOPIC_LENGTH
+              + " letters and digits; most other bytes are percent-encoded and count as three"
+              + " characters.");
     }
   }
 

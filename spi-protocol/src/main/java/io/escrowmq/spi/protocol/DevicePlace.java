@@ -5,19 +5,16 @@ import java.util.Optional;
 
 /**
  * Tells a listener where the device broker is. A server or cluster has exactly one device broker.
+ *
  * @param here present if this listener serves the device broker
  * @param cluster present if the server is part of a cluster
  */
 public record DevicePlace(Optional<DeviceServices> here, Optional<DeviceCluster> cluster) {
 
-  /**
-   * No device broker is available to the listener.
-   */
+  /** No device broker is available to the listener. */
   public static final DevicePlace NOWHERE = new DevicePlace(Optional.empty(), Optional.empty());
 
-  /**
-   * Locates the device broker on a standalone server.
-   */
+  /** Locates the device broker on a standalone server. */
   public static DevicePlace alone(DeviceServices services) {
     return new DevicePlace(Optional.of(services), Optional.empty());
   }

@@ -57,9 +57,7 @@ public interface DeviceServices {
    */
   boolean isReadable(String topic);
 
-  /**
-   * Returns the tables in which the protocol stores its own state.
-   */
+  /** Returns the tables in which the protocol stores its own state. */
   DeviceRows rows();
 
   /** The last retained message of each path. */

@@ -4,14 +4,18 @@ import java.util.Map;
 
 /**
  * The configuration of a consumer group.
+ *
  * @param consumes if false, the group's pulls are rejected
  * @param broadcasts if false, members in broadcast mode are rejected
  * @param ordered whether members consume each queue in order; reported to clients but not enforced
- * @param notifies whether members are notified of membership changes immediately; otherwise they notice at their next rebalance, every 20 s
+ * @param notifies whether members are notified of membership changes immediately; otherwise they
+ *     notice at their next rebalance, every 20 s
  * @param retryQueues the number of queues of the retry topic
- * @param maxRetries the number of retries before a message becomes a dead letter; applies if the client sets no limit of its own
+ * @param maxRetries the number of retries before a message becomes a dead letter; applies if the
+ *     client sets no limit of its own
  * @param attributes the attributes, named without RocketMQ's +/- prefix
- * @param others settings that admin tools write and read back but that this broker ignores, under the names that the tools use
+ * @param others settings that admin tools write and read back but that this broker ignores, under
+ *     the names that the tools use
  * @param retryPolicy the backoff for a message that was sent back
  */
 public record GroupConfig(

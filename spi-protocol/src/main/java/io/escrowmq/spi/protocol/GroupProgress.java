@@ -66,7 +66,8 @@ public interface GroupProgress {
    * their next pull.
    */
   default void move(String consumerGroup, Map<QueueId, Long> offsets) {
-    throw new UnsupportedOperationException("this server does not support resetting the offsets of groups");
+    throw new UnsupportedOperationException(
+        "this server does not support resetting the offsets of groups");
   }
 
   /**

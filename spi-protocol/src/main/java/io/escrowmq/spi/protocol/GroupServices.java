@@ -29,7 +29,8 @@ public interface GroupServices {
   List<String> members(String consumerGroup);
 
   /**
-   * Returns the client ids that more than one live client of the group uses, in name order. Clients with the same id assign themselves the same queues, and therefore receive the same messages.
+   * Returns the client ids that more than one live client of the group uses, in name order. Clients
+   * with the same id assign themselves the same queues, and therefore receive the same messages.
    */
   default List<String> sharedClientIds(String consumerGroup) {
     return List.of();

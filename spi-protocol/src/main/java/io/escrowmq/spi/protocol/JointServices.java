@@ -49,7 +49,9 @@ public interface JointServices {
 
   /**
    * An open transaction.
-   * @param transactionId 32 hexadecimal digits; required to add messages and to decide, so it acts as an access token
+   *
+   * @param transactionId 32 hexadecimal digits; required to add messages and to decide, so it acts
+   *     as an access token
    * @param repeated true if the transaction was already open
    */
   record Opened(String transactionId, boolean repeated) {}

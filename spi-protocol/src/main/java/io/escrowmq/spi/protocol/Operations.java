@@ -17,9 +17,7 @@ public interface Operations {
   /** Consumer and producer groups. */
   GroupDirectory groups();
 
-  /**
-   * Returns the key-value store for admin tools.
-   */
+  /** Returns the key-value store for admin tools. */
   NamedValues values();
 
   /**

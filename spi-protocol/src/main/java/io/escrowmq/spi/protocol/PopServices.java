@@ -57,7 +57,8 @@ public interface PopServices {
 
   /** Further operations on popped messages. */
   default PopLeases leases() {
-    throw new UnsupportedOperationException("this server does not support lease operations on popped messages");
+    throw new UnsupportedOperationException(
+        "this server does not support lease operations on popped messages");
   }
 
   /**

@@ -75,8 +75,15 @@ public final class ProducerRights {
   public static BrokerException refusal(Principal user) {
     return new BrokerException(
         ErrorCode.NO_PERMISSION,
-        ("user %s%s, so the four-eyes rule (escrowmq.transactions.four-eyes) forbids the" + " user to begin or decide transactions as a producer, which would bypass the second" + " operator")
-            .formatted(user.name(), user.superUser() ? " is a super user" : " may decide transactions manually"),
-        "Run the application as a normal user with Pub permission on the topic (for" + " multi-message transactions, also on the producer group) and no roles." + " Alternatively, decide manually and have a second operator confirm: ./mq tx commit" + " HANDLE --reason TEXT");
+        ("user %s%s, so the four-eyes rule (escrowmq.transactions.four-eyes) forbids the"
+                + " user to begin or decide transactions as a producer, which would bypass the second"
+                + " operator")
+            .formatted(
+                user.name(),
+                user.superUser() ? " is a super user" : " may decide transactions manually"),
+        "Run the application as a normal user with Pub permission on the topic (for"
+            + " multi-message transactions, also on the producer group) and no roles."
+            + " Alternatively, decide manually and have a second operator confirm: ./mq tx commit"
+            + " HANDLE --reason TEXT");
   }
 }

@@ -133,14 +133,19 @@ public interface SendServices {
         case OtherMessage other ->
             throw new BrokerException(
                 ErrorCode.ILLEGAL_OPERATION,
-                ("another message has this key (its unique id is %s); this message was not" + " stored")
+                ("another message has this key (its unique id is %s); this message was not"
+                        + " stored")
                     .formatted(other.uniqueKey()),
-                "Use a new idempotency key for a new message. To retry a send, repeat the" + " message unchanged.");
+                "Use a new idempotency key for a new message. To retry a send, repeat the"
+                    + " message unchanged.");
         case Deleted _ ->
             throw new BrokerException(
                 ErrorCode.ILLEGAL_OPERATION,
-                "a message with this idempotency key was stored but has since been deleted," + " so the server cannot check whether this message is a duplicate; nothing" + " was stored",
-                "If this is a retry, the original request succeeded. For a new message, use" + " a new key.");
+                "a message with this idempotency key was stored but has since been deleted,"
+                    + " so the server cannot check whether this message is a duplicate; nothing"
+                    + " was stored",
+                "If this is a retry, the original request succeeded. For a new message, use"
+                    + " a new key.");
       };
     }
 

@@ -4,10 +4,12 @@ import java.util.Map;
 
 /**
  * The configuration of a topic.
+ *
  * @param permission bits: 1 inherit, 2 write, 4 read (RocketMQ's values)
  * @param systemFlag opaque to the broker
  * @param ordered true if producers may rely on a fixed list of queues
- * @param attributes the attributes, named without RocketMQ's +/- prefix, for example {@code message.type}
+ * @param attributes the attributes, named without RocketMQ's +/- prefix, for example {@code
+ *     message.type}
  */
 public record TopicConfig(
     String name,

@@ -36,7 +36,10 @@ public interface TransactionServices {
   }
 
   /**
-   * Returns the half message of a parked transaction, for operators. The message's offset differs from the offset in the transaction's handle, so the message is not sufficient to end the transaction. Blocks.
+   * Returns the half message of a parked transaction, for operators. The message's offset differs
+   * from the offset in the transaction's handle, so the message is not sufficient to end the
+   * transaction. Blocks.
+   *
    * @param position the number contained in the half message's id
    */
   Optional<Message> parked(long position);

@@ -63,7 +63,10 @@ public final class BatchLimits {
   private static long message(QueueId queue, Message message) {
     if (message.queue() != queue.queue() || !message.topic().equals(queue.topic())) {
       throw new IllegalArgumentException(
-          "the message belongs to queue " + message.queueId() + ", but the mutation targets queue " + queue);
+          "the message belongs to queue "
+              + message.queueId()
+              + ", but the mutation targets queue "
+              + queue);
     }
     return message.size();
   }

@@ -19,9 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Message {
 
-  /**
-   * The mask for the 31 bits of the body's checksum that are stored in the record.
-   */
+  /** The mask for the 31 bits of the body's checksum that are stored in the record. */
   static final int STORED_CHECKSUM = 0x7FFFFFFF;
 
   /** Never modified, and exposed only through read-only views. */
@@ -191,7 +189,8 @@ public final class Message {
   }
 
   /**
-   * For a transactional message, the part of the transaction handle that clients know as the commit log offset; otherwise 0.
+   * For a transactional message, the part of the transaction handle that clients know as the commit
+   * log offset; otherwise 0.
    */
   public long preparedTransactionOffset() {
     return bytes.getLong(MessageFormat.preparedOffsetAt(systemFlag()));
@@ -227,9 +226,7 @@ public final class Message {
     return MessageProperties.find(propertiesText(), name);
   }
 
-  /**
-   * Returns the space-separated keys in the KEYS property.
-   */
+  /** Returns the space-separated keys in the KEYS property. */
   public List<String> keys() {
     return property(MessageProperties.KEYS)
         .map(keys -> Arrays.stream(keys.split(" ")).filter(key -> !key.isEmpty()).toList())
@@ -326,14 +323,20 @@ public final class Message {
 
   private void checkLengths() {
     int size = bytes.limit();
-    require(size >= MessageFormat.MIN_SIZE, "the size in bytes is below the minimum of " + MessageFormat.MIN_SIZE);
-    require(bytes.getInt(MessageFormat.TOTAL_SIZE) == size, "the total size field does not match the actual size " + size);
+    require(
+        size >= MessageFormat.MIN_SIZE,
+        "the size in bytes is below the minimum of " + MessageFormat.MIN_SIZE);
+    require(
+        bytes.getInt(MessageFormat.TOTAL_SIZE) == size,
+        "the total size field does not match the actual size " + size);
     int magic = bytes.getInt(MessageFormat.MAGIC);
-    require(magic == MessageFormat.MAGIC_V1 || magic == MessageFormat.MAGIC_V2, "unknown magic number");
+    require(
+        magic == MessageFormat.MAGIC_V1 || magic == MessageFormat.MAGIC_V2, "unknown magic number");
     int bodyAt = bodyAt();
     require(bodyAt <= size, "the record is too short for its host addresses");
     int bodyLength = bodyLength();
-    require(bodyLength >= 0 && bodyLength <= size - bodyAt - topicLengthSize(), "invalid body length");
+    require(
+        bodyLength >= 0 && bodyLength <= size - bodyAt - topicLengthSize(), "invalid body length");
     int topicAt = topicAt();
     int propertiesAt = topicAt + topicLength(topicAt - topicLengthSize());
     require(propertiesAt + Short.BYTES <= size, "invalid topic length");

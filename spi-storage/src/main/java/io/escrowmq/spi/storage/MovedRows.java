@@ -17,9 +17,7 @@ public record MovedRows(List<Long> ids, long newestMs) {
     ids = List.copyOf(ids);
   }
 
-  /**
-   * Creates an instance that identifies the given rows.
-   */
+  /** Creates an instance that identifies the given rows. */
   public static MovedRows of(List<IntakeRow> rows) {
     return new MovedRows(
         rows.stream().map(IntakeRow::id).toList(),

@@ -9,6 +9,7 @@ public sealed interface Mutation {
 
   /**
    * Appends the message, which becomes visible at the queue's next offset.
+   *
    * @param message its topic and queue number must equal the queue's
    */
   record Append(QueueId queue, Message message) implements Mutation {}
@@ -129,7 +130,8 @@ public sealed interface Mutation {
       public Decided {
         if (status.state() != HoldStatus.State.RELEASED
             && status.state() != HoldStatus.State.DISCARDED) {
-          throw new IllegalArgumentException("the status must be released or discarded for hold " + id + ": " + status);
+          throw new IllegalArgumentException(
+              "the status must be released or discarded for hold " + id + ": " + status);
         }
       }
     }

@@ -11,18 +11,18 @@ import java.util.stream.Stream;
  */
 public final class NativeParts {
 
-  private static final String FOLDER = "escrowmq.native-dir";
+  private static final String FALLBACK_DIR_PROPERTY = "escrowmq.native-dir";
 
   private NativeParts() {}
 
   /** Sets a process-wide fallback directory, which is tried after the temporary directory. */
   public static void fallBackTo(Path folder) {
-    System.setProperty(FOLDER, folder.toAbsolutePath().toString());
+    System.setProperty(FALLBACK_DIR_PROPERTY, folder.toAbsolutePath().toString());
   }
 
   /** Returns the directories in the order in which they are tried. They may not exist. */
   public static List<Path> folders() {
-    return Stream.of("java.io.tmpdir", FOLDER, "user.dir")
+    return Stream.of("java.io.tmpdir", FALLBACK_DIR_PROPERTY, "user.dir")
         .flatMap(name -> Optional.ofNullable(System.getProperty(name)).stream())
         .map(Path::of)
         .distinct()

@@ -36,7 +36,7 @@ public final class RetentionClock {
 
   private static final Duration SKEW_WARNING_THRESHOLD = Duration.ofMinutes(10);
   private static final int MAX_MARKS = 256;
-  private static final long UNREAD = -1;
+  private static final long VERSION_NOT_LOADED = -1;
 
   private final TimeSource time;
   private final Tables tables;
@@ -46,7 +46,7 @@ public final class RetentionClock {
   private List<TimeMark> timeMarks;
   private long seenMs;
   private long seenAtNanos;
-  private long version = UNREAD;
+  private long version = VERSION_NOT_LOADED;
 
   /** True until the time since this instance was created has been added to the persisted value. */
   private boolean startupTimeUnrecorded = true;
@@ -93,7 +93,7 @@ public final class RetentionClock {
     read();
     TimeMark now = now();
     TimeMark last = timeMarks.getLast();
-    if (version != UNREAD && now.seenMs == last.seenMs && now.storeMs == last.storeMs) {
+    if (version != VERSION_NOT_LOADED && now.seenMs == last.seenMs && now.storeMs == last.storeMs) {
       return;
     }
     try {
@@ -104,7 +104,7 @@ public final class RetentionClock {
               .join();
       startupTimeUnrecorded = false;
       warnIfAhead(new TimeMark(now.seenMs, receipt.storeTimeMs()));
-      version = tables.get(TABLE, SEEN).map(TableRow::version).orElse(UNREAD);
+      version = tables.get(TABLE, SEEN).map(TableRow::version).orElse(VERSION_NOT_LOADED);
       add(new TimeMark(now.seenMs, receipt.storeTimeMs()));
     } catch (CompletionException | StorageException e) {
       LOG.debug("could not persist the retention clock; will retry later", e);
@@ -116,7 +116,9 @@ public final class RetentionClock {
     Duration unseen = Duration.ofMillis(now.storeMs - last.storeMs - (now.seenMs - last.seenMs));
     if (unseen.compareTo(SKEW_WARNING_THRESHOLD) > 0) {
       LOG.warn(
-          "the system clock is {} ahead of the elapsed time measured by this store. Correct" + " the clock if it is wrong. No messages are deleted early: retention is extended" + " by that amount",
+          "the system clock is {} ahead of the elapsed time measured by this store. Correct"
+              + " the clock if it is wrong. No messages are deleted early: retention is extended"
+              + " by that amount",
           unseen.truncatedTo(ChronoUnit.MINUTES));
     }
   }
@@ -128,7 +130,7 @@ public final class RetentionClock {
   public synchronized void pause() {
     seenAtNanos = time.nanos();
     startupTimeUnrecorded = false;
-    version = UNREAD;
+    version = VERSION_NOT_LOADED;
   }
 
   /**

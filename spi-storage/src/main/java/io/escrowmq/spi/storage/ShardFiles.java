@@ -3,7 +3,9 @@ package io.escrowmq.spi.storage;
 import java.util.List;
 
 /**
- * Gives command-line tools offline access to the files of a replicated engine, whose stores are normally opened by several servers together. Works on one shard at a time, while no server is running. Stateless and blocking.
+ * Gives command-line tools offline access to the files of a replicated engine, whose stores are
+ * normally opened by several servers together. Works on one shard at a time, while no server is
+ * running. Stateless and blocking.
  */
 public interface ShardFiles {
 

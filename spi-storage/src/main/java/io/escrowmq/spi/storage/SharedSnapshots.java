@@ -6,9 +6,7 @@ import java.util.Optional;
 @FunctionalInterface
 public interface SharedSnapshots {
 
-  /**
-   * No snapshots, for a store that has its own backup mechanism, such as a database.
-   */
+  /** No snapshots, for a store that has its own backup mechanism, such as a database. */
   SharedSnapshots NONE = Optional::empty;
 
   /**

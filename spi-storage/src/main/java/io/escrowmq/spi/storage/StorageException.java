@@ -58,7 +58,8 @@ public abstract sealed class StorageException extends RuntimeException {
   public static final class Fenced extends StorageException {
     private static final long serialVersionUID = 1L;
     private static final String REMEDY =
-        "Another server owns this scope. This server must stop writing until it has" + " acquired the lease again.";
+        "Another server owns this scope. This server must stop writing until it has"
+            + " acquired the lease again.";
 
     public Fenced(String scope, long expectedEpoch, long actualEpoch) {
       super(
@@ -68,9 +69,7 @@ public abstract sealed class StorageException extends RuntimeException {
           REMEDY);
     }
 
-    /**
-     * Creates the error for a writer that does not know the new owner's epoch.
-     */
+    /** Creates the error for a writer that does not know the new owner's epoch. */
     public Fenced(String message) {
       super(Kind.FATAL, message, REMEDY);
     }

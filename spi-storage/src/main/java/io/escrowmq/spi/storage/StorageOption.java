@@ -48,9 +48,7 @@ public record StorageOption(
     SWITCH,
     /** The name of a constant, in lower case. */
     CHOICE,
-    /**
-     * The path of a file or directory.
-     */
+    /** The path of a file or directory. */
     PATH,
     /** A string without surrounding whitespace. */
     TEXT,
@@ -99,9 +97,7 @@ public record StorageOption(
     return new StorageOption(name, name, Kind.CHOICE, "", "", meaning, constants);
   }
 
-  /**
-   * The path of a file or directory.
-   */
+  /** The path of a file or directory. */
   public static StorageOption path(String name, String meaning) {
     return of(name, Kind.PATH, "", meaning);
   }

@@ -37,7 +37,8 @@ public interface StoreMembers {
 
         private static StorageException refusal() {
           return StorageException.refused(
-              "this store has no configurable membership: its servers discover each other" + " through the database",
+              "this store has no configurable membership: its servers discover each other"
+                  + " through the database",
               "To add a server, start it on the same database. To remove a server, stop it.");
         }
       };

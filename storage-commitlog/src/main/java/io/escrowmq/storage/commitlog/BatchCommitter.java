@@ -63,7 +63,7 @@ final class BatchCommitter {
   }
 
   /** Records that the views reflect all entries up to this one. */
-  void noteAgreed(LogViews.AppliedEntry entry) {
+  void recordAppliedEntry(LogViews.AppliedEntry entry) {
     appliedEntry = entry;
   }
 
@@ -104,7 +104,7 @@ final class BatchCommitter {
   /** Returns whether a pending batch can be completed. */
   boolean hasWork() {
     PendingBatch first = waiting.peek();
-    return first != null && (isSafe(first) || output.failure().isPresent());
+    return first != null && (isDurableEnough(first) || output.failure().isPresent());
   }
 
   /**
@@ -115,7 +115,7 @@ final class BatchCommitter {
     Optional<StorageException> failure = output.failure();
     List<PendingBatch> ready = new ArrayList<>();
     PendingBatch next = waiting.peek();
-    while (next != null && ready.size() < MAX_BATCHES_PER_ROUND && isSafe(next)) {
+    while (next != null && ready.size() < MAX_BATCHES_PER_ROUND && isDurableEnough(next)) {
       ready.add(waiting.remove());
       next = waiting.peek();
     }
@@ -141,7 +141,8 @@ final class BatchCommitter {
   }
 
   /**
-   * Applies and completes the batches. If updating the views fails, the batches are put back, so that they are failed with all other pending batches.
+   * Applies and completes the batches. If updating the views fails, the batches are put back, so
+   * that they are failed with all other pending batches.
    */
   private void apply(List<PendingBatch> ready) {
     boolean done = false;
@@ -173,7 +174,9 @@ final class BatchCommitter {
   }
 
   /**
-   * Completes one batch. A batch without effects was decided from the views alone, so it succeeds only if the views are known not to have been stale. For all other batches, the successful log write proves that.
+   * Completes one batch. A batch without effects was decided from the views alone, so it succeeds
+   * only if the views are known not to have been stale. For all other batches, the successful log
+   * write proves that.
    */
   private void complete(PendingBatch pendingBatch) {
     if (pendingBatch.viewEffects().isEmpty()) {
@@ -186,7 +189,7 @@ final class BatchCommitter {
     pendingBatch.complete();
   }
 
-  private boolean isSafe(PendingBatch pendingBatch) {
+  private boolean isDurableEnough(PendingBatch pendingBatch) {
     return pendingBatch.end() <= output.written() && pendingBatch.required() <= output.durable();
   }
 }

@@ -29,7 +29,8 @@ final class BatchSequencer {
   private static final int MAX_BATCHES_PER_ROUND = 128;
 
   /**
-   * While the next segment cannot be created, 1/32 of the active segment is reserved for batches without messages.
+   * While the next segment cannot be created, 1/32 of the active segment is reserved for batches
+   * without messages.
    */
   private static final int RESERVE_DIVISOR = 32;
 
@@ -41,7 +42,7 @@ final class BatchSequencer {
   private final StoreClock clock;
   private FrameSealer ringSealer;
   private final WriteAdmissionControl admission;
-  private final SyncScheduler feed;
+  private final SyncScheduler syncScheduler;
   private long end;
   private long required;
 
@@ -63,7 +64,7 @@ final class BatchSequencer {
     this.admission = admission;
     this.clock = new StoreClock(frameRingBuffer, time, files.end().storeTimeMs());
     this.ringSealer = new FrameSealer(frameRingBuffer.view(), files.logSegments().storeId());
-    this.feed = new SyncScheduler(frameRingBuffer, output);
+    this.syncScheduler = new SyncScheduler(frameRingBuffer, output);
     this.end = output.written();
   }
 
@@ -77,7 +78,7 @@ final class BatchSequencer {
   }
 
   /** Advances the clock to the store time of frames that another member wrote. */
-  void noteStoreTime(long timeMs) {
+  void advanceStoreTime(long timeMs) {
     clock.notBefore(timeMs);
   }
 
@@ -107,32 +108,33 @@ final class BatchSequencer {
 
   /** Takes the batches that are ready. Returns false if there was none. */
   boolean takeReady() {
-    noteRoom();
+    checkSpaceAvailable();
     int taken = 0;
     SubmittedBatch next = frameRingBuffer.peek();
     while (next != null && taken < MAX_BATCHES_PER_ROUND && take(next)) {
       taken++;
       next = frameRingBuffer.peek();
     }
-    feed.endRound(tail, taken > 0);
+    syncScheduler.endRound(tail, taken > 0);
     return taken > 0;
   }
 
   /** Returns how long the engine thread may sleep if no batch arrives. */
   long idleNanos() {
-    return feed.idleNanos();
+    return syncScheduler.idleNanos();
   }
 
   /** Called when no batch has arrived for {@link #idleNanos()}. */
   void onIdle() {
-    feed.syncDeferred(tail);
+    syncScheduler.syncDeferred(tail);
   }
 
   /**
-   * Lifts the out-of-space state if the preallocator reports no failure. A small batch that still fits would not prove that the log can grow again.
+   * Lifts the out-of-space state if the preallocator reports no failure. A small batch that still
+   * fits would not prove that the log can grow again.
    */
-  private void noteRoom() {
-    if (admission.isImpeded() && tail.failure().isEmpty()) {
+  private void checkSpaceAvailable() {
+    if (admission.isShortOfSpace() && tail.failure().isEmpty()) {
       admission.onSpaceAvailable();
     }
   }
@@ -153,9 +155,9 @@ final class BatchSequencer {
     }
     try {
       if (!hasRoom(next) && !roll(next.frameBytes())) {
-        return noRoom(next);
+        return handleOutOfSpace(next);
       }
-      noteRoom();
+      checkSpaceAvailable();
       decide(next);
     } catch (StorageException.Fenced fenced) {
       drop(next, fenced);
@@ -169,7 +171,9 @@ final class BatchSequencer {
   }
 
   /**
-   * Returns whether the batch may use the active segment. If the next segment cannot be created, the end of the active segment is reserved for batches without messages, such as decisions and offsets.
+   * Returns whether the batch may use the active segment. If the next segment cannot be created,
+   * the end of the active segment is reserved for batches without messages, such as decisions and
+   * offsets.
    */
   private boolean hasRoom(SubmittedBatch next) {
     long reserve = (tail.active().end() - tail.active().base()) / RESERVE_DIVISOR;
@@ -186,7 +190,7 @@ final class BatchSequencer {
           frameBytes,
           clock.nowMs(),
           (logSegment, position, frame) ->
-              feed.submit(logSegment, position, frame, 0, frame.capacity(), true));
+              syncScheduler.submit(logSegment, position, frame, 0, frame.capacity(), true));
     } catch (IOException e) {
       throw StorageException.retriable(
           "cannot roll to the next segment: " + e.getMessage(),
@@ -195,7 +199,7 @@ final class BatchSequencer {
     }
   }
 
-  private boolean noRoom(SubmittedBatch next) {
+  private boolean handleOutOfSpace(SubmittedBatch next) {
     Optional<StorageException> reason = tail.failure();
     admission.onOutOfSpace(reason);
     reason.ifPresent(cause -> drop(next, cause));
@@ -213,7 +217,7 @@ final class BatchSequencer {
     Optional<List<Outcome>> rejected = Preconditions.judge(batch.mutations(), rules);
     if (rejected.isPresent()) {
       frameRingBuffer.advance(batch.claimBytes());
-      feed.onBatchWithoutEffect(batch);
+      syncScheduler.onBatchWithoutEffect(batch);
       WriteReceipt receipt = new WriteReceipt(false, clock.nowMs(), rejected.get());
       batchCommitter.add(
           PendingBatch.done(batch.receipt(), receipt, List.of(), number).at(end, required));
@@ -229,13 +233,18 @@ final class BatchSequencer {
     if (stored) {
       sealer.seal(
           frameAt, batch.logOps().size(), position, frameTimeMs(batch), output.provenDurable());
-      feed.submit(
-          tail.active(), position, external, frameAt, batch.frameBytes(), feed.wantsSync(batch));
+      syncScheduler.submit(
+          tail.active(),
+          position,
+          external,
+          frameAt,
+          batch.frameBytes(),
+          syncScheduler.wantsSync(batch));
       tail.advance(batch.frameBytes());
       end = tail.position();
       required = batch.sync() ? end : required;
     } else {
-      feed.onBatchWithoutEffect(batch);
+      syncScheduler.onBatchWithoutEffect(batch);
     }
     WriteReceipt receipt = new WriteReceipt(true, clock.nowMs(), outcomes);
     batchCommitter.add(
@@ -266,32 +275,34 @@ final class BatchSequencer {
     int mutation = 0;
     for (int i = 0; i < logOps.size(); i++) {
       mutation = OutcomeCodes.skipPreconditions(batch.mutations(), mutation, outcomes);
-      MutationRules.Step step = rules.decide(logOps.get(i));
-      outcomes.add(step.outcome());
+      MutationRules.RecordResult recordResult = rules.decide(logOps.get(i));
+      outcomes.add(recordResult.outcome());
       mutation++;
-      long offset = Math.max(step.outcome().queueOffset(), 0);
-      int code = step.viewEffect().isPresent() ? OutcomeCodes.APPLIED : OutcomeCodes.NO_EFFECT;
+      long offset = Math.max(recordResult.outcome().queueOffset(), 0);
+      int code =
+          recordResult.viewEffect().isPresent() ? OutcomeCodes.APPLIED : OutcomeCodes.NO_EFFECT;
       sealer.decide(frameAt, i, code, offset);
-      stamp(sealer, frameAt, logOps.get(i), step);
-      step.viewEffect().ifPresent(viewEffects::add);
+      stamp(sealer, frameAt, logOps.get(i), recordResult);
+      recordResult.viewEffect().ifPresent(viewEffects::add);
     }
     OutcomeCodes.skipPreconditions(batch.mutations(), mutation, outcomes);
     return outcomes;
   }
 
-  private void stamp(FrameSealer sealer, int frameAt, LogOp logOp, MutationRules.Step step) {
+  private void stamp(
+      FrameSealer sealer, int frameAt, LogOp logOp, MutationRules.RecordResult recordResult) {
     if (logOp instanceof LogOp.Append append) {
       sealer.stampAppend(
           frameAt + logOp.recordAt(),
-          step.outcome().queueOffset(),
-          step.outcome().position(),
+          recordResult.outcome().queueOffset(),
+          recordResult.outcome().position(),
           append.isRestored() ? append.storeTimeMs() : clock.nowMs());
     } else if (logOp instanceof LogOp.Release) {
       long uid =
-          step.viewEffect().orElse(null) instanceof ViewEffect.Released released
+          recordResult.viewEffect().orElse(null) instanceof ViewEffect.Released released
               ? released.visible().queue().uid()
               : 0;
-      sealer.stampRelease(frameAt + logOp.recordAt(), uid, step.outcome().queueOffset());
+      sealer.stampRelease(frameAt + logOp.recordAt(), uid, recordResult.outcome().queueOffset());
     }
   }
 }

@@ -87,7 +87,8 @@ final class BatchSubmitter {
     }
     Durability level = batch.durability().orElse(durability);
     if (level == Durability.REPLICATED && durability != Durability.REPLICATED) {
-      throw new IllegalArgumentException("durability REPLICATED is not available, because the commitlog engine has no replicas");
+      throw new IllegalArgumentException(
+          "durability REPLICATED is not available, because the commitlog engine has no replicas");
     }
     boolean sync = level != Durability.WRITTEN;
     if (plan.frameBytes() > frameRingBuffer.maxClaimBytes()) {
@@ -176,7 +177,7 @@ final class BatchSubmitter {
       externalBytes.addAndGet(-bytes);
       throw overloaded("too many large batches are in flight");
     }
-    var _ = receipt.whenComplete((answer, failure) -> externalBytes.addAndGet(-bytes));
+    var _ = receipt.whenComplete((result, failure) -> externalBytes.addAndGet(-bytes));
   }
 
   private long claim(int bytes) {

@@ -93,7 +93,8 @@ record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) imple
   }
 
   private Optional<Message> appended(long position) {
-    return records.at(position).orElse(null) instanceof RecordReader.Found.Appended(Message one)
+    return records.at(position).orElse(null)
+                instanceof RecordReader.MessageRecord.Appended(Message one)
             && one.position() == position
         ? Optional.of(one)
         : Optional.empty();

@@ -30,7 +30,7 @@ record CommitLogMaintenance(
   private static final Logger LOG = LoggerFactory.getLogger(CommitLogMaintenance.class);
 
   @FunctionalInterface
-  interface FileWork<T> {
+  interface FileOperation<T> {
     T run() throws IOException;
   }
 
@@ -55,7 +55,7 @@ record CommitLogMaintenance(
   }
 
   /** Runs the work while no segment can be deleted. */
-  <T> T withoutRetention(FileWork<T> work) throws IOException {
+  <T> T withoutRetention(FileOperation<T> work) throws IOException {
     admission.checkOpen();
     synchronized (segmentRetention) {
       return work.run();
@@ -85,11 +85,11 @@ record CommitLogMaintenance(
   public Verification verify() {
     admission.checkOpen();
     synchronized (segmentRetention) {
-      return readBack();
+      return verifyLog();
     }
   }
 
-  private Verification readBack() {
+  private Verification verifyLog() {
     long[] records = new long[1];
     long first = files.logSegments().firstPosition();
     long from = files.logSegments().at(first).map(LogSegment::firstFrame).orElse(first);
@@ -108,24 +108,24 @@ record CommitLogMaintenance(
   @Override
   public Map<String, Long> statistics() {
     admission.checkOpen();
-    Map<String, Long> figures = new HashMap<>(files.logViews().statistics());
+    Map<String, Long> statistics = new HashMap<>(files.logViews().statistics());
     LogSegments logSegments = files.logSegments();
     long logBytes = logSegments.sizeBytes();
-    figures.put("log-bytes", logBytes);
-    figures.put("used-bytes", logBytes + figures.getOrDefault("views-file-bytes", 0L));
-    figures.put("segments", (long) logSegments.all().size());
-    figures.put("durable-position", thread.device().durable());
-    figures.put("applied-position", thread.batchCommitter().applied());
-    figures.put("checkpoint-position", thread.checkpointed());
-    figures.put("syncs", thread.device().syncs());
-    figures.put("batches", thread.batchCommitter().batches());
-    figures.put("ring-used-bytes", frameRingBuffer.usedBytes());
+    statistics.put("log-bytes", logBytes);
+    statistics.put("used-bytes", logBytes + statistics.getOrDefault("views-file-bytes", 0L));
+    statistics.put("segments", (long) logSegments.all().size());
+    statistics.put("durable-position", thread.device().durable());
+    statistics.put("applied-position", thread.batchCommitter().applied());
+    statistics.put("checkpoint-position", thread.checkpointed());
+    statistics.put("syncs", thread.device().syncs());
+    statistics.put("batches", thread.batchCommitter().batches());
+    statistics.put("ring-used-bytes", frameRingBuffer.usedBytes());
     DiskUse disk = files.pressure().use();
-    figures.put("disk-used-percent", (long) disk.percent());
+    statistics.put("disk-used-percent", (long) disk.percent());
     if (disk.totalBytes() > 0) {
-      figures.put("free-bytes", disk.usableBytes());
+      statistics.put("free-bytes", disk.usableBytes());
     }
-    return figures;
+    return statistics;
   }
 
   @Override
@@ -133,8 +133,10 @@ record CommitLogMaintenance(
     return admission.health();
   }
 
-  private static StorageException unreadable(String doing, IOException e) {
+  private static StorageException unreadable(String operation, IOException e) {
     return StorageException.retriable(
-        doing + " failed: " + e.getMessage(), "Check the device that holds the data directory.", e);
+        operation + " failed: " + e.getMessage(),
+        "Check the device that holds the data directory.",
+        e);
   }
 }

@@ -60,18 +60,18 @@ record CommitLogReader(
   @Override
   public Optional<Message> at(long position) {
     admission.checkOpen();
-    Optional<RecordReader.Found> found = records.at(position);
-    if (found.isEmpty()) {
+    Optional<RecordReader.MessageRecord> messageRecord = records.at(position);
+    if (messageRecord.isEmpty()) {
       return Optional.empty();
     }
-    return switch (found.get()) {
-      case RecordReader.Found.Appended appended -> {
+    return switch (messageRecord.get()) {
+      case RecordReader.MessageRecord.Appended appended -> {
         Message message = appended.message();
         yield queuesView
             .find(message.queueId())
             .flatMap(queue -> visible(queue, message.queueOffset(), position));
       }
-      case RecordReader.Found.Released released ->
+      case RecordReader.MessageRecord.Released released ->
           queuesView
               .find(released.queueUid())
               .flatMap(queue -> visible(queue, released.queueOffset(), position));

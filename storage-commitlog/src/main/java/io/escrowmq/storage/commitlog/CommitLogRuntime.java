@@ -35,17 +35,17 @@ final class CommitLogRuntime implements AutoCloseable {
   private final CommitLogReader log;
   private final CommitLogMaintenance maintenance;
   private final CommitLogSnapshots snapshots;
-  private final BackgroundScheduler chores = new BackgroundScheduler("commitlog", 2);
+  private final BackgroundScheduler scheduler = new BackgroundScheduler("commitlog", 2);
 
   /**
    * Distinguishes the engine of a single node from that of a replica: the kind of log, and the
    * output that receives the frames.
    */
-  record Kind(LogKind log, OutputFactory outputs) {
+  record EngineKind(LogKind log, OutputFactory outputs) {
 
     /** A single node, which writes its own log. */
-    static final Kind SINGLE =
-        new Kind(
+    static final EngineKind SINGLE =
+        new EngineKind(
             LogKind.SINGLE,
             (frameRingBuffer, device, groupBytes, wake) -> {
               LogWriter writer = new LogWriter(frameRingBuffer, device, groupBytes, wake);
@@ -58,44 +58,49 @@ final class CommitLogRuntime implements AutoCloseable {
     }
   }
 
-  private CommitLogRuntime(StorageSettings settings, StorageContext context, Kind kind)
+  private CommitLogRuntime(StorageSettings settings, StorageContext context, EngineKind engineKind)
       throws IOException {
     Signal signal = new Signal();
     try {
-      files = RecoveredLog.open(settings, context, kind, signal, opened);
+      files = RecoveredLog.open(settings, context, engineKind, signal, opened);
       CommitLogOptions options = files.options();
       records = new RecordReader(files.logSegments());
       frameRingBuffer = new FrameRingBuffer<>(options.ringBytes(), SubmittedBatch.PADDING);
       LogDevice device = new LogDevice(files.mark(), files.end().end(), signal::raise);
       LogOutput output =
           opened.add(
-              kind.outputs().open(frameRingBuffer, device, options.groupBytes(), signal::raise));
+              engineKind
+                  .outputs()
+                  .open(frameRingBuffer, device, options.groupBytes(), signal::raise));
       AppendListeners listeners = new AppendListeners();
       admission = new WriteAdmissionControl(files.pressure(), output);
       BatchSequencer batchSequencer = sequencer(context.time(), output, listeners);
       thread = new EngineThread(files, batchSequencer, device, admission, context.time(), signal);
       batchSubmitter =
-          new BatchSubmitter(frameRingBuffer, signal, output, admission, kind.durability(settings));
+          new BatchSubmitter(
+              frameRingBuffer, signal, output, admission, engineKind.durability(settings));
       log = new CommitLogReader(files.logViews().queuesView(), records, listeners, admission);
       SegmentRetention segmentRetention = retention(settings, context, output);
       maintenance =
           new CommitLogMaintenance(files, thread, frameRingBuffer, admission, segmentRetention);
       snapshots = new CommitLogSnapshots(files, thread, maintenance);
       thread.start();
-      chores.repeat(
+      scheduler.repeat(
           "checking the disk",
           DiskMonitor.POLL_INTERVAL_MS,
           new DiskMonitor(device, files.pressure(), files.logViews()));
-      chores.repeat("the retention run", options.retentionIntervalMs(), maintenance::retainQuietly);
+      scheduler.repeat(
+          "the retention run", options.retentionIntervalMs(), maintenance::retainQuietly);
     } catch (IOException | RuntimeException | Error e) {
       opened.close();
       throw e;
     }
   }
 
-  static CommitLogRuntime open(StorageSettings settings, StorageContext context, Kind kind) {
+  static CommitLogRuntime open(
+      StorageSettings settings, StorageContext context, EngineKind engineKind) {
     try {
-      return new CommitLogRuntime(settings, context, kind);
+      return new CommitLogRuntime(settings, context, engineKind);
     } catch (IOException e) {
       throw StorageException.fatal(
           "cannot open the store in " + settings.directory() + ": " + e,
@@ -140,7 +145,7 @@ final class CommitLogRuntime implements AutoCloseable {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    chores.close();
+    scheduler.close();
     frameRingBuffer.stopClaims();
     thread.close();
     admission.close();
@@ -152,7 +157,7 @@ final class CommitLogRuntime implements AutoCloseable {
     return new BatchSequencer(
         files,
         frameRingBuffer,
-        new LogTail(files.logSegments(), files.supply(), end, files.options().segmentBytes()),
+        new LogTail(files.logSegments(), files.preallocator(), end, files.options().segmentBytes()),
         new BatchCommitter(output, files.logViews(), files.rules(), listeners, end),
         admission,
         time);

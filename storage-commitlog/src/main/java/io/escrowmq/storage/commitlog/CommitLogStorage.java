@@ -23,7 +23,7 @@ final class CommitLogStorage extends AssembledStorage {
   static CommitLogStorage open(StorageSettings settings, StorageContext context) {
     requireLocal("commitlog", settings.durability());
     return new CommitLogStorage(
-        CommitLogRuntime.open(settings, context, CommitLogRuntime.Kind.SINGLE), context);
+        CommitLogRuntime.open(settings, context, CommitLogRuntime.EngineKind.SINGLE), context);
   }
 
   @Override

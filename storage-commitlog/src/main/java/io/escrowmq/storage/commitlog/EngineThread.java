@@ -33,7 +33,8 @@ final class EngineThread implements AutoCloseable {
   private static final long NANOS_PER_MS = 1_000_000;
 
   /**
-   * The first checkpoint after opening is due after the checkpoint interval divided by this number. Otherwise a server that is killed repeatedly would have more log to replay at each start.
+   * The first checkpoint after opening is due after the checkpoint interval divided by this number.
+   * Otherwise a server that is killed repeatedly would have more log to replay at each start.
    */
   private static final int FIRST_CHECKPOINT_DIVISOR = 6;
 
@@ -152,7 +153,9 @@ final class EngineThread implements AutoCloseable {
   }
 
   /**
-   * Starts a checkpoint if it can be done quickly, and leaves its files to be written in the background. Engine thread only.
+   * Starts a checkpoint if it can be done quickly, and leaves its files to be written in the
+   * background. Engine thread only.
+   *
    * @return false if the checkpoint cannot start yet; retry shortly
    * @throws StorageException if the log has failed or the disk lacks space
    */
@@ -167,7 +170,7 @@ final class EngineThread implements AutoCloseable {
     }
     boolean needed = batchCommitter.applied() != checkpointed || logViews.isChanged();
     if (needed && !checkpointNow(false)) {
-      throw device.failure().orElseGet(files.pressure()::noCheckpoint);
+      throw device.failure().orElseGet(files.pressure()::noRoomForCheckpoint);
     }
     return true;
   }
@@ -209,9 +212,7 @@ final class EngineThread implements AutoCloseable {
     return batchSequencer.hasWork() || batchCommitter.hasWork() || !tasks.isEmpty() || isFinished();
   }
 
-  /**
-   * Fails all pending and future batches after an engine failure, until the engine is closed.
-   */
+  /** Fails all pending and future batches after an engine failure, until the engine is closed. */
   private void failAll() {
     while (!isFinished()) {
       boolean worked = batchSequencer.takeReady();
@@ -253,7 +254,7 @@ final class EngineThread implements AutoCloseable {
       return;
     }
     boolean room = logViews.store().hasRoomForFlush();
-    admission.noteCheckpoint(room || !overdue);
+    admission.setCheckpointsKeepUp(room || !overdue);
     if (room && logViews.isReadyForCheckpoint()) {
       checkpointNow(false);
     }

@@ -71,14 +71,14 @@ final class FrameReplayer {
   }
 
   private void record(LogFrame logFrame, LogOp logOp, LogFrame.Decision recorded) {
-    MutationRules.Step step = rules.replay(logOp);
-    long offset = Math.max(step.outcome().queueOffset(), 0);
-    if (step.viewEffect().isEmpty() || offset != recorded.queueOffset()) {
+    MutationRules.RecordResult recordResult = rules.replay(logOp);
+    long offset = Math.max(recordResult.outcome().queueOffset(), 0);
+    if (recordResult.viewEffect().isEmpty() || offset != recorded.queueOffset()) {
       inconsistent = true;
       throw new StorageException.Corrupt(
           "the frame at log position %s is inconsistent with the preceding state: %s"
               .formatted(logFrame.position(), logOp));
     }
-    logViews.stage(step.viewEffect().get());
+    logViews.stage(recordResult.viewEffect().get());
   }
 }

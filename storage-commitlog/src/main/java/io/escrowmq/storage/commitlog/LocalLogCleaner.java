@@ -20,7 +20,7 @@ record LocalLogCleaner(LogSegments logSegments, ViewExpiry viewExpiry, EngineThr
   private static final int DECISIONS_PER_STEP = 1000;
 
   @Override
-  public boolean isDecidedHere() {
+  public boolean decidesExpiry() {
     return true;
   }
 

@@ -9,7 +9,7 @@ interface LogCleaner {
    * Returns false if another node decides the expiry, in which case retention does not search for
    * expired data.
    */
-  boolean isDecidedHere();
+  boolean decidesExpiry();
 
   void deleteDecisionsBefore(long beforeMs) throws IOException;
 

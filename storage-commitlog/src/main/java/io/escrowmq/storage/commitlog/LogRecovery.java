@@ -37,19 +37,19 @@ final class LogRecovery {
    * The position of the next frame, the store time of the last frame, and the number of replayed
    * frames.
    */
-  record Recovered(long end, long storeTimeMs, long frames) {
+  record RecoveryResult(long end, long storeTimeMs, long frames) {
 
     /**
      * Returns the result with the end position as replicas count it, without the header of an empty
      * segment.
      */
-    Recovered endBefore(LogSegments logSegments) {
-      return new Recovered(logSegments.endBefore(end), storeTimeMs, frames);
+    RecoveryResult endBefore(LogSegments logSegments) {
+      return new RecoveryResult(logSegments.endBefore(end), storeTimeMs, frames);
     }
   }
 
   /** Replays the log; throws {@code Corrupt} if acknowledged data is damaged or missing. */
-  Recovered run() throws IOException {
+  RecoveryResult run() throws IOException {
     LogViews.Checkpoint checkpoint = logViews.lastCheckpoint();
     long from = start(checkpoint);
     appliedTo = from;
@@ -67,7 +67,7 @@ final class LogRecovery {
     if (frameReplayer.frames() > 0) {
       LOG.info("replayed {} frames, {} bytes of log", frameReplayer.frames(), end - from);
     }
-    return new Recovered(end, frameReplayer.storeTimeMs(), frameReplayer.frames());
+    return new RecoveryResult(end, frameReplayer.storeTimeMs(), frameReplayer.frames());
   }
 
   /** Returns whether an intact frame was inconsistent with the state in the views. */
@@ -92,7 +92,8 @@ final class LogRecovery {
     if (checkpoint.storeId() == 0) {
       if (logSegments.first().base() != 0) {
         throw new StorageException.Corrupt(
-            "the views are missing and cannot be rebuilt, because the oldest log segments" + " have been deleted");
+            "the views are missing and cannot be rebuilt, because the oldest log segments"
+                + " have been deleted");
       }
       return logSegments.first().firstFrame();
     }

@@ -26,14 +26,14 @@ import java.util.Optional;
 final class MutationRules implements Preconditions.Known {
 
   /** The outcome of one record, and its effect if it changes anything. */
-  record Step(Outcome outcome, Optional<ViewEffect> viewEffect) {
+  record RecordResult(Outcome outcome, Optional<ViewEffect> viewEffect) {
 
-    static Step nothing(Outcome outcome) {
-      return new Step(outcome, Optional.empty());
+    static RecordResult nothing(Outcome outcome) {
+      return new RecordResult(outcome, Optional.empty());
     }
 
-    static Step applied(ViewEffect viewEffect) {
-      return new Step(Outcome.APPLIED, Optional.of(viewEffect));
+    static RecordResult applied(ViewEffect viewEffect) {
+      return new RecordResult(Outcome.APPLIED, Optional.of(viewEffect));
     }
   }
 
@@ -68,10 +68,8 @@ final class MutationRules implements Preconditions.Known {
     logViews.queuesView().resetToApplied();
   }
 
-  /**
-   * Decides one record against the state that results from all earlier records.
-   */
-  Step decide(LogOp logOp) {
+  /** Decides one record against the state that results from all earlier records. */
+  RecordResult decide(LogOp logOp) {
     return switch (logOp) {
       case LogOp.Append append -> append(append);
       case LogOp.Hold hold -> hold(hold.entry().id(), rowOf(hold));
@@ -81,73 +79,75 @@ final class MutationRules implements Preconditions.Known {
       case LogOp.Put put -> put(put);
       case LogOp.Delete delete -> {
         pendingStateOverlay.put(delete.table(), delete.key(), Optional.empty(), sequence);
-        yield Step.applied(new ViewEffect.RowDeleted(delete.table(), delete.key()));
+        yield RecordResult.applied(new ViewEffect.RowDeleted(delete.table(), delete.key()));
       }
       case LogOp.Trim trim ->
           logViews
               .queuesView()
               .findForUpdate(trim.queue())
-              .map(queue -> Step.applied(new ViewEffect.Trimmed(queue, trim.newMinOffset())))
-              .orElseGet(() -> Step.nothing(Outcome.APPLIED));
+              .map(
+                  queue -> RecordResult.applied(new ViewEffect.Trimmed(queue, trim.newMinOffset())))
+              .orElseGet(() -> RecordResult.nothing(Outcome.APPLIED));
       case LogOp.Begin begin -> begin(begin);
       case LogOp.Decided decided -> decided(decided);
       case LogOp.MoveHeld move -> moveHeld(move);
       case LogOp.MoveVisible move -> moveVisible(move);
       case LogOp.Expired expired ->
-          Step.applied(
+          RecordResult.applied(
               new ViewEffect.Expired(
                   expired.boundary(), expired.firstTimeMs(), expired.decisionsBeforeMs()));
     };
   }
 
   /**
-   * Like {@link #decide}, but a recorded hold or restored decision always takes effect, and replaces any earlier decision that is still stored for its id.
+   * Like {@link #decide}, but a recorded hold or restored decision always takes effect, and
+   * replaces any earlier decision that is still stored for its id.
    */
-  Step replay(LogOp logOp) {
+  RecordResult replay(LogOp logOp) {
     return switch (logOp) {
       case LogOp.Hold hold ->
-          held(hold.entry().id(), rowOf(hold), known(hold.entry().id()).holdDecision());
-      case LogOp.Decided decided -> remembered(decided, known(decided.id()).holdDecision());
+          held(hold.entry().id(), rowOf(hold), stateOf(hold.entry().id()).holdDecision());
+      case LogOp.Decided decided -> restoreDecision(decided, stateOf(decided.id()).holdDecision());
       default -> decide(logOp);
     };
   }
 
-  private Step append(LogOp.Append append) {
+  private RecordResult append(LogOp.Append append) {
     long position = framePosition + append.recordAt();
     QueueState queue = logViews.queuesView().findOrCreate(append.queue(), position);
     BodyRef body = bodyOf(append, append.body());
     long timeMs = append.isRestored() ? append.storeTimeMs() : storeTimeMs;
     ViewEffect.Visible visible = visible(queue, position, body, timeMs, append.keys());
-    return new Step(Outcome.appended(visible.offset(), position), Optional.of(visible));
+    return new RecordResult(Outcome.appended(visible.offset(), position), Optional.of(visible));
   }
 
-  private Step begin(LogOp.Begin begin) {
+  private RecordResult begin(LogOp.Begin begin) {
     if (begin.firstOffset() == 0) {
       boolean begun =
           logViews.queuesView().findForUpdate(begin.queue()).stream()
               .anyMatch(QueueState::hasBegun);
-      return Step.nothing(begun ? Outcome.NOT_APPLIED : Outcome.APPLIED);
+      return RecordResult.nothing(begun ? Outcome.NOT_APPLIED : Outcome.APPLIED);
     }
     QueueState queue =
         logViews.queuesView().findOrCreate(begin.queue(), framePosition + begin.recordAt());
     if (queue.hasBegun()) {
-      return Step.nothing(Outcome.NOT_APPLIED);
+      return RecordResult.nothing(Outcome.NOT_APPLIED);
     }
     queue.begin(begin.firstOffset());
-    return Step.applied(new ViewEffect.Begun(queue, begin.firstOffset()));
+    return RecordResult.applied(new ViewEffect.QueueBegun(queue, begin.firstOffset()));
   }
 
-  private Step hold(HoldId id, HoldRow row) {
-    HoldState holdState = known(id);
+  private RecordResult hold(HoldId id, HoldRow row) {
+    HoldState holdState = stateOf(id);
     HoldStatus status = status(holdState);
     return status.equals(HoldStatus.UNKNOWN)
         ? held(id, row, holdState.holdDecision())
-        : Step.nothing(Outcome.of(status));
+        : RecordResult.nothing(Outcome.of(status));
   }
 
-  private Step held(HoldId id, HoldRow row, Optional<HoldDecision> expired) {
+  private RecordResult held(HoldId id, HoldRow row, Optional<HoldDecision> expired) {
     pendingStateOverlay.put(id, new HoldState(Optional.of(row), Optional.empty()), sequence);
-    return Step.applied(new ViewEffect.Held(id, row, expired));
+    return RecordResult.applied(new ViewEffect.Held(id, row, expired));
   }
 
   private HoldRow rowOf(LogOp.Hold hold) {
@@ -165,25 +165,26 @@ final class MutationRules implements Preconditions.Known {
     return new HoldRow(entry, bodyOf(hold, hold.body()), hold.keys());
   }
 
-  private Step decided(LogOp.Decided restored) {
-    HoldState holdState = known(restored.id());
+  private RecordResult decided(LogOp.Decided restored) {
+    HoldState holdState = stateOf(restored.id());
     HoldStatus status = status(holdState);
     return status.equals(HoldStatus.UNKNOWN)
-        ? remembered(restored, holdState.holdDecision())
-        : Step.nothing(Outcome.of(status));
+        ? restoreDecision(restored, holdState.holdDecision())
+        : RecordResult.nothing(Outcome.of(status));
   }
 
-  private Step remembered(LogOp.Decided restored, Optional<HoldDecision> expired) {
+  private RecordResult restoreDecision(LogOp.Decided restored, Optional<HoldDecision> expired) {
     HoldDecision holdDecision = HoldDecision.of(restored.status());
     pendingStateOverlay.put(
         restored.id(), new HoldState(Optional.empty(), Optional.of(holdDecision)), sequence);
-    return Step.applied(new ViewEffect.Remembered(restored.id(), holdDecision, expired));
+    return RecordResult.applied(
+        new ViewEffect.DecisionRestored(restored.id(), holdDecision, expired));
   }
 
-  private Step release(LogOp.Release release) {
-    HoldState holdState = known(release.id());
+  private RecordResult release(LogOp.Release release) {
+    HoldState holdState = stateOf(release.id());
     if (holdState.row().isEmpty()) {
-      return Step.nothing(Outcome.of(status(holdState)));
+      return RecordResult.nothing(Outcome.of(status(holdState)));
     }
     HoldRow row = holdState.row().get();
     long position = framePosition + release.recordAt();
@@ -192,27 +193,27 @@ final class MutationRules implements Preconditions.Known {
     HoldDecision holdDecision = new HoldDecision(true, visible.offset(), position, storeTimeMs);
     pendingStateOverlay.put(
         release.id(), new HoldState(Optional.empty(), Optional.of(holdDecision)), sequence);
-    return new Step(
+    return new RecordResult(
         Outcome.appended(visible.offset(), position),
         Optional.of(new ViewEffect.Released(release.id(), row, holdDecision, visible)));
   }
 
-  private Step discard(LogOp.Discard discard) {
-    HoldState holdState = known(discard.id());
+  private RecordResult discard(LogOp.Discard discard) {
+    HoldState holdState = stateOf(discard.id());
     if (holdState.row().isEmpty()) {
-      return Step.nothing(Outcome.of(status(holdState)));
+      return RecordResult.nothing(Outcome.of(status(holdState)));
     }
     HoldDecision holdDecision = HoldDecision.discard(storeTimeMs);
     pendingStateOverlay.put(
         discard.id(), new HoldState(Optional.empty(), Optional.of(holdDecision)), sequence);
-    return Step.applied(
+    return RecordResult.applied(
         new ViewEffect.Discarded(discard.id(), holdState.row().get(), holdDecision));
   }
 
-  private Step reschedule(LogOp.Reschedule change) {
-    HoldState holdState = known(change.id());
+  private RecordResult reschedule(LogOp.Reschedule change) {
+    HoldState holdState = stateOf(change.id());
     if (holdState.row().isEmpty()) {
-      return Step.nothing(Outcome.of(status(holdState)));
+      return RecordResult.nothing(Outcome.of(status(holdState)));
     }
     HoldRow before = holdState.row().get();
     HoldEntry after =
@@ -220,36 +221,37 @@ final class MutationRules implements Preconditions.Known {
     return changed(change.id(), before, new HoldRow(after, before.body(), before.keys()));
   }
 
-  private Step put(LogOp.Put put) {
+  private RecordResult put(LogOp.Put put) {
     long version = framePosition + put.recordAt();
     TableRow row = new TableRow(put.key(), put.value(), version);
     pendingStateOverlay.put(put.table(), put.key(), Optional.of(row), sequence);
-    return Step.applied(new ViewEffect.RowPut(put.table(), put.key(), version, put.value()));
+    return RecordResult.applied(
+        new ViewEffect.RowPut(put.table(), put.key(), version, put.value()));
   }
 
-  private Step moveHeld(LogOp.MoveHeld move) {
-    Optional<HoldRow> row = known(move.id()).row();
+  private RecordResult moveHeld(LogOp.MoveHeld move) {
+    Optional<HoldRow> row = stateOf(move.id()).row();
     if (row.isEmpty() || row.get().body().position() != move.fromPosition()) {
-      return Step.nothing(Outcome.of(Outcome.Result.UNKNOWN));
+      return RecordResult.nothing(Outcome.of(Outcome.Result.UNKNOWN));
     }
     HoldRow before = row.get();
     BodyRef body = bodyOf(move, move.body());
     return changed(move.id(), before, new HoldRow(before.entry(), body, before.keys()));
   }
 
-  private Step moveVisible(LogOp.MoveVisible move) {
+  private RecordResult moveVisible(LogOp.MoveVisible move) {
     Optional<QueueState> queue = logViews.queuesView().find(move.queueUid());
     if (queue.isEmpty()) {
-      return Step.nothing(Outcome.of(Outcome.Result.UNKNOWN));
+      return RecordResult.nothing(Outcome.of(Outcome.Result.UNKNOWN));
     }
-    return Step.applied(
+    return RecordResult.applied(
         new ViewEffect.BodyMoved(
             queue.get(), move.queueOffset(), move.fromPosition(), bodyOf(move, move.body())));
   }
 
-  private Step changed(HoldId id, HoldRow before, HoldRow after) {
+  private RecordResult changed(HoldId id, HoldRow before, HoldRow after) {
     pendingStateOverlay.put(id, new HoldState(Optional.of(after), Optional.empty()), sequence);
-    return Step.applied(new ViewEffect.Changed(id, before, after));
+    return RecordResult.applied(new ViewEffect.HoldChanged(id, before, after));
   }
 
   private static ViewEffect.Visible visible(
@@ -261,7 +263,7 @@ final class MutationRules implements Preconditions.Known {
     return new BodyRef(framePosition + logOp.recordAt(), body.offset(), body.size());
   }
 
-  private HoldState known(HoldId id) {
+  private HoldState stateOf(HoldId id) {
     HoldState recent = pendingStateOverlay.hold(id);
     if (recent != null) {
       return recent;
@@ -284,7 +286,7 @@ final class MutationRules implements Preconditions.Known {
 
   @Override
   public HoldStatus status(HoldId id) {
-    return status(known(id));
+    return status(stateOf(id));
   }
 
   private HoldStatus status(HoldState holdState) {

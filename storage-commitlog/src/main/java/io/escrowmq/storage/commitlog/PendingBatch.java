@@ -9,10 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A sequenced batch that waits for its requested durability.
+ *
  * @param result the value of the receipt, or null if the batch fails
  * @param failure the cause of the failure, or null
  * @param viewEffects the changes to the views
- * @param number the sequence number assigned by {@link MutationRules}; 0 if the batch was not decided
+ * @param number the sequence number assigned by {@link MutationRules}; 0 if the batch was not
+ *     decided
  * @param end the log position that must be written before the batch completes
  * @param required the log position that must be durable before the batch completes
  */

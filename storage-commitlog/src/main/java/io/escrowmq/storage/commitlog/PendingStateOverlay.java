@@ -29,11 +29,11 @@ final class PendingStateOverlay {
 
   private record Entry<V>(V value, long sequence) {}
 
-  private record Aging(Object name, long sequence) {}
+  private record PendingChange(Object name, long sequence) {}
 
   private final Map<HoldId, Entry<HoldState>> holds = new HashMap<>();
   private final Map<RowName, Entry<RowState>> rows = new HashMap<>();
-  private final ArrayDeque<Aging> aging = new ArrayDeque<>();
+  private final ArrayDeque<PendingChange> changeOrder = new ArrayDeque<>();
 
   /** Returns the pending state of the hold id, or null if there is none. */
   @Nullable HoldState hold(HoldId id) {
@@ -49,26 +49,26 @@ final class PendingStateOverlay {
 
   void put(HoldId id, HoldState holdState, long sequence) {
     holds.put(id, new Entry<>(holdState, sequence));
-    aging.add(new Aging(id, sequence));
+    changeOrder.add(new PendingChange(id, sequence));
   }
 
   void put(String table, Bytes key, Optional<TableRow> row, long sequence) {
     RowName name = new RowName(table, key);
     rows.put(name, new Entry<>(new RowState(row), sequence));
-    aging.add(new Aging(name, sequence));
+    changeOrder.add(new PendingChange(name, sequence));
   }
 
   /** Removes the changes up to the sequence number, which the views now contain. */
   void removeUpTo(long sequence) {
-    Aging oldest = aging.peek();
+    PendingChange oldest = changeOrder.peek();
     while (oldest != null && oldest.sequence() <= sequence) {
-      aging.remove();
+      changeOrder.remove();
       Map<?, ? extends Entry<?>> map = oldest.name() instanceof HoldId ? holds : rows;
       Entry<?> entry = map.get(oldest.name());
       if (entry != null && entry.sequence() <= sequence) {
         map.remove(oldest.name());
       }
-      oldest = aging.peek();
+      oldest = changeOrder.peek();
     }
   }
 }

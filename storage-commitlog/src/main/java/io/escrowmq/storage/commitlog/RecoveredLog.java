@@ -15,17 +15,18 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The components of a store that has been opened and recovered: segments, views, durable mark and the recovered end of the log.
+ * The components of a store that has been opened and recovered: segments, views, durable mark and
+ * the recovered end of the log.
  */
 record RecoveredLog(
     CommitLogOptions options,
     LogSegments logSegments,
-    SegmentPreallocator supply,
+    SegmentPreallocator preallocator,
     DiskPressure pressure,
     LogViews logViews,
     MutationRules rules,
     DurableMark mark,
-    LogRecovery.Recovered end) {
+    LogRecovery.RecoveryResult end) {
 
   // Names in the store's directory: the segment directory, the views directory, and the file with
   // the synced position.
@@ -37,7 +38,7 @@ record RecoveredLog(
   static RecoveredLog open(
       StorageSettings settings,
       StorageContext context,
-      CommitLogRuntime.Kind kind,
+      CommitLogRuntime.EngineKind engineKind,
       Signal signal,
       CloseableStack closeableStack)
       throws IOException {
@@ -46,7 +47,7 @@ record RecoveredLog(
     Disk disk = context.disk();
     closeableStack.add(DirectoryLock.take(directory));
     LogSegments logSegments =
-        closeableStack.add(LogSegments.open(disk, directory.resolve(LOG), kind.log()));
+        closeableStack.add(LogSegments.open(disk, directory.resolve(LOG), engineKind.log()));
     DiskPressure pressure = new DiskPressure(disk, directory, options.disk());
     pressure.sample();
     SegmentPreallocator supply =
@@ -60,7 +61,7 @@ record RecoveredLog(
     disk.forceDirectory(directory);
     RecoveredViews recovered =
         RecoveredViews.open(
-            new RecoveredViews.Source(directory, logSegments, pressure, mark.read()));
+            new RecoveredViews.RecoveryInputs(directory, logSegments, pressure, mark.read()));
     return new RecoveredLog(
         options,
         logSegments,
@@ -69,7 +70,7 @@ record RecoveredLog(
         closeableStack.add(recovered.logViews()),
         recovered.rules(),
         mark,
-        kind.log() == LogKind.REPLICATED
+        engineKind.log() == LogKind.REPLICATED
             ? recovered.end().endBefore(logSegments)
             : recovered.end());
   }

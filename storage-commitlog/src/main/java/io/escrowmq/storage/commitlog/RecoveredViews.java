@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The views of a store, opened and recovered to the end of the log. */
-record RecoveredViews(LogViews logViews, MutationRules rules, LogRecovery.Recovered end) {
+record RecoveredViews(LogViews logViews, MutationRules rules, LogRecovery.RecoveryResult end) {
 
   private static final Logger LOG = LoggerFactory.getLogger(RecoveredViews.class);
 
@@ -29,7 +29,8 @@ record RecoveredViews(LogViews logViews, MutationRules rules, LogRecovery.Recove
   private static final String REPLACED = "views-replaced";
 
   /** The inputs of the recovery. The log before the position {@code durableMark} was synced. */
-  record Source(Path directory, LogSegments logSegments, DiskPressure pressure, long durableMark) {}
+  record RecoveryInputs(
+      Path directory, LogSegments logSegments, DiskPressure pressure, long durableMark) {}
 
   /**
    * Opens the views. Views that are ahead of their recorded log position, which a full disk can
@@ -37,10 +38,10 @@ record RecoveredViews(LogViews logViews, MutationRules rules, LogRecovery.Recove
    *
    * @throws StorageException.Corrupt if acknowledged data is damaged or missing
    */
-  static RecoveredViews open(Source source) throws IOException {
-    Path views = source.directory().resolve(RecoveredLog.VIEWS);
-    Path aside = source.directory().resolve(ASIDE);
-    Path replaced = source.directory().resolve(REPLACED);
+  static RecoveredViews open(RecoveryInputs recoveryInputs) throws IOException {
+    Path views = recoveryInputs.directory().resolve(RecoveredLog.VIEWS);
+    Path aside = recoveryInputs.directory().resolve(ASIDE);
+    Path replaced = recoveryInputs.directory().resolve(REPLACED);
     delete(replaced);
     if (Files.exists(aside)) {
       // The process stopped while it was rebuilding the views.
@@ -48,9 +49,9 @@ record RecoveredViews(LogViews logViews, MutationRules rules, LogRecovery.Recove
       Files.move(aside, views);
     }
     try {
-      return open(source, views);
+      return open(recoveryInputs, views);
     } catch (ViewsMismatchException e) {
-      if (source.logSegments().first().base() != 0) {
+      if (recoveryInputs.logSegments().first().base() != 0) {
         throw e.corrupt;
       }
       LOG.warn("rebuilding the views from the log: {}", e.corrupt.getMessage());
@@ -58,7 +59,7 @@ record RecoveredViews(LogViews logViews, MutationRules rules, LogRecovery.Recove
     Files.move(views, aside);
     boolean rebuilt = false;
     try {
-      RecoveredViews fresh = open(source, views);
+      RecoveredViews fresh = open(recoveryInputs, views);
       rebuilt = true;
       Files.move(aside, replaced);
       delete(replaced);
@@ -73,16 +74,17 @@ record RecoveredViews(LogViews logViews, MutationRules rules, LogRecovery.Recove
     }
   }
 
-  private static RecoveredViews open(Source source, Path directory)
+  private static RecoveredViews open(RecoveryInputs recoveryInputs, Path directory)
       throws IOException, ViewsMismatchException {
-    LogSegments logSegments = source.logSegments();
+    LogSegments logSegments = recoveryInputs.logSegments();
     LogViews logViews =
         LogViews.open(directory, at -> logSegments.at(at).map(LogSegment::base).orElse(0L));
     boolean done = false;
     try {
-      logViews.store().setUsableBytes(source.pressure().use().usableBytes());
+      logViews.store().setUsableBytes(recoveryInputs.pressure().use().usableBytes());
       MutationRules rules = new MutationRules(logViews);
-      LogRecovery logRecovery = new LogRecovery(logSegments, logViews, rules, source.durableMark());
+      LogRecovery logRecovery =
+          new LogRecovery(logSegments, logViews, rules, recoveryInputs.durableMark());
       RecoveredViews recovered = new RecoveredViews(logViews, rules, recovered(logRecovery));
       done = true;
       return recovered;
@@ -93,7 +95,7 @@ record RecoveredViews(LogViews logViews, MutationRules rules, LogRecovery.Recove
     }
   }
 
-  private static LogRecovery.Recovered recovered(LogRecovery logRecovery)
+  private static LogRecovery.RecoveryResult recovered(LogRecovery logRecovery)
       throws IOException, ViewsMismatchException {
     try {
       return logRecovery.run();

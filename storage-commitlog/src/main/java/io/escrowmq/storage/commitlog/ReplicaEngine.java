@@ -30,7 +30,8 @@ import java.util.function.Supplier;
 public final class ReplicaEngine implements AutoCloseable {
 
   /**
-   * The amount of unsynced data at which a write waits for a sync. A background task normally syncs long before this limit is reached.
+   * The amount of unsynced data at which a write waits for a sync. A background task normally syncs
+   * long before this limit is reached.
    */
   private static final long MAX_UNSYNCED_BYTES = 32L << 20;
 
@@ -45,14 +46,14 @@ public final class ReplicaEngine implements AutoCloseable {
   private ReplicaEngine(StorageSettings settings, StorageContext context, OutputFactory outputs) {
     this.commitLogRuntime =
         CommitLogRuntime.open(
-            settings, context, new CommitLogRuntime.Kind(LogKind.REPLICATED, outputs));
+            settings, context, new CommitLogRuntime.EngineKind(LogKind.REPLICATED, outputs));
     this.storage = new CommitLogStorage(commitLogRuntime, context);
     this.segmentBytes = commitLogRuntime.files().options().segmentBytes();
     RecoveredLog files = commitLogRuntime.files();
     this.log =
         new ReplicaLog(
             files.logSegments(),
-            files.supply(),
+            files.preallocator(),
             commitLogRuntime.thread().device(),
             segmentBytes,
             MAX_UNSYNCED_BYTES);
@@ -116,8 +117,8 @@ public final class ReplicaEngine implements AutoCloseable {
    * Returns the reason why this member would reject messages for lack of space, if any. Does not
    * block.
    */
-  public Optional<StorageException> full() {
-    return commitLogRuntime.admission().full();
+  public Optional<StorageException> spaceRejection() {
+    return commitLogRuntime.admission().spaceRejection();
   }
 
   /** Runs an action on the engine thread and waits for its result. */
@@ -151,7 +152,7 @@ public final class ReplicaEngine implements AutoCloseable {
     while (batchCommitter.commitReady()) {
       // Each call commits at most one round of batches.
     }
-    batchCommitter.noteAgreed(entry);
+    batchCommitter.recordAppliedEntry(entry);
   }
 
   /**
@@ -165,8 +166,8 @@ public final class ReplicaEngine implements AutoCloseable {
     logFrames.forEach(frameReplayer::frame);
     BatchCommitter batchCommitter = commitLogRuntime.thread().batchCommitter();
     batchCommitter.replayed(end, frameReplayer.publish());
-    batchCommitter.noteAgreed(entry);
-    commitLogRuntime.thread().batchSequencer().noteStoreTime(frameReplayer.storeTimeMs());
+    batchCommitter.recordAppliedEntry(entry);
+    commitLogRuntime.thread().batchSequencer().advanceStoreTime(frameReplayer.storeTimeMs());
   }
 
   /**
@@ -192,7 +193,7 @@ public final class ReplicaEngine implements AutoCloseable {
         .thread()
         .batchSequencer()
         .resetToApplied(
-            new LogTail(files.logSegments(), files.supply(), log.end(), segmentBytes),
+            new LogTail(files.logSegments(), files.preallocator(), log.end(), segmentBytes),
             files.logSegments().storeId());
   }
 

@@ -42,7 +42,7 @@ final class ReplicatedLogCleaner implements LogCleaner {
   }
 
   @Override
-  public boolean isDecidedHere() {
+  public boolean decidesExpiry() {
     return output.refusal().isEmpty();
   }
 

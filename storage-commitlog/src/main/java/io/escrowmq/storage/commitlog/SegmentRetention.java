@@ -49,7 +49,7 @@ final class SegmentRetention {
   private final ToldReaders readers = new ToldReaders();
   private final LogCleaner logCleaner;
   private final StorageSettings settings;
-  private boolean stuck;
+  private boolean blockedByConsumers;
 
   SegmentRetention(
       RecoveredLog files,
@@ -79,7 +79,7 @@ final class SegmentRetention {
   }
 
   synchronized void run() throws IOException {
-    if (!logCleaner.isDecidedHere()) {
+    if (!logCleaner.decidesExpiry()) {
       clock.pause();
       logCleaner.followLeader();
       return;
@@ -104,7 +104,8 @@ final class SegmentRetention {
     int deleted = logCleaner.deleteLogBefore(boundary, firstTimeMs);
     readers.forgotten(expired);
     LOG.info(
-        "deleted {} segments up to log position {}, after copying {} live message bodies to" + " the end of the log",
+        "deleted {} segments up to log position {}, after copying {} live message bodies to"
+            + " the end of the log",
         deleted,
         boundary,
         copied);
@@ -148,13 +149,13 @@ final class SegmentRetention {
     Map<QueueId, Long> next = new HashMap<>();
     viewExpiry.before(oldest.end()).forEach((queue, expired) -> next.put(queue, expired.max()));
     boolean unread = !readers.haveRead(next);
-    if (unread && !stuck) {
+    if (unread && !blockedByConsumers) {
       LOG.warn(
           "the disk is nearly full, and {} is kept because not all consumers have read it:"
               + " free disk space, or let its consumers catch up",
           oldest.path());
     }
-    stuck = unread;
+    blockedByConsumers = unread;
     return !unread && freesSpace(oldest);
   }
 
@@ -166,14 +167,16 @@ final class SegmentRetention {
     boolean shared = HardLinks.isShared(oldest.path());
     if (shared) {
       LOG.warn(
-          "the disk is nearly full, and {} is hard-linked into a backup: delete old backups" + " to free its space",
+          "the disk is nearly full, and {} is hard-linked into a backup: delete old backups"
+              + " to free its space",
           oldest.path());
     }
     return !shared;
   }
 
   /**
-   * Returns whether all data before the segment is older than the given time, judging by the store time of the segment's first frame.
+   * Returns whether all data before the segment is older than the given time, judging by the store
+   * time of the segment's first frame.
    */
   private boolean isBefore(long timeMs, LogSegment next) throws IOException {
     Optional<Long> firstMs = firstTime(Optional.of(next));

@@ -27,7 +27,7 @@ final class WriteAdmissionControl {
   /** Returns normally if a write may be attempted; otherwise throws the reason. */
   void check() {
     checkOpen();
-    Optional<StorageException> reason = output.refusal().or(this::full);
+    Optional<StorageException> reason = output.refusal().or(this::spaceRejection);
     if (reason.isPresent()) {
       throw reason.get();
     }
@@ -72,12 +72,12 @@ final class WriteAdmissionControl {
    * Records whether checkpoints keep up. Without disk space for checkpoints, memory use would grow,
    * so messages are rejected.
    */
-  void noteCheckpoint(boolean keepsUp) {
+  void setCheckpointsKeepUp(boolean keepsUp) {
     checkpointOverdue = !keepsUp;
   }
 
   /** Returns whether the log cannot grow, or could not at the last attempt. */
-  boolean isImpeded() {
+  boolean isShortOfSpace() {
     return waitingForSpace || outOfSpace != null;
   }
 
@@ -96,17 +96,18 @@ final class WriteAdmissionControl {
         ? StorageHealth.CLOSED
         : pressure
             .use()
-            .health(output.refusal(), full(), pressure.level() != DiskPressure.Level.NORMAL);
+            .health(
+                output.refusal(), spaceRejection(), pressure.level() != DiskPressure.Level.NORMAL);
   }
 
   /**
    * Returns the reason why messages are rejected for lack of space, if they are, regardless of
    * leadership.
    */
-  Optional<StorageException> full() {
+  Optional<StorageException> spaceRejection() {
     if (outOfSpace != null) {
       return Optional.ofNullable(outOfSpace);
     }
-    return checkpointOverdue ? Optional.of(pressure.noCheckpoint()) : pressure.refusal();
+    return checkpointOverdue ? Optional.of(pressure.noRoomForCheckpoint()) : pressure.refusal();
   }
 }

@@ -19,7 +19,7 @@ import io.escrowmq.storage.jdbc.database.JdbcOptions;
 import io.escrowmq.storage.jdbc.database.ReaderPool;
 import io.escrowmq.storage.jdbc.database.SchemaManager;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
-import io.escrowmq.storage.jdbc.database.StoreTakenOver;
+import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
 import io.escrowmq.storage.jdbc.intake.IntakeNotifier;
 import io.escrowmq.storage.jdbc.intake.IntakeRows;
 import io.escrowmq.storage.jdbc.intake.JdbcStoreIntake;
@@ -33,7 +33,7 @@ import io.escrowmq.storage.jdbc.writing.OwnerCache;
 import io.escrowmq.storage.jdbc.writing.ReceiptDispatcher;
 import io.escrowmq.storage.jdbc.writing.RetentionDeleter;
 import io.escrowmq.storage.jdbc.writing.StoreClaim;
-import io.escrowmq.storage.jdbc.writing.StoreCondition;
+import io.escrowmq.storage.jdbc.writing.StoreHealthTracker;
 import io.escrowmq.storage.jdbc.writing.StoredDecisions;
 import io.escrowmq.storage.jdbc.writing.TailCache;
 import io.escrowmq.storage.jdbc.writing.WriteDeadlineWatchdog;
@@ -65,7 +65,7 @@ final class JdbcEngine implements AutoCloseable {
   private final OwnerCache cache;
   private final JobQueue jobs;
   private final ReceiptDispatcher receiptDispatcher;
-  private final StoreCondition condition;
+  private final StoreHealthTracker condition;
   private final WriteDeadlineWatchdog writeDeadlineWatchdog;
   private final TimeSource time;
   private final JdbcMaintenance maintenance;
@@ -86,7 +86,7 @@ final class JdbcEngine implements AutoCloseable {
     this.jobs = new JobQueue(options);
     this.receiptDispatcher = new ReceiptDispatcher();
     this.readerPool = new ReaderPool(connectionFactory);
-    this.condition = new StoreCondition(session.durability(), session.storeCounters());
+    this.condition = new StoreHealthTracker(session.durability(), session.storeCounters());
     this.time = context.time();
     this.writeDeadlineWatchdog =
         new WriteDeadlineWatchdog(
@@ -150,7 +150,7 @@ final class JdbcEngine implements AutoCloseable {
     }
   }
 
-  StoreCondition condition() {
+  StoreHealthTracker condition() {
     return condition;
   }
 
@@ -235,7 +235,8 @@ final class JdbcEngine implements AutoCloseable {
     try {
       maintenance.retain();
     } catch (StorageException e) {
-      LOG.info("the retention run failed and will be retried at the next interval: {}", e.getMessage());
+      LOG.info(
+          "the retention run failed and will be retried at the next interval: {}", e.getMessage());
     }
   }
 
@@ -252,7 +253,7 @@ final class JdbcEngine implements AutoCloseable {
     while (true) {
       try {
         return WriterSession.open(claim, cache);
-      } catch (StoreTakenOver taken) {
+      } catch (StoreTakenOverException taken) {
         if (real.nanos() - beganNs >= timeoutNs) {
           throw StorageException.fatal(
               "the store is open in another server",

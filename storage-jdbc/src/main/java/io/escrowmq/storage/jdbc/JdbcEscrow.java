@@ -78,7 +78,7 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
     if (after.isPresent()) {
       return dueAfter(kind, after.get(), beforeMs, limit);
     }
-    DueTimeLowerBounds.LowerBound lowerBound = cache.floors().of(kind);
+    DueTimeLowerBounds.LowerBound lowerBound = cache.dueTimeLowerBounds().of(kind);
     DueTimeLowerBounds.DueScan dueScan = lowerBound.begin();
     long firstMs = Long.MIN_VALUE;
     try {
@@ -128,7 +128,7 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
    * Filters on the column of keys in the database, so that only possible matches are transferred.
    */
   @Override
-  public Matches withKey(HoldKind kind, String key, Optional<HoldId> after, int look) {
+  public Matches withKey(HoldKind kind, String key, Optional<HoldId> after, int maxScanned) {
     String range = "where kind = ? and hold_id " + (after.isEmpty() ? ">= ? " : "> ? ");
     Object from = readers.id(after.orElse(FIRST));
     Optional<HoldId> last =
@@ -140,7 +140,7 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
                         + "order by hold_id offset ? rows fetch first 1 rows only",
                     kind.code(),
                     from,
-                    look - 1)
+                    maxScanned - 1)
                 .map((row, _) -> HoldIdCodec.read(row, "hold_id"))
                 .findFirst());
     List<Optional<HoldEntry>> found =

@@ -12,8 +12,8 @@ import io.escrowmq.storage.jdbc.rows.RecordAssembler;
 import io.escrowmq.storage.jdbc.writing.JdbcRetentionTask;
 import io.escrowmq.storage.jdbc.writing.JobQueue;
 import io.escrowmq.storage.jdbc.writing.OwnerCache;
-import io.escrowmq.storage.jdbc.writing.StoreCondition;
 import io.escrowmq.storage.jdbc.writing.StoreCounters;
+import io.escrowmq.storage.jdbc.writing.StoreHealthTracker;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ record JdbcMaintenance(
     ReaderPool readerPool,
     OwnerCache cache,
     JobQueue jobs,
-    StoreCondition condition,
+    StoreHealthTracker condition,
     JdbcRetentionTask jdbcRetentionTask)
     implements Maintenance {
 
@@ -61,15 +61,15 @@ record JdbcMaintenance(
     long records = 0;
     long bytes = 0;
     long after = -1;
-    List<Checked> page = page(after);
+    List<ChecksumResult> page = page(after);
     while (!page.isEmpty()) {
-      for (Checked checked : page) {
-        if (!checked.intact()) {
+      for (ChecksumResult checksumResult : page) {
+        if (!checksumResult.intact()) {
           throw new StorageException.Corrupt(
               "the body of the message at position %s does not match its checksum"
-                  .formatted(checked.position()));
+                  .formatted(checksumResult.position()));
         }
-        bytes += checked.bytes();
+        bytes += checksumResult.bytes();
       }
       records += page.size();
       after = page.getLast().position();
@@ -101,9 +101,9 @@ record JdbcMaintenance(
     return condition.health();
   }
 
-  private record Checked(long position, long bytes, boolean intact) {}
+  private record ChecksumResult(long position, long bytes, boolean intact) {}
 
-  private List<Checked> page(long after) {
+  private List<ChecksumResult> page(long after) {
     RowMapper<Message> stamped = RecordAssembler.stamped(cache.queueHeadCache());
     return readerPool.read(handle ->
         handle
@@ -113,7 +113,7 @@ record JdbcMaintenance(
               // carries its sender's checksum.
               Message message = stamped.map(row, context);
               boolean intact = Message.crcOf(message.body()) == row.getInt("body_crc");
-              return new Checked(message.position(), message.size(), intact);
+              return new ChecksumResult(message.position(), message.size(), intact);
             })
             .list());
   }

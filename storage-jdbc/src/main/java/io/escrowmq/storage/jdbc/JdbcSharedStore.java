@@ -73,7 +73,8 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
     ConnectionFactory connectionFactory = new ConnectionFactory(options);
     if (connectionFactory.embedded()) {
       throw new IllegalArgumentException(
-          "servers cannot share an H2 database: use PostgreSQL or MariaDB, or set" + " escrowmq.cluster.shards=0");
+          "servers cannot share an H2 database: use PostgreSQL or MariaDB, or set"
+              + " escrowmq.cluster.shards=0");
     }
     try (Handle handle = connectionFactory.await(context.time())) {
       String schema = connectionFactory.schema(handle);
@@ -109,7 +110,8 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
     long beganNs = time.nanos();
     while (!locks.tryLockSetup(handle)) {
       if (time.nanos() - beganNs > SETUP_LOCK_TIMEOUT_NS) {
-        throw new SQLException("another server has held the setup lock for more than a minute", "55P03");
+        throw new SQLException(
+            "another server has held the setup lock for more than a minute", "55P03");
       }
       LockSupport.parkNanos(PAUSE_NS);
     }
@@ -125,8 +127,12 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
       throw StorageException.refused(
           "escrowmq.cluster.shards is %s on this server, and the store has %s%s"
               .formatted(
-                  configured, known, others.isEmpty() ? "" : ", as configured on its servers: " + others),
-          "Set escrowmq.cluster.shards=" + known + ". The number of shards can be increased, but never reduced.");
+                  configured,
+                  known,
+                  others.isEmpty() ? "" : ", as configured on its servers: " + others),
+          "Set escrowmq.cluster.shards="
+              + known
+              + ". The number of shards can be increased, but never reduced.");
     }
     if (known > 0 && known < configured) {
       LOG.warn(

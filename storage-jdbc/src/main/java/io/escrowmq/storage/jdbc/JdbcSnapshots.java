@@ -25,7 +25,7 @@ record JdbcSnapshots(
     ReceiptDispatcher receiptDispatcher)
     implements Snapshots.OfReads {
 
-  private record Frozen(MessageLog log, Escrow escrow, Tables tables) implements StoreReads {}
+  private record SnapshotView(MessageLog log, Escrow escrow, Tables tables) implements StoreReads {}
 
   @Override
   public <T> T read(Function<StoreReads, T> reader) {
@@ -44,7 +44,7 @@ record JdbcSnapshots(
           });
       JdbcEscrow escrow = new JdbcEscrow(reads, cache);
       return reader.apply(
-          new Frozen(
+          new SnapshotView(
               new JdbcLog(reads, cache, receiptDispatcher),
               escrow,
               new JdbcTables(reads, "mq_row")));

@@ -31,9 +31,7 @@ public final class JdbcStorage extends AssembledStorage {
     this.durability = settings.durability();
   }
 
-  /**
-   * Opens a store as specified by {@link io.escrowmq.spi.storage.StorageProvider#open}.
-   */
+  /** Opens a store as specified by {@link io.escrowmq.spi.storage.StorageProvider#open}. */
   public static JdbcStorage open(StorageSettings settings, StorageContext context) {
     PreparedBatch.requireKnown(settings.durability());
     return open(settings, context, connections(settings));

@@ -1,5 +1,31 @@
 /**
- * The storage engine for relational databases. It has the same contract as the commitlog, with tables that a database administrator can read, back up and audit. <p><b>Where to start.</b> {@code JdbcStorage} assembles the components. A write is prepared on the caller's thread and enters {@code JobQueue}. {@code GroupCommitWriter}, a single thread, takes all pending writes as one group. {@code GroupWork} evaluates each batch against rows read in the same transaction, and {@code GroupFlush} writes the group with a few set-based statements and one commit. {@code WriterSession} is the writer's connection and represents ownership of the store. Every transaction adds the row of its group to {@code mq_group} ({@code GroupLog}). That insert fails if another server has advanced the store, which fences a former owner, and after a lost connection the row shows whether the commit happened. Reads go through {@code ReaderPool}; queue bounds ({@code QueueHeadCache}) and the newest messages ({@code TailCache}) come from memory. {@code WriteDeadlineWatchdog} fails writes while the database hangs. <p>On PostgreSQL, messages are stored in partitions ({@code JdbcBucket}). {@code BucketRotation} creates the next one and switches the writer to it, {@code JdbcRetentionTask} drops the oldest as a whole, and {@code BucketFinder} directs readers to the right one. <p>No row is updated by every commit, and no scan starts among deleted rows. While any old snapshot is open, the database retains every old row version, so both would become slower by the minute. <p>Each package depends only on those named before it: {@code rows}, {@code database} (where a {@code SqlDialect} holds the differences between databases), {@code buckets}, then {@code writing} and {@code intake}, then this one. The tables are described in {@code docs/formats/jdbc.md}.
+ * The storage engine for relational databases. It has the same contract as the commitlog, with
+ * tables that a database administrator can read, back up and audit.
+ *
+ * <p><b>Where to start.</b> {@code JdbcStorage} assembles the components. A write is prepared on
+ * the caller's thread and enters {@code JobQueue}. {@code GroupCommitWriter}, a single thread,
+ * takes all pending writes as one group. {@code GroupBatchEvaluator} evaluates each batch against
+ * rows read in the same transaction, and {@code GroupFlusher} writes the group with a few set-based
+ * statements and one commit. {@code WriterSession} is the writer's connection and represents
+ * ownership of the store. Every transaction adds the row of its group to {@code mq_group} ({@code
+ * GroupLog}). That insert fails if another server has advanced the store, which fences a former
+ * owner, and after a lost connection the row shows whether the commit happened. Reads go through
+ * {@code ReaderPool}; queue bounds ({@code QueueHeadCache}) and the newest messages ({@code
+ * TailCache}) come from memory. {@code WriteDeadlineWatchdog} fails writes while the database
+ * hangs.
+ *
+ * <p>On PostgreSQL, messages are stored in partitions ({@code JdbcBucket}). {@code BucketRotation}
+ * creates the next one and switches the writer to it, {@code JdbcRetentionTask} drops the oldest as
+ * a whole, and {@code BucketFinder} directs readers to the right one.
+ *
+ * <p>No row is updated by every commit, and no scan starts among deleted rows. While any old
+ * snapshot is open, the database retains every old row version, so both would become slower by the
+ * minute.
+ *
+ * <p>Each package depends only on those named before it: {@code rows}, {@code database} (where a
+ * {@code SqlDialect} holds the differences between databases), {@code buckets}, then {@code
+ * writing} and {@code intake}, then this one. The tables are described in {@code
+ * docs/formats/jdbc.md}.
  */
 @NullMarked
 package io.escrowmq.storage.jdbc;

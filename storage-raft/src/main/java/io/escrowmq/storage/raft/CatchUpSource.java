@@ -60,13 +60,13 @@ final class CatchUpSource {
    */
   byte[] read(ReplicaStore store, MemberCall.ReadLog call) {
     long first = store.first();
-    ByteBuffer piece =
+    ByteBuffer chunk =
         LogChunkCodec.encode(
             call.from() < first
                 ? new LogChunk(0, 0, first, first, List.of())
                 : store.read(call.from(), Math.clamp(call.bytes(), 1, MAX_RESPONSE_BYTES)));
-    byte[] bytes = new byte[piece.remaining()];
-    piece.get(bytes);
+    byte[] bytes = new byte[chunk.remaining()];
+    chunk.get(bytes);
     return bytes;
   }
 
@@ -103,7 +103,8 @@ final class CatchUpSource {
       }
     }
     if (part.hasRemaining()) {
-      throw new IOException("the copied file " + call.file() + " is shorter than the requested range");
+      throw new IOException(
+          "the copied file " + call.file() + " is shorter than the requested range");
     }
     return part.array();
   }
@@ -117,7 +118,7 @@ final class CatchUpSource {
   }
 
   /** Deletes a copy that has not been read for a long time. Returns immediately. */
-  void endUnused() {
+  void deleteIfIdle() {
     if (exists && isUnused()) {
       var _ = Thread.ofVirtual().name("unused-copy").start(this::deleteUnused);
     }

@@ -58,14 +58,15 @@ final class ConfiguredMembers {
       return;
     }
     comparedVersion = now.version();
-    boolean between =
+    boolean replacementInProgress =
         now.members().size() % 2
             == 0; // a replacement is in progress: one member was removed and another will be added
-    if (!between
+    if (!replacementInProgress
         && now.members().contains(self)
         && !Set.copyOf(now.members()).equals(Set.copyOf(configured))) {
       log.warn(
-          "this server uses the agreed member list, which differs from its settings. Update" + " the settings: escrowmq.storage.raft.members={}",
+          "this server uses the agreed member list, which differs from its settings. Update"
+              + " the settings: escrowmq.storage.raft.members={}",
           now.names());
     }
   }

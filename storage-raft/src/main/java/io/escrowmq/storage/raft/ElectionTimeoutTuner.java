@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import io.escrowmq.storage.raft.library.LeaderStickyNode;
 import io.escrowmq.storage.raft.library.MajorityLease;
 import io.escrowmq.storage.raft.library.MemberTimers;
-import io.escrowmq.storage.raft.library.SyncTimes;
+import io.escrowmq.storage.raft.library.SyncLatencyTracker;
 
 /**
  * Adapts this member's election timeout. The timeout never drops below the configured value, on
@@ -29,7 +29,8 @@ final class ElectionTimeoutTuner {
   private static final int HEARTBEATS = 5;
 
   /**
-   * The number of scheduling delays that a response is assumed to incur, each as long as this member's own.
+   * The number of scheduling delays that a response is assumed to incur, each as long as this
+   * member's own.
    */
   private static final int DELAYS = 4;
 
@@ -38,7 +39,7 @@ final class ElectionTimeoutTuner {
 
   private final LeaderStickyNode node;
   private final NodeOptions options;
-  private final SyncTimes syncs;
+  private final SyncLatencyTracker syncs;
   private final int minTimeoutMs;
   private double longestDelayMs;
 
@@ -48,7 +49,7 @@ final class ElectionTimeoutTuner {
    */
   private double delayMs;
 
-  ElectionTimeoutTuner(LeaderStickyNode node, NodeOptions options, SyncTimes syncs) {
+  ElectionTimeoutTuner(LeaderStickyNode node, NodeOptions options, SyncLatencyTracker syncs) {
     this.node = node;
     this.options = options;
     this.syncs = syncs;
@@ -57,7 +58,7 @@ final class ElectionTimeoutTuner {
     options.getRaftOptions().setElectionHeartbeatFactor(HEARTBEATS);
   }
 
-  SyncTimes syncs() {
+  SyncLatencyTracker syncs() {
     return syncs;
   }
 
@@ -79,7 +80,7 @@ final class ElectionTimeoutTuner {
       raft.setElectionHeartbeatFactor(HEARTBEATS * targetMs / minTimeoutMs);
       node.resetElectionTimeoutMs(targetMs); // restarts the election timer
     }
-    MemberTimers.setCandidacyDelayed(node.getNodeId(), !canLead || syncs.areSlow());
+    MemberTimers.setCandidacyDelayed(node.getNodeId(), !canLead || syncs.isSlow());
     long leaderlessMs = node.leaderless().toMillis();
     raft.setMaxElectionDelayMs(Math.clamp(leaderlessMs / 4, MIN_JITTER_MS, MAX_JITTER_MS));
   }

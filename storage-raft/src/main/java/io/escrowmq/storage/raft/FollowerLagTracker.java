@@ -13,12 +13,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the lag of the other members in the shards that this member leads. A follower counts as caught up at the time of a heartbeat if, by the next heartbeat, its log has reached the end that the leader's log had at that time. Thread-safe.
+ * Tracks the lag of the other members in the shards that this member leads. A follower counts as
+ * caught up at the time of a heartbeat if, by the next heartbeat, its log has reached the end that
+ * the leader's log had at that time. Thread-safe.
  */
 final class FollowerLagTracker {
 
   /**
-   * The time without a heartbeat after which a follower is reported as disconnected. JRaft detects failures independently.
+   * The time without a heartbeat after which a follower is reported as disconnected. JRaft detects
+   * failures independently.
    */
   private static final Duration DISCONNECTED_AFTER = Duration.ofSeconds(6);
 
@@ -28,7 +31,7 @@ final class FollowerLagTracker {
   private final MemberList members;
   private final Endpoint self;
   private final TimeSource clock;
-  private final Map<Key, Progress> known = new ConcurrentHashMap<>();
+  private final Map<Key, Progress> progressByFollower = new ConcurrentHashMap<>();
 
   private record Key(int shard, String member) {}
 
@@ -38,14 +41,14 @@ final class FollowerLagTracker {
    * caught up, or else the start of the leadership.
    */
   private record Progress(
-      long epoch, long end, long leaderEnd, long heardNanos, long currentNanos) {
+      long epoch, long end, long leaderEnd, long lastHeartbeatNanos, long caughtUpNanos) {
 
     static Progress beginning(long epoch, long now) {
       return new Progress(epoch, UNKNOWN, Long.MAX_VALUE, now, now);
     }
 
     Progress next(long newEnd, long newLeaderEnd, long now) {
-      long current = newEnd >= leaderEnd ? heardNanos : currentNanos;
+      long current = newEnd >= leaderEnd ? lastHeartbeatNanos : caughtUpNanos;
       return new Progress(epoch, newEnd, newLeaderEnd, now, newEnd >= newLeaderEnd ? now : current);
     }
   }
@@ -65,7 +68,7 @@ final class FollowerLagTracker {
         group
             .leaderProposer()
             .ifPresent(leading ->
-                known.compute(
+                progressByFollower.compute(
                     new Key(part.shard(), other.member()),
                     (_, last) ->
                         progressInEpoch(last, leading.epoch(), now)
@@ -80,15 +83,15 @@ final class FollowerLagTracker {
 
   /** Whether a member was caught up within the given time, in a shard that this member leads. */
   boolean isCaughtUp(ShardGroup group, Endpoint member, Duration within) {
-    Progress last = known.get(new Key(group.settings().shard(), member.toString()));
+    Progress last = progressByFollower.get(new Key(group.settings().shard(), member.toString()));
     return last != null
         && last.end() != UNKNOWN
         && group.leaderProposer().filter(leading -> leading.epoch() == last.epoch()).isPresent()
-        && clock.nanos() - last.currentNanos() < within.toNanos();
+        && clock.nanos() - last.caughtUpNanos() < within.toNanos();
   }
 
   /** Returns the shards that this member leads, as reported to the other members. */
-  List<MemberState.LedShard> ledShard() {
+  List<MemberState.LedShard> ledShards() {
     List<MemberState.LedShard> all = new ArrayList<>();
     for (ShardGroup group : groups) {
       Optional<ShardMember> open = group.member();
@@ -118,12 +121,13 @@ final class FollowerLagTracker {
       ShardGroup group, long epoch, Endpoint member, List<PeerId> voters) {
     long now = clock.nanos();
     Key key = new Key(group.settings().shard(), member.toString());
-    Progress last = known.compute(key, (_, before) -> progressInEpoch(before, epoch, now));
+    Progress last =
+        progressByFollower.compute(key, (_, before) -> progressInEpoch(before, epoch, now));
     boolean heard = last.end() != UNKNOWN;
-    boolean connected = heard && now - last.heardNanos() < DISCONNECTED_AFTER.toNanos();
+    boolean connected = heard && now - last.lastHeartbeatNanos() < DISCONNECTED_AFTER.toNanos();
     long leaderEnd = connected ? last.leaderEnd() : group.end();
     long bytes = heard ? Math.max(0, leaderEnd - last.end()) : UNKNOWN;
-    long ms = connected && bytes == 0 ? 0 : Duration.ofNanos(now - last.currentNanos()).toMillis();
+    long ms = connected && bytes == 0 ? 0 : Duration.ofNanos(now - last.caughtUpNanos()).toMillis();
     return new MemberState.Follower(
         member.toString(), voters.contains(GroupSettings.peer(member)), connected, bytes, ms);
   }

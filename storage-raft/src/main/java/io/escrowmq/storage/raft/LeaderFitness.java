@@ -4,7 +4,7 @@ import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.storage.raft.library.SyncTimes;
+import io.escrowmq.storage.raft.library.SyncLatencyTracker;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -34,14 +34,16 @@ record LeaderFitness(String refusalReason, boolean steady, int syncMs) {
   }
 
   /**
-   * Whether another member could be a fitter leader, because this member rejects messages or has slow syncs.
+   * Whether another member could be a fitter leader, because this member rejects messages or has
+   * slow syncs.
    */
   boolean mayBeWorse() {
     return !acceptsMessages() || syncMs > SLOW_MS;
   }
 
   /**
-   * Whether this member rejects messages while the other accepts them, or syncs much more slowly than the other.
+   * Whether this member rejects messages while the other accepts them, or syncs much more slowly
+   * than the other.
    */
   boolean isWorseThan(LeaderFitness other) {
     return other.acceptsMessages()
@@ -79,13 +81,13 @@ record LeaderFitness(String refusalReason, boolean steady, int syncMs) {
 
     private static final Duration STEADY_AFTER = Duration.ofMinutes(5);
 
-    private final SyncTimes syncs;
+    private final SyncLatencyTracker syncs;
     private final TimeSource clock;
     private boolean hasRefused;
     private long refusedNanos;
     private volatile LeaderFitness current = LeaderFitness.GOOD;
 
-    Monitor(SyncTimes syncs, TimeSource clock) {
+    Monitor(SyncLatencyTracker syncs, TimeSource clock) {
       this.syncs = syncs;
       this.clock = clock;
     }

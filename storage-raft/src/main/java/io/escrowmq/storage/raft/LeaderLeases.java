@@ -23,7 +23,7 @@ final class LeaderLeases implements ShardLeases {
   private final Supplier<List<MemberState>> members;
   private final Function<ShardGroup, Optional<PeerId>> successor;
   private final Runnable onChange;
-  private final Map<Integer, HeldLease> heldLease = new ConcurrentHashMap<>();
+  private final Map<Integer, HeldLease> heldLeases = new ConcurrentHashMap<>();
 
   /**
    * This server's newest lease of a shard. The address is empty while the shard is being opened.
@@ -63,14 +63,15 @@ final class LeaderLeases implements ShardLeases {
         }
       }
     }
-    states.replaceAll(this::unlessLedHereSince);
+    states.replaceAll(this::discardIfStale);
     return states;
   }
 
   /**
-   * Discards a stale lease if this server has since become the leader. Otherwise a failed server's last report would stay in effect until it expires.
+   * Discards a stale lease if this server has since become the leader. Otherwise a failed server's
+   * last report would stay in effect until it expires.
    */
-  private ShardState unlessLedHereSince(ShardState state) {
+  private ShardState discardIfStale(ShardState state) {
     boolean since =
         groups
             .get(state.shard())
@@ -88,13 +89,13 @@ final class LeaderLeases implements ShardLeases {
       return Optional.empty();
     }
     HeldLease next = new HeldLease(new ShardLease(shard, server, leading.get().epoch()), "", false);
-    HeldLease last = heldLease.get(shard);
+    HeldLease last = heldLeases.get(shard);
     boolean isNew = last == null || last.lease().epoch() < next.lease().epoch();
     boolean taken =
         isNew
             && (last == null
-                ? heldLease.putIfAbsent(shard, next) == null
-                : heldLease.replace(shard, last, next));
+                ? heldLeases.putIfAbsent(shard, next) == null
+                : heldLeases.replace(shard, last, next));
     if (taken) {
       onChange.run();
     }
@@ -111,14 +112,14 @@ final class LeaderLeases implements ShardLeases {
             .filter(leading ->
                 leading.epoch() == lease.epoch() && leading.awaitCurrent(majorityTimeout))
             .isPresent();
-    HeldLease before = heldLease.get(lease.shard());
+    HeldLease before = heldLeases.get(lease.shard());
     if (before == null || !before.lease().equals(lease) || before.released()) {
       return false;
     }
     if (!leads) {
       release(lease);
     } else if (!before.address().equals(address)) {
-      heldLease.replace(lease.shard(), before, new HeldLease(lease, address, false));
+      heldLeases.replace(lease.shard(), before, new HeldLease(lease, address, false));
       onChange.run();
     }
     return leads;
@@ -127,9 +128,9 @@ final class LeaderLeases implements ShardLeases {
   /** Transfers the leadership, because no server may acquire the same epoch twice. */
   @Override
   public void release(ShardLease lease) {
-    HeldLease before = heldLease.get(lease.shard());
+    HeldLease before = heldLeases.get(lease.shard());
     if (before != null && before.lease().equals(lease) && !before.released()) {
-      heldLease.replace(lease.shard(), before, new HeldLease(lease, "", true));
+      heldLeases.replace(lease.shard(), before, new HeldLease(lease, "", true));
       ShardGroup group = groups.get(lease.shard());
       group.transferLeadership(lease.epoch(), successor.apply(group));
       onChange.run();
@@ -141,7 +142,7 @@ final class LeaderLeases implements ShardLeases {
     List<MemberState.ShardStatus> all = new ArrayList<>();
     for (int shard = 0; shard < groups.size(); shard++) {
       ShardGroup group = groups.get(shard);
-      HeldLease mine = heldLease.get(shard);
+      HeldLease mine = heldLeases.get(shard);
       long end = group.end();
       all.add(
           mine != null && leads(group, mine)

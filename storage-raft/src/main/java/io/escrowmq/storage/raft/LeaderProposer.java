@@ -72,8 +72,8 @@ final class LeaderProposer implements LogConsensus {
   }
 
   @Override
-  public CompletionStage<?> agree(LogChunk piece) {
-    return propose(LogChunkCodec.encode(piece));
+  public CompletionStage<?> agree(LogChunk chunk) {
+    return propose(LogChunkCodec.encode(chunk));
   }
 
   /** Proposes an entry of any type. The returned stage behaves like that of {@link #agree}. */

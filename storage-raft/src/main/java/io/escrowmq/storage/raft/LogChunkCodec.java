@@ -39,9 +39,9 @@ final class LogChunkCodec {
   private LogChunkCodec() {}
 
   /** Encodes the chunk into a new buffer, from position 0 to its limit. */
-  static ByteBuffer encode(LogChunk piece) {
+  static ByteBuffer encode(LogChunk chunk) {
     int size = HEADER_BYTES;
-    for (Step step : piece.steps()) {
+    for (Step step : chunk.steps()) {
       size +=
           switch (step) {
             case Frames frames -> FRAMES_BYTES + frames.bytes().remaining();
@@ -50,8 +50,8 @@ final class LogChunkCodec {
     }
     ByteBuffer out = ByteBuffer.allocate(size);
     out.putInt(MAGIC).putInt(0);
-    out.putLong(piece.storeId()).putLong(piece.epoch()).putLong(piece.from()).putLong(piece.to());
-    for (Step step : piece.steps()) {
+    out.putLong(chunk.storeId()).putLong(chunk.epoch()).putLong(chunk.from()).putLong(chunk.to());
+    for (Step step : chunk.steps()) {
       switch (step) {
         case Frames frames ->
             out.put(FRAMES).putInt(frames.bytes().remaining()).put(frames.bytes().duplicate());

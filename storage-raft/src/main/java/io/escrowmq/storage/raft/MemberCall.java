@@ -12,7 +12,7 @@ sealed interface MemberCall {
   record Heartbeat(MemberState state) implements MemberCall {}
 
   /** Requests the member's history of a shard. The response is a {@link History}. */
-  record AskHistory(int shard) implements MemberCall {}
+  record GetHistory(int shard) implements MemberCall {}
 
   /**
    * Asks the leader to make the caller a voter again, after the caller lost its data and votes. If
@@ -59,7 +59,7 @@ sealed interface MemberCall {
     ByteWriter out = new ByteWriter();
     switch (this) {
       case Heartbeat(MemberState state) -> out.int8(1).raw(state.encode());
-      case AskHistory(int shard) -> out.int8(2).int32(shard);
+      case GetHistory(int shard) -> out.int8(2).int32(shard);
       case Join(int shard, String peer, boolean empty) ->
           out.int8(3).int32(shard).modifiedUtf8(peer).bool(empty);
       case ReadLog(int shard, long from, int length) ->
@@ -81,9 +81,7 @@ sealed interface MemberCall {
     return decode(bytes, MemberCall::read);
   }
 
-  /**
-   * Decodes a request or a response. A malformed message fails like any other transport error.
-   */
+  /** Decodes a request or a response. A malformed message fails like any other transport error. */
   static <T> T decode(byte[] bytes, MessageDecoder<T> decoder) throws IOException {
     try {
       return decoder.read(new ByteReader(bytes));
@@ -101,7 +99,7 @@ sealed interface MemberCall {
     int kind = in.uint8();
     return switch (kind) {
       case 1 -> new Heartbeat(MemberState.read(in));
-      case 2 -> new AskHistory(in.int32());
+      case 2 -> new GetHistory(in.int32());
       case 3 -> new Join(in.int32(), in.modifiedUtf8(), in.bool());
       case 4 -> new ReadLog(in.int32(), in.int64(), in.int32());
       case 5 -> new BeginCopy(in.int32());

@@ -128,7 +128,7 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
     if (other.member().equals(memberTransport.self().toString())) {
       return own()
           .encode(); // the sender claims this member's address; the response lets it detect the
-                     // conflict
+      // conflict
     }
     recordState(other);
     return own().encode();
@@ -156,11 +156,11 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
   public boolean isCutOff() {
     long now = clock.nanos();
     List<Endpoint> all = list.current().members();
-    long there =
+    long reachable =
         all.stream()
             .filter(member -> member.equals(memberTransport.self()) || isReachable(member, now))
             .count();
-    return 2 * there <= all.size();
+    return 2 * reachable <= all.size();
   }
 
   private boolean isReachable(Endpoint member, long now) {
@@ -207,7 +207,7 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
             memberTransport.self().toString(),
             server,
             shards.get(),
-            followerLagTracker.ledShard(),
+            followerLagTracker.ledShards(),
             list.current());
     return own.isWitness() && server.takesShards() ? own.withoutShards() : own;
   }
@@ -249,8 +249,8 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
 
     private final Endpoint member;
     private final Semaphore trigger = new Semaphore(0);
-    private long heardNanos = clock.nanos();
-    private boolean missed;
+    private long lastResponseNanos = clock.nanos();
+    private boolean warned;
     private volatile boolean stopped;
 
     HeartbeatSender(Endpoint member) {
@@ -280,16 +280,19 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
         byte[] answer =
             memberTransport.request(member, new MemberCall.Heartbeat(own()), HEARTBEAT_TIMEOUT);
         recordState(MemberState.decode(answer));
-        heardNanos = clock.nanos();
-        if (missed) {
-          missed = false;
+        lastResponseNanos = clock.nanos();
+        if (warned) {
+          warned = false;
           log.info("member {} is responding again", member);
         }
       } catch (IOException e) {
-        if (!missed && !stopped && clock.nanos() - heardNanos > WARN_AFTER.toNanos()) {
-          missed = true;
+        if (!warned && !stopped && clock.nanos() - lastResponseNanos > WARN_AFTER.toNanos()) {
+          warned = true;
           log.warn(
-              "{} (for {} s). Check that its server is up, that its port is open to this" + " server, and that both can authenticate each other: with certificates signed" + " by the authority in storage.raft.tls-authority, or without certificates by" + " running under one account on one machine",
+              "{} (for {} s). Check that its server is up, that its port is open to this"
+                  + " server, and that both can authenticate each other: with certificates signed"
+                  + " by the authority in storage.raft.tls-authority, or without certificates by"
+                  + " running under one account on one machine",
               e.getMessage(),
               WARN_AFTER.toSeconds());
         }

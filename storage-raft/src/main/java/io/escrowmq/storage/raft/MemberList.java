@@ -2,7 +2,7 @@ package io.escrowmq.storage.raft;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageException;
-import io.escrowmq.storage.raft.library.SmallFile;
+import io.escrowmq.storage.raft.library.AtomicFileWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The members that replicate the store, in the order in which they are preferred leaders of shards. The configured list applies until a change is committed in shard 0's log. Members also exchange the newest list, in case a member lacks that entry, and report whether they are a witness, because only the witness's own settings say so. The list and the witness are persisted in files. Thread-safe.
+ * The members that replicate the store, in the order in which they are preferred leaders of shards.
+ * The configured list applies until a change is committed in shard 0's log. Members also exchange
+ * the newest list, in case a member lacks that entry, and report whether they are a witness,
+ * because only the witness's own settings say so. The list and the witness are persisted in files.
+ * Thread-safe.
  */
 final class MemberList {
 
@@ -169,7 +173,7 @@ final class MemberList {
     file.map(MemberList::witnessFile)
         .ifPresent(path -> {
           try {
-            SmallFile.write(path, next);
+            AtomicFileWriter.write(path, next);
           } catch (IOException e) {
             log.warn("{} cannot be written; the witness will identify itself again", path, e);
           }
@@ -204,9 +208,12 @@ final class MemberList {
    */
   private static void persist(Path path, VersionedList next) {
     try {
-      SmallFile.write(path, next.text());
+      AtomicFileWriter.write(path, next.text());
     } catch (IOException e) {
-      log.warn("{} cannot be written; the next start will get the member list from the other members", path, e);
+      log.warn(
+          "{} cannot be written; the next start will get the member list from the other members",
+          path,
+          e);
     }
   }
 }

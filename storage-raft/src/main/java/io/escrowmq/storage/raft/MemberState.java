@@ -8,14 +8,14 @@ import java.util.List;
 
 /**
  * The state that a member sends to the other members in its heartbeats. The server's name is empty
- * while the server announces nothing, and {@code ledShard} is empty for members of a release that
+ * while the server announces nothing, and {@code ledShards} is empty for members of a release that
  * does not report it.
  */
 record MemberState(
     String member,
     ServerState server,
     List<ShardStatus> shards,
-    List<LedShard> ledShard,
+    List<LedShard> ledShards,
     MemberList.VersionedList members) {
 
   private static final int MAX_SHARDS = 1024;
@@ -23,7 +23,7 @@ record MemberState(
 
   MemberState {
     shards = List.copyOf(shards);
-    ledShard = List.copyOf(ledShard);
+    ledShards = List.copyOf(ledShards);
   }
 
   /**
@@ -102,7 +102,7 @@ record MemberState(
   /** Returns this state with the server marked as not accepting shards. */
   MemberState withoutShards() {
     ServerState drained = new ServerState(server.name(), server.address(), server.http(), false);
-    return new MemberState(member, drained, shards, ledShard, members);
+    return new MemberState(member, drained, shards, ledShards, members);
   }
 
   byte[] encode() {
@@ -113,8 +113,8 @@ record MemberState(
       out.int32(shard.shard()).int64(shard.epoch()).modifiedUtf8(shard.address());
       out.int64(shard.end());
     }
-    out.int16(ledShard.size());
-    for (LedShard shard : ledShard) {
+    out.int16(ledShards.size());
+    for (LedShard shard : ledShards) {
       out.int32(shard.shard()).int64(shard.epoch()).int8(shard.followers().size());
       for (Follower follower : shard.followers()) {
         out.modifiedUtf8(follower.member()).bool(follower.votes()).bool(follower.connected());
@@ -140,7 +140,7 @@ record MemberState(
         in.list(count, _ -> new ShardStatus(in.int32(), in.int64(), in.modifiedUtf8(), in.int64()));
     // The first version ends here, the second before the members, the third after the members, and
     // the fourth after the replica kinds.
-    List<LedShard> ledShard =
+    List<LedShard> ledShards =
         in.hasMore()
             ? in.list(count(in.uint16(), MAX_SHARDS, "shards"), MemberState::readLed)
             : List.of();
@@ -154,7 +154,7 @@ record MemberState(
     if (in.hasMore()) {
       shards.replaceAll(shard -> shard.with(LeaderFitness.read(in)));
     }
-    return new MemberState(member, server, shards, ledShard, members);
+    return new MemberState(member, server, shards, ledShards, members);
   }
 
   private static LedShard readLed(ByteReader in) {
@@ -168,7 +168,8 @@ record MemberState(
 
   private static int count(int reported, int max, String label) {
     if (reported > max) {
-      throw new IllegalArgumentException("a member reported too many entries: " + reported + " " + label);
+      throw new IllegalArgumentException(
+          "a member reported too many entries: " + reported + " " + label);
     }
     return reported;
   }

@@ -80,7 +80,7 @@ final class MemberStore implements AutoCloseable {
   private static void moveAside(GroupSettings settings, StorageException.Corrupt damage)
       throws IOException {
     Path directory = settings.store().directory();
-    Path damaged = beside(settings, ".damaged");
+    Path damaged = siblingPath(settings, ".damaged");
     log.error(
         "{} is damaged here and will be fetched from the other members again; its files"
             + " stay in {} until you delete them",
@@ -96,14 +96,14 @@ final class MemberStore implements AutoCloseable {
    * system.
    */
   static Path outgoing(GroupSettings settings) {
-    return beside(settings, ".copy");
+    return siblingPath(settings, ".copy");
   }
 
   private static Path incoming(GroupSettings settings) {
-    return beside(settings, ".incoming");
+    return siblingPath(settings, ".incoming");
   }
 
-  private static Path beside(GroupSettings settings, String suffix) {
+  private static Path siblingPath(GroupSettings settings, String suffix) {
     Path directory = settings.store().directory();
     return directory.resolveSibling(directory.getFileName() + suffix);
   }

@@ -18,10 +18,10 @@ import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.storage.raft.library.CallMessage;
 import io.escrowmq.storage.raft.library.InstallSnapshotProcessor;
+import io.escrowmq.storage.raft.library.JvmSignalGuard;
 import io.escrowmq.storage.raft.library.MemberAuthentication;
 import io.escrowmq.storage.raft.library.MemberOptions;
 import io.escrowmq.storage.raft.library.MemberTls;
-import io.escrowmq.storage.raft.library.ThreadSignal;
 import io.escrowmq.storage.raft.library.UnorderedAppendProcessor;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -55,9 +55,9 @@ final class MemberTransport implements AutoCloseable {
   private static final byte FAILED = 1;
 
   private final Endpoint self;
-  private final Optional<MemberAuthentication> proof;
+  private final Optional<MemberAuthentication> authentication;
   private final RpcClient client;
-  private final ExecutorService callers;
+  private final ExecutorService requestExecutor;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final UnorderedAppendProcessor appends = new UnorderedAppendProcessor();
   private @Nullable BoltRpcServer server;
@@ -72,21 +72,21 @@ final class MemberTransport implements AutoCloseable {
    * The transport can send requests immediately, and serves requests after {@link #listen}. A
    * server always passes a non-empty proof.
    */
-  MemberTransport(Endpoint self, Optional<? extends MemberAuthentication> proof) {
+  MemberTransport(Endpoint self, Optional<? extends MemberAuthentication> authentication) {
     this.self = self;
-    this.proof = proof.map(MemberAuthentication.class::cast);
-    boolean _ = ThreadSignal.keep();
+    this.authentication = authentication.map(MemberAuthentication.class::cast);
+    boolean _ = JvmSignalGuard.keep();
     ProtobufMsgFactory.load();
-    this.callers = Executors.newVirtualThreadPerTaskExecutor();
-    this.client = newClient(this.proof);
-    this.proof.ifPresent(known -> callers.execute(() -> refresh(known)));
+    this.requestExecutor = Executors.newVirtualThreadPerTaskExecutor();
+    this.client = newClient(this.authentication);
+    this.authentication.ifPresent(known -> requestExecutor.execute(() -> refresh(known)));
   }
 
   /** Opens the port, with retries because a server that has just stopped may still hold it. */
   void listen(CallHandler callHandler) {
     for (int attempt = 1; server == null; attempt++) {
       BoltRpcServer next = new BoltRpcServer(listener());
-      proof.ifPresent(known ->
+      authentication.ifPresent(known ->
           next.getServer()
               .option(BoltServerOption.EXTENDED_NETTY_CHANNEL_HANDLER, known.accepting()));
       addProcessors(next, callHandler);
@@ -98,7 +98,8 @@ final class MemberTransport implements AutoCloseable {
         if (attempt == BIND_ATTEMPTS) {
           throw StorageException.fatal(
               "the listener for other members cannot start: port " + self.getPort() + " is taken",
-              "Stop the process that listens on this port, or choose another port in" + " storage.raft.members on all servers.",
+              "Stop the process that listens on this port, or choose another port in"
+                  + " storage.raft.members on all servers.",
               e);
         }
         LockSupport.parkNanos(BIND_RETRY_NANOS);
@@ -113,7 +114,7 @@ final class MemberTransport implements AutoCloseable {
 
   /** Returns the options for a node that uses these connections. */
   MemberOptions nodeOptions() {
-    MemberOptions options = new MemberOptions(proof);
+    MemberOptions options = new MemberOptions(authentication);
     options.setRpcConnectTimeoutMs(CONNECT_TIMEOUT_MS);
     return options;
   }
@@ -123,17 +124,17 @@ final class MemberTransport implements AutoCloseable {
    * reports an error.
    */
   byte[] request(Endpoint member, MemberCall call, Duration timeout) throws IOException {
-    Object answer;
+    Object response;
     try {
-      answer = client.invokeSync(member, new CallMessage(call.encode()), timeout.toMillis());
+      response = client.invokeSync(member, new CallMessage(call.encode()), timeout.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while waiting for " + member, e);
     } catch (RemotingException e) {
       throw new IOException("member " + member + " does not respond: " + reason(e), e);
     }
-    if (!(answer instanceof CallMessage(byte[] bytes)) || bytes.length == 0) {
-      throw new IOException("member " + member + " sent an unexpected response: " + answer);
+    if (!(response instanceof CallMessage(byte[] bytes)) || bytes.length == 0) {
+      throw new IOException("member " + member + " sent an unexpected response: " + response);
     }
     byte[] body = Arrays.copyOfRange(bytes, 1, bytes.length);
     if (bytes[0] != DONE) {
@@ -166,8 +167,8 @@ final class MemberTransport implements AutoCloseable {
     }
   }
 
-  private static RpcClient newClient(Optional<MemberAuthentication> proof) {
-    MemberOptions options = new MemberOptions(proof);
+  private static RpcClient newClient(Optional<MemberAuthentication> authentication) {
+    MemberOptions options = new MemberOptions(authentication);
     options.setRpcConnectTimeoutMs(CONNECT_TIMEOUT_MS);
     var factory = RpcFactoryHelper.rpcFactory();
     RpcClient client = factory.createRpcClient(factory.defaultJRaftClientConfigHelper(options));
@@ -182,7 +183,7 @@ final class MemberTransport implements AutoCloseable {
    */
   private com.alipay.remoting.rpc.RpcServer listener() {
     return RaftOptions.isLoopback(self)
-            && (proof.filter(MemberTls.class::isInstance).isEmpty()
+            && (authentication.filter(MemberTls.class::isInstance).isEmpty()
                 || RaftOptions.isWrittenAsLocal(self))
         ? new com.alipay.remoting.rpc.RpcServer(self.getIp(), self.getPort(), true)
         : new com.alipay.remoting.rpc.RpcServer(self.getPort(), true);
@@ -196,7 +197,7 @@ final class MemberTransport implements AutoCloseable {
     next.registerProcessor(new PingRequestProcessor(null));
     next.registerProcessor(new TimeoutNowRequestProcessor(null));
     next.registerProcessor(new ReadIndexRequestProcessor(null));
-    next.registerProcessor(new CallProcessor(callHandler, callers));
+    next.registerProcessor(new CallProcessor(callHandler, requestExecutor));
   }
 
   @Override
@@ -209,7 +210,7 @@ final class MemberTransport implements AutoCloseable {
     }
     appends.destroy();
     client.shutdown();
-    callers.shutdown();
+    requestExecutor.shutdown();
   }
 
   private record CallProcessor(CallHandler callHandler, Executor executor)
@@ -217,10 +218,10 @@ final class MemberTransport implements AutoCloseable {
 
     @Override
     public void handleRequest(RpcContext context, CallMessage message) {
-      byte[] answer;
+      byte[] response;
       try {
-        answer = callHandler.handle(MemberCall.decode(message.bytes()));
-        context.sendResponse(framed(DONE, answer));
+        response = callHandler.handle(MemberCall.decode(message.bytes()));
+        context.sendResponse(framed(DONE, response));
       } catch (IOException | RuntimeException e) {
         log.debug("a request from a member failed", e);
         context.sendResponse(framed(FAILED, e.toString().getBytes(StandardCharsets.UTF_8)));

@@ -24,64 +24,65 @@ record PeerSettingsCheck(
     MemberTransport memberTransport, MemberList list, Supplier<MemberState> own) {
 
   /**
-   * The timeout of a query, which is long enough for a running server. Servers that are not running do this check when they start.
+   * The timeout of a query, which is long enough for a running server. Servers that are not running
+   * do this check when they start.
    */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
   /** The response from a member's address, which may come from a different server than expected. */
-  private record Answer(Endpoint asked, MemberState state) {}
+  private record PeerResponse(Endpoint asked, MemberState state) {}
 
   /**
    * Queries all members before this member participates. Throws if one of them contradicts this
    * server's settings.
    */
   void check(Consumer<MemberState> heard) {
-    for (Answer answer : answers()) {
+    for (PeerResponse peerResponse : queryMembers()) {
       Optional<Warning> wrong =
-          duplicateAddress(answer).or(() -> difference(own.get(), answer.state()));
+          duplicateAddress(peerResponse).or(() -> difference(own.get(), peerResponse.state()));
       if (wrong.isPresent()) {
         throw StorageException.refused(wrong.get().text(), wrong.get().remedy());
       }
-      heard.accept(answer.state());
+      heard.accept(peerResponse.state());
     }
   }
 
-  private List<Answer> answers() {
-    List<Callable<Optional<Answer>>> requests =
+  private List<PeerResponse> queryMembers() {
+    List<Callable<Optional<PeerResponse>>> requests =
         list.current().members().stream()
             .filter(member -> !member.equals(memberTransport.self()))
-            .<Callable<Optional<Answer>>>map(member -> () -> query(member))
+            .<Callable<Optional<PeerResponse>>>map(member -> () -> query(member))
             .toList();
-    List<Answer> answers = new ArrayList<>();
+    List<PeerResponse> responses = new ArrayList<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (Future<Optional<Answer>> answer : threads.invokeAll(requests)) {
-        answer.resultNow().ifPresent(answers::add);
+      for (Future<Optional<PeerResponse>> answer : threads.invokeAll(requests)) {
+        answer.resultNow().ifPresent(responses::add);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return answers;
+    return responses;
   }
 
-  private Optional<Answer> query(Endpoint member) {
+  private Optional<PeerResponse> query(Endpoint member) {
     try {
       byte[] answer =
           memberTransport.request(member, new MemberCall.Heartbeat(own.get()), REQUEST_TIMEOUT);
-      return Optional.of(new Answer(member, MemberState.decode(answer)));
+      return Optional.of(new PeerResponse(member, MemberState.decode(answer)));
     } catch (IOException e) {
       return Optional.empty(); // not running yet
     }
   }
 
-  private Optional<Warning> duplicateAddress(Answer answer) {
-    String name = answer.state().member();
+  private Optional<Warning> duplicateAddress(PeerResponse peerResponse) {
+    String name = peerResponse.state().member();
     if (!name.equals(memberTransport.self().toString())) {
       return Optional.empty();
     }
     return Optional.of(
         new Warning(
             "the server at "
-                + answer.asked()
+                + peerResponse.asked()
                 + " identifies itself as member "
                 + name
                 + ", and so does this server: two servers have the same member address",

@@ -36,7 +36,7 @@ final class RaftCluster implements SharedStore {
   private final MemberTransport memberTransport;
   private final MemberList list;
   private final ConfiguredMembers configured;
-  private final MemberChanges changes;
+  private final MembershipManager changes;
   private final List<ShardGroup> groups;
   private final MemberHeartbeats memberHeartbeats;
   private final LeaderLeases leases;
@@ -51,7 +51,7 @@ final class RaftCluster implements SharedStore {
     this.list = MemberList.open(options.members(), settings.directory().resolve("members"));
     this.memberTransport =
         new MemberTransport(
-            options.self(), Optional.of(proof(options, settings.directory(), list)));
+            options.self(), Optional.of(authentication(options, settings.directory(), list)));
     this.configured = new ConfiguredMembers(options.members(), options.self(), list);
     list.onChange(configured::compare);
     this.groups =
@@ -77,7 +77,7 @@ final class RaftCluster implements SharedStore {
             followerLagTracker,
             () -> listener.get().run());
     this.changes =
-        new MemberChanges(
+        new MembershipManager(
             list, groups, memberTransport, memberHeartbeats::states, settings.directory());
     this.successorSelector =
         new SuccessorSelector(
@@ -122,7 +122,8 @@ final class RaftCluster implements SharedStore {
    * Returns the authentication method: certificates, or else a secret that only members on the same
    * machine can read.
    */
-  private static MemberAuthentication proof(RaftOptions options, Path directory, MemberList list) {
+  private static MemberAuthentication authentication(
+      RaftOptions options, Path directory, MemberList list) {
     if (options.tls().isPresent()) {
       return options.tls().get();
     }
@@ -157,7 +158,7 @@ final class RaftCluster implements SharedStore {
         shard,
         list,
         RaftShardFiles.store(settings, shard),
-        RaftShardFiles.agreement(settings, shard),
+        RaftShardFiles.raftDirectory(settings, shard),
         options.timing(),
         options.witness()
             ? Optional.of(
@@ -176,7 +177,10 @@ final class RaftCluster implements SharedStore {
     }
     int shard = call.shard();
     if (shard < 0 || shard >= groups.size()) {
-      throw new IOException("this server has no shard " + shard + "; check that cluster.shards is the same on all servers");
+      throw new IOException(
+          "this server has no shard "
+              + shard
+              + "; check that cluster.shards is the same on all servers");
     }
     return groups.get(shard).handle(call);
   }
@@ -232,7 +236,8 @@ final class RaftCluster implements SharedStore {
         .map(open -> open.store().reads().tables())
         .orElseThrow(() ->
             StorageException.retriable(
-                "shard " + shard + " is still being opened on this server", "Try again in a few seconds."));
+                "shard " + shard + " is still being opened on this server",
+                "Try again in a few seconds."));
   }
 
   @Override

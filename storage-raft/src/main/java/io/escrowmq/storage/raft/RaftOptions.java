@@ -75,7 +75,9 @@ record RaftOptions(
       StorageOption.text(
           "witness",
           "false",
-          "`true` for a small third server next to two servers with stores: it votes and" + " keeps the tail of the log, but has no store and serves no messages. At most one" + " member can be a witness, and only that member sets this option.");
+          "`true` for a small third server next to two servers with stores: it votes and"
+              + " keeps the tail of the log, but has no store and serves no messages. At most one"
+              + " member can be a witness, and only that member sets this option.");
   private static final StorageOption WITNESS_BYTES =
       StorageOption.size(
           "witness-log-bytes",
@@ -127,7 +129,8 @@ record RaftOptions(
     if (witness && members.size() == 1) {
       reader.refuse(
           WITNESS.key(),
-          "must be false if this server is the only member: a witness has no store, and" + " needs two members that have one");
+          "must be false if this server is the only member: a witness has no store, and"
+              + " needs two members that have one");
     }
     return witness;
   }
@@ -144,7 +147,8 @@ record RaftOptions(
     for (String part : reader.text(MEMBERS).split(",", -1)) {
       Endpoint member = endpoint(part.strip());
       if (member == null || members.contains(member)) {
-        reader.refuse(MEMBERS.key(), "must be a list of distinct addresses: host:port,host:port,host:port");
+        reader.refuse(
+            MEMBERS.key(), "must be a list of distinct addresses: host:port,host:port,host:port");
         return List.of();
       }
       members.add(member);
@@ -192,7 +196,8 @@ record RaftOptions(
       if (!members.stream().allMatch(RaftOptions::isLoopback)) {
         reader.refuse(
             CERTIFICATE.key(),
-            "is missing, and so are tls-key and tls-authority: members on several machines" + " must authenticate each other");
+            "is missing, and so are tls-key and tls-authority: members on several machines"
+                + " must authenticate each other");
       }
       return Optional.empty();
     }

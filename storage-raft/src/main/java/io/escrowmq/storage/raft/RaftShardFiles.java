@@ -22,18 +22,18 @@ import java.util.stream.Stream;
 /**
  * Gives offline commands access to a member's directories, in which each shard's store is a
  * commitlog. A store that no server has opened yet becomes the member's initial data ({@link
- * PreparedStore}).
+ * StoreBootstrapper}).
  */
 final class RaftShardFiles implements ShardFiles {
 
   private static final String PREFIX = "shard-";
   private static final Pattern SHARD = Pattern.compile(PREFIX + "([0-9]{1,4})");
   private static final String STORE = "store";
-  private static final String AGREEMENT = "agreement";
+  private static final String RAFT_DIRECTORY = "agreement";
 
   /** Returns the directory of JRaft's files for a shard. */
-  static Path agreement(StorageSettings settings, int shard) {
-    return RaftCluster.directory(settings, shard).resolve(AGREEMENT);
+  static Path raftDirectory(StorageSettings settings, int shard) {
+    return RaftCluster.directory(settings, shard).resolve(RAFT_DIRECTORY);
   }
 
   /** Returns the settings of a shard's commitlog. */
@@ -49,7 +49,7 @@ final class RaftShardFiles implements ShardFiles {
   @Override
   public List<Integer> present(StorageSettings settings) {
     List<Integer> stores = shardsWith(STORE, settings);
-    if (stores.isEmpty() && !shardsWith(AGREEMENT, settings).isEmpty()) {
+    if (stores.isEmpty() && !shardsWith(RAFT_DIRECTORY, settings).isEmpty()) {
       throw StorageException.refused(
           "the directory belongs to a witness, which has no messages",
           "Use the directory of a server with a store; './mq cluster status' lists them.");
@@ -77,18 +77,19 @@ final class RaftShardFiles implements ShardFiles {
   @Override
   public Storage read(StorageSettings settings, StorageContext context, int shard) {
     StorageSettings store = store(settings, shard);
-    Path agreement = agreement(settings, shard);
-    if (Files.isDirectory(agreement)) {
+    Path raftDirectory = raftDirectory(settings, shard);
+    if (Files.isDirectory(raftDirectory)) {
       long end;
       try (ReplicaStore member = ReplicaStore.open(store, context)) {
         end = member.end();
       }
-      if (new ReceivedLog(agreement).goesBeyond(end)) {
+      if (new ReceivedLog(raftDirectory).goesBeyond(end)) {
         throw StorageException.refused(
             PREFIX
                 + shard
                 + " was stopped before this member knew whether all its entries were committed",
-            "Start the servers, wait until './mq cluster status' reports no problems, and" + " stop them; or take a backup on a running server, and restore that.");
+            "Start the servers, wait until './mq cluster status' reports no problems, and"
+                + " stop them; or take a backup on a running server, and restore that.");
       }
     }
     return ReplicaStore.openToRead(store, context);
@@ -131,9 +132,13 @@ final class RaftShardFiles implements ShardFiles {
    * reach the other members.
    */
   private static void requireNeverStarted(StorageSettings settings, int shard) {
-    if (Files.isDirectory(agreement(settings, shard))) {
+    if (Files.isDirectory(raftDirectory(settings, shard))) {
       throw StorageException.refused(
-          "a server has already run on " + settings.directory() + " and has created " + PREFIX + shard,
+          "a server has already run on "
+              + settings.directory()
+              + " and has created "
+              + PREFIX
+              + shard,
           "Data can be copied only to servers without data. Stop all servers, move their"
               + " directories away, copy again here, and start them.");
     }

@@ -41,7 +41,8 @@ public final class RaftStorageProvider implements StorageProvider {
   @Override
   public Storage open(StorageSettings settings, StorageContext context) {
     throw StorageException.refused(
-        "a replicated store cannot be opened by a single program, only by its servers" + " together",
+        "a replicated store cannot be opened by a single program, only by its servers"
+            + " together",
         "For a server, set escrowmq.cluster.shards to the number of servers, on all of them.");
   }
 

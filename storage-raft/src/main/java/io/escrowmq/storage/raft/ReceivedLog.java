@@ -9,7 +9,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.commitlog.replica.LogChunk;
 import io.escrowmq.storage.raft.library.EntryLogStorage;
-import io.escrowmq.storage.raft.library.SyncTimes;
+import io.escrowmq.storage.raft.library.SyncLatencyTracker;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
@@ -25,7 +25,8 @@ record ReceivedLog(Path directory) {
    */
   boolean goesBeyond(long end) {
     LogStorage log =
-        new EntryLogStorage(NodeSetup.log(directory), new SyncTimes(TimeSource.system()));
+        new EntryLogStorage(
+            RaftNodeLifecycle.log(directory), new SyncLatencyTracker(TimeSource.system()));
     LogStorageOptions options = new LogStorageOptions();
     options.setGroupId(directory.toString());
     options.setConfigurationManager(new ConfigurationManager());
@@ -39,9 +40,9 @@ record ReceivedLog(Path directory) {
       for (long index = log.getLastLogIndex(); index >= log.getFirstLogIndex(); index--) {
         LogEntry entry = log.getEntry(index);
         if (entry != null && hasData(entry)) {
-          LogChunk piece = LogChunkCodec.decode(entry.getData());
-          if (piece.epoch() == entry.getId().getTerm()) {
-            return piece.to() > end;
+          LogChunk chunk = LogChunkCodec.decode(entry.getData());
+          if (chunk.epoch() == entry.getId().getTerm()) {
+            return chunk.to() > end;
           }
         }
       }

@@ -41,7 +41,7 @@ record ReplicaReport(
     Optional<Leader> leader =
         states.values().stream()
             .flatMap(state ->
-                state.ledShard().stream().map(ledShard -> new Leader(state.member(), ledShard)))
+                state.ledShards().stream().map(ledShard -> new Leader(state.member(), ledShard)))
             .filter(known -> known.shard().shard() == shard)
             .max(Comparator.comparingLong(known -> known.shard().epoch()));
     Set<String> all = new LinkedHashSet<>();

@@ -26,9 +26,7 @@ final class ShardGroup implements AutoCloseable {
   private static final Duration INITIAL_BACKOFF = Duration.ofMillis(500);
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
-  /**
-   * The shutdown timeout, which a node and its store exceed only if a failing disk blocks them.
-   */
+  /** The shutdown timeout, which a node and its store exceed only if a failing disk blocks them. */
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(60);
 
   /** The number of maintenance rounds per election timeout. */
@@ -155,7 +153,7 @@ final class ShardGroup implements AutoCloseable {
   }
 
   byte[] handle(MemberCall call) throws IOException {
-    if (call instanceof MemberCall.AskHistory) {
+    if (call instanceof MemberCall.GetHistory) {
       return history().encode();
     }
     ShardMember open =
@@ -177,7 +175,7 @@ final class ShardGroup implements AutoCloseable {
       }
       case MemberCall.ReadRows read -> RowPage.of(open.store().reads().tables(), read).encode();
       case MemberCall.ListTables _ -> RowPage.ofNames(open.store().reads().tables()).encode();
-      case MemberCall.Heartbeat _, MemberCall.AskHistory _ ->
+      case MemberCall.Heartbeat _, MemberCall.GetHistory _ ->
           throw new IOException("this request type is not handled by a store");
     };
   }
@@ -189,7 +187,8 @@ final class ShardGroup implements AutoCloseable {
       return new History(former, former, witness);
     }
     if (!voterAdmission.hasMemberFile()) {
-      return new History(PreparedStore.isIn(settings), voterAdmission.isReady(), witness);
+      return new History(
+          StoreBootstrapper.storeExists(settings), voterAdmission.isReady(), witness);
     }
     OpenMember open = phase.open();
     if (open == null) {
@@ -263,7 +262,7 @@ final class ShardGroup implements AutoCloseable {
         if (!opened.leads() && voterAdmission.isRemoved()) {
           return;
         }
-        catchUpSource.endUnused();
+        catchUpSource.deleteIfIdle();
         long since = clock.nanos();
         pause(round);
         lateMs = Duration.ofNanos(clock.nanos() - since).minus(round).toMillis();
@@ -274,7 +273,8 @@ final class ShardGroup implements AutoCloseable {
     }
     Throwable failed = opened.failure();
     if (!closing && failed != null) {
-      throw new IOException("the member failed and must be reopened: " + failed.getMessage(), failed);
+      throw new IOException(
+          "the member failed and must be reopened: " + failed.getMessage(), failed);
     }
   }
 
@@ -283,8 +283,8 @@ final class ShardGroup implements AutoCloseable {
    * closed.
    */
   private void bootstrapFromData() throws IOException {
-    PreparedStore store =
-        new PreparedStore(new OtherMembers(settings, memberTransport, () -> closing, clock));
+    StoreBootstrapper store =
+        new StoreBootstrapper(new PeerDataClient(settings, memberTransport, () -> closing, clock));
     String reason = store.waitsFor();
     while (!reason.isEmpty() && !closing) {
       voterAdmission.waitFor(reason);
@@ -303,7 +303,7 @@ final class ShardGroup implements AutoCloseable {
       // An operator may have placed the store there while this member was waiting.
       if (!settings.isWitness()
           && !voterAdmission.hasMemberFile()
-          && PreparedStore.isIn(settings)) {
+          && StoreBootstrapper.storeExists(settings)) {
         bootstrapFromData();
       } else {
         voters = voterAdmission.tryAdmit();
@@ -316,7 +316,9 @@ final class ShardGroup implements AutoCloseable {
   }
 
   /**
-   * Waits for one election timeout. A leader's lease assumes that a member does not vote for another candidate within that time after responding. This member may have responded just before it was closed, and has no record of that.
+   * Waits for one election timeout. A leader's lease assumes that a member does not vote for
+   * another candidate within that time after responding. This member may have responded just before
+   * it was closed, and has no record of that.
    */
   private void awaitOldLeaseExpiry(long began) {
     if (settings.members().size() > 1) {

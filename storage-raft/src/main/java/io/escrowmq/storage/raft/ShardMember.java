@@ -14,7 +14,7 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
 import io.escrowmq.storage.raft.library.LeaderStickyNode;
 import io.escrowmq.storage.raft.library.MemberOptions;
-import io.escrowmq.storage.raft.library.SyncTimes;
+import io.escrowmq.storage.raft.library.SyncLatencyTracker;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -68,20 +68,20 @@ final class ShardMember implements OpenMember {
       throws IOException {
     PeerId self = GroupSettings.peer(memberTransport.self());
     LeaderStickyNode node = new LeaderStickyNode(settings.group(), self, memberContext.clock());
-    CatchUp catchUp =
-        new CatchUp(
+    CatchUpFetcher catchUpFetcher =
+        new CatchUpFetcher(
             store,
-            new OtherMembers(settings, memberTransport, store::isEnding, memberContext.clock()));
+            new PeerDataClient(settings, memberTransport, store::isEnding, memberContext.clock()));
     ShardStateMachine machine =
         new ShardStateMachine(
-            settings, node, catchUp, memberContext.clock(), memberContext.wakeUp());
+            settings, node, catchUpFetcher, memberContext.clock(), memberContext.wakeUp());
     MemberOptions options = memberTransport.nodeOptions();
-    SyncTimes syncs = new SyncTimes(memberContext.clock());
-    NodeSetup.apply(options, settings, syncs);
+    SyncLatencyTracker syncs = new SyncLatencyTracker(memberContext.clock());
+    RaftNodeLifecycle.apply(options, settings, syncs);
     var electionTuner = new ElectionTimeoutTuner(node, options, syncs);
     ShardMember member =
         new ShardMember(settings, node, store, machine, electionTuner, memberContext.clock());
-    NodeSetup.start(node, options, founders, machine, machine::failure);
+    RaftNodeLifecycle.start(node, options, founders, machine, machine::failure);
     return member;
   }
 
@@ -151,7 +151,7 @@ final class ShardMember implements OpenMember {
       connections.maintain();
     }
     if (node.getNodeState() != State.STATE_TRANSFERRING && machine.takeResignation()) {
-      takeNewEpoch();
+      startNewEpoch();
     }
     stepDownIfDiskFull();
     fitness.update(diskFull().<StorageException>map(it -> it).or(store.current()::full));
@@ -179,7 +179,7 @@ final class ShardMember implements OpenMember {
   }
 
   /** Ends a leadership that must not continue, even if no other member can take it over. */
-  private void takeNewEpoch() {
+  private void startNewEpoch() {
     long epoch = machine.lastLeaderEpoch() + 1;
     if (node.isLeader(false)) {
       log.info("{} is stepping down as leader: epoch {} begins", settings.group(), epoch);
@@ -228,14 +228,15 @@ final class ShardMember implements OpenMember {
 
   @Override
   public String describe() {
-    return NodeSetup.describe(node)
+    return RaftNodeLifecycle.describe(node)
         + "; "
         + machine.describe()
         + diskFull().map(full -> "; waiting for disk space: " + full.getMessage()).orElse("");
   }
 
   /**
-   * Notifies the listener when this member's store has all writes that were acknowledged before the call.
+   * Notifies the listener when this member's store has all writes that were acknowledged before the
+   * call.
    */
   void readIndex(ReadIndexClosure listener) {
     node.readIndex(new byte[0], listener);
@@ -252,6 +253,6 @@ final class ShardMember implements OpenMember {
       leading.end();
     }
     store.end();
-    NodeSetup.shutDown(node);
+    RaftNodeLifecycle.shutDown(node);
   }
 }

@@ -34,7 +34,7 @@ final class ShardStateMachine extends MemberStateMachine {
   private final GroupSettings settings;
   private final Node node;
   private final MemberStore store;
-  private final CatchUp catchUp;
+  private final CatchUpFetcher catchUpFetcher;
   private final TimeSource clock;
   private final AtomicLong bytesApplied = new AtomicLong();
   private volatile @Nullable LeaderProposer leaderProposer;
@@ -46,12 +46,16 @@ final class ShardStateMachine extends MemberStateMachine {
   private record Activity(String description, long sinceNanos) {}
 
   ShardStateMachine(
-      GroupSettings settings, Node node, CatchUp catchUp, TimeSource clock, Runnable wakeUp) {
+      GroupSettings settings,
+      Node node,
+      CatchUpFetcher catchUpFetcher,
+      TimeSource clock,
+      Runnable wakeUp) {
     super(wakeUp);
     this.settings = settings;
     this.node = node;
-    this.store = catchUp.store();
-    this.catchUp = catchUp;
+    this.store = catchUpFetcher.store();
+    this.catchUpFetcher = catchUpFetcher;
     this.clock = clock;
     this.activity = new Activity("nothing", clock.nanos());
   }
@@ -90,9 +94,9 @@ final class ShardStateMachine extends MemberStateMachine {
       settings.list().offer(members);
       return;
     }
-    LogChunk piece = LogChunkCodec.decode(data);
+    LogChunk chunk = LogChunkCodec.decode(data);
     store.add(open -> {
-      boolean _ = open.apply(entry, piece);
+      boolean _ = open.apply(entry, chunk);
     });
   }
 
@@ -211,7 +215,7 @@ final class ShardStateMachine extends MemberStateMachine {
   public boolean onSnapshotLoad(SnapshotReader reader) {
     setActivity("fetching missing data");
     try {
-      catchUp.reach(SnapshotFile.load(reader, settings.list()), node.getLeaderId());
+      catchUpFetcher.catchUpTo(SnapshotFile.load(reader, settings.list()), node.getLeaderId());
       setActivity("nothing");
       return true;
     } catch (IOException | RuntimeException e) {

@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.escrowmq.storage.commitlog.replica.EntryId;
 import io.escrowmq.storage.commitlog.replica.ReplicaCheckpoint;
-import io.escrowmq.storage.raft.library.SmallFile;
+import io.escrowmq.storage.raft.library.AtomicFileWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ final class SnapshotFile {
       throws IOException {
     Path folder = Path.of(snapshot.getPath());
     write(folder, state);
-    SmallFile.write(folder.resolve(MEMBERS), list.current().text());
+    AtomicFileWriter.write(folder.resolve(MEMBERS), list.current().text());
     return snapshot.addFile(NAME) && snapshot.addFile(MEMBERS);
   }
 
@@ -64,7 +64,7 @@ final class SnapshotFile {
             .putLong(state.entry().index())
             .putLong(state.end())
             .putLong(state.first());
-    SmallFile.write(folder.resolve(NAME), out.putInt(checksum(out)).array());
+    AtomicFileWriter.write(folder.resolve(NAME), out.putInt(checksum(out)).array());
   }
 
   static ReplicaCheckpoint read(Path folder) throws IOException {

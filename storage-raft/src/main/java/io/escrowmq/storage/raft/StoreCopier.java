@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Fetches all files of another member's store. */
-record StoreCopier(OtherMembers others) {
+record StoreCopier(PeerDataClient others) {
 
   private static final Logger log = LoggerFactory.getLogger(StoreCopier.class);
 
@@ -55,7 +55,7 @@ record StoreCopier(OtherMembers others) {
     Files.createDirectories(file.getParent());
     try (FileChannel out =
         FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      OtherMembers.PartSize parts = new OtherMembers.PartSize();
+      PeerDataClient.PartSize parts = new PeerDataClient.PartSize();
       while (out.position() < size) {
         int length = (int) Math.min(parts.bytes(), size - out.position());
         int shard = others.settings().shard();
@@ -66,7 +66,8 @@ record StoreCopier(OtherMembers others) {
                     new MemberCall.ReadCopy(shard, copy, name, out.position(), length),
                     parts));
         if (part.remaining() != length) {
-          throw new IOException(member + " sent " + part.remaining() + " bytes instead of " + length);
+          throw new IOException(
+              member + " sent " + part.remaining() + " bytes instead of " + length);
         }
         while (part.hasRemaining()) {
           int _ = out.write(part);

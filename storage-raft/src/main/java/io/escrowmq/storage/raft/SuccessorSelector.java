@@ -71,11 +71,11 @@ final class SuccessorSelector {
     if (leaving || !group.settings().list().includes(self.getEndpoint())) {
       return next(group).isPresent();
     }
-    return isBetterElsewhere(group) || shouldReturnToPreferred(group);
+    return hasFitterMember(group) || shouldReturnToPreferred(group);
   }
 
   /** Whether this member rejects messages or has a slow disk, and another member is fitter. */
-  private boolean isBetterElsewhere(ShardGroup group) {
+  private boolean hasFitterMember(ShardGroup group) {
     int shard = group.settings().shard();
     LeaderFitness own = group.leaderFitness();
     Optional<PeerId> better =

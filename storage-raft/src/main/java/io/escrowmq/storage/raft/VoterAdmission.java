@@ -6,7 +6,7 @@ import io.escrowmq.spi.storage.OwnCommand;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.raft.MemberCall.History;
-import io.escrowmq.storage.raft.library.SmallFile;
+import io.escrowmq.storage.raft.library.AtomicFileWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,7 +121,7 @@ final class VoterAdmission {
       return;
     }
     String remedy = " Or remove escrowmq.storage.raft.witness from this server's settings.";
-    if (PreparedStore.isIn(settings)) {
+    if (StoreBootstrapper.storeExists(settings)) {
       throw StorageException.refused(
           settings.group() + " has a store on this server, but a witness must not have one",
           "If the other members have all data: stop this server, delete "
@@ -170,7 +170,7 @@ final class VoterAdmission {
    */
   boolean isRemoved() throws IOException {
     boolean listed = settings.list().current().version() <= admittedVersion || includesSelf();
-    if (!listed && isRequestDue() && sendJoin(false) == VoterManager.JoinAnswer.NO_MEMBER) {
+    if (!listed && isRequestDue() && sendJoin(false) == VoterManager.JoinResponse.NO_MEMBER) {
       write(MemberStatus.REMOVED);
       markRemoved();
     }
@@ -202,7 +202,7 @@ final class VoterAdmission {
   void requestVoterStatus() throws IOException {
     if (includesSelf() && isRequestDue()) {
       waitsFor = "the leader to add this member";
-      if (sendJoin(false) == VoterManager.JoinAnswer.VOTER) {
+      if (sendJoin(false) == VoterManager.JoinResponse.VOTER) {
         write(MemberStatus.VOTER);
         joining = false;
         waitsFor = "";
@@ -241,7 +241,7 @@ final class VoterAdmission {
     for (Endpoint member : settings.members()) {
       if (!member.equals(memberTransport.self())) {
         try {
-          MemberCall call = new MemberCall.AskHistory(settings.shard());
+          MemberCall call = new MemberCall.GetHistory(settings.shard());
           History history = History.decode(memberTransport.request(member, call, REQUEST_TIMEOUT));
           settings.list().recordWitnessFlag(member.toString(), history.witness());
           histories.add(history);
@@ -260,16 +260,17 @@ final class VoterAdmission {
 
   private Optional<MemberStatus> rejoin() {
     waitsFor = "the leader to remove this member's former incarnation";
-    VoterManager.JoinAnswer answer = sendJoin(true);
-    if (answer == VoterManager.JoinAnswer.NO_MEMBER) {
+    VoterManager.JoinResponse answer = sendJoin(true);
+    if (answer == VoterManager.JoinResponse.NO_MEMBER) {
       waitToBeAdded();
     }
-    if (answer != VoterManager.JoinAnswer.NO_VOTE) {
+    if (answer != VoterManager.JoinResponse.NO_VOTE) {
       return Optional.empty();
     }
     admittedVersion = settings.list().current().version();
     log.warn(
-        "{} exists, but this member has none of its data: fetching everything from the" + " other members",
+        "{} exists, but this member has none of its data: fetching everything from the"
+            + " other members",
         settings.group());
     return Optional.of(MemberStatus.JOINING);
   }
@@ -282,7 +283,8 @@ final class VoterAdmission {
     if (isFirstTime) {
       log.warn(
           OwnCommand.in(
-              "this server is waiting to be added as a member: run './mq cluster member add" + " {}' on a server that is a member"),
+              "this server is waiting to be added as a member: run './mq cluster member add"
+                  + " {}' on a server that is a member"),
           memberTransport.self());
     }
   }
@@ -291,13 +293,13 @@ final class VoterAdmission {
    * Sends a join request to the other members, of which only the leader responds. Returns null if
    * none does.
    */
-  private VoterManager.@Nullable JoinAnswer sendJoin(boolean empty) {
+  private VoterManager.@Nullable JoinResponse sendJoin(boolean empty) {
     String self = GroupSettings.peer(memberTransport.self()).toString();
     MemberCall call = new MemberCall.Join(settings.shard(), self, empty);
     for (Endpoint member : settings.members()) {
       if (!member.equals(memberTransport.self())) {
         try {
-          return VoterManager.JoinAnswer.decode(
+          return VoterManager.JoinResponse.decode(
               memberTransport.request(member, call, REMOVAL_TIMEOUT));
         } catch (IOException e) {
           log.debug("a join request failed; the member is unreachable or not the leader", e);
@@ -318,6 +320,6 @@ final class VoterAdmission {
   }
 
   private void write(MemberStatus memberStatus) throws IOException {
-    SmallFile.write(file, memberStatus.name());
+    AtomicFileWriter.write(file, memberStatus.name());
   }
 }

@@ -37,7 +37,7 @@ final class VoterManager {
   private volatile long failedNanos;
 
   /** A leader's response to {@link MemberCall.Join}. */
-  enum JoinAnswer {
+  enum JoinResponse {
     /** The caller is not a voter. It may ask to become one when it has the log. */
     NO_VOTE(0),
     /** The caller is a voter. */
@@ -47,7 +47,7 @@ final class VoterManager {
 
     private final byte code;
 
-    JoinAnswer(int code) {
+    JoinResponse(int code) {
       this.code = (byte) code;
     }
 
@@ -55,8 +55,8 @@ final class VoterManager {
       return new byte[] {code};
     }
 
-    static JoinAnswer decode(byte[] bytes) throws IOException {
-      for (JoinAnswer answer : values()) {
+    static JoinResponse decode(byte[] bytes) throws IOException {
+      for (JoinResponse answer : values()) {
         if (bytes.length > 0 && bytes[0] == answer.code) {
           return answer;
         }
@@ -85,7 +85,7 @@ final class VoterManager {
    * Removes a member that has lost its data, or starts adding a member. Throws if that is not
    * possible now.
    */
-  JoinAnswer admit(MemberCall.Join call) throws IOException {
+  JoinResponse admit(MemberCall.Join call) throws IOException {
     PeerId peer = new PeerId();
     if (!node.isLeader(false) || !peer.parse(call.peer())) {
       throw new IOException("this member is not the leader of " + settings.group());
@@ -98,15 +98,15 @@ final class VoterManager {
       present = false;
     }
     if (present) {
-      return JoinAnswer.VOTER;
+      return JoinResponse.VOTER;
     }
     if (!settings.list().includes(peer.getEndpoint())) {
-      return JoinAnswer.NO_MEMBER;
+      return JoinResponse.NO_MEMBER;
     }
     if (!call.empty()) {
       change("give " + peer + " a vote", done -> node.addPeer(peer, done));
     }
-    return JoinAnswer.NO_VOTE;
+    return JoinResponse.NO_VOTE;
   }
 
   /** Starts removing a voter that is no longer a member. The change completes asynchronously. */
@@ -119,16 +119,17 @@ final class VoterManager {
         .filter(peer -> !settings.list().includes(peer.getEndpoint()))
         .filter(peer ->
             !peer.equals(node.getNodeId().getPeerId())) // the leader transfers its leadership first
-        .filter(this::isDispensable)
+        .filter(this::canCommitRemoval)
         .findFirst()
-        .ifPresent(peer -> change("remove the vote of " + peer, done -> node.removePeer(peer, done)));
+        .ifPresent(
+            peer -> change("remove the vote of " + peer, done -> node.removePeer(peer, done)));
   }
 
   /**
    * Whether the remaining voters can commit the removal. An uncommitted configuration change would
    * block all later writes.
    */
-  private boolean isDispensable(PeerId former) {
+  private boolean canCommitRemoval(PeerId former) {
     try {
       int staying = node.listPeers().size() - 1;
       long alive = node.listAlivePeers().stream().filter(peer -> !peer.equals(former)).count();
@@ -175,7 +176,8 @@ final class VoterManager {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
     } catch (ExecutionException | TimeoutException e) {
-      throw new IOException("the group did not commit the configuration change: " + e.getMessage(), e);
+      throw new IOException(
+          "the group did not commit the configuration change: " + e.getMessage(), e);
     }
   }
 }

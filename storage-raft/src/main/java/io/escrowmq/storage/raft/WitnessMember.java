@@ -8,7 +8,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.raft.library.LeaderStickyNode;
 import io.escrowmq.storage.raft.library.MemberOptions;
-import io.escrowmq.storage.raft.library.SyncTimes;
+import io.escrowmq.storage.raft.library.SyncLatencyTracker;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -81,10 +81,10 @@ final class WitnessMember implements OpenMember {
             settings.group(), GroupSettings.peer(memberTransport.self()), memberContext.clock());
     WitnessStateMachine machine = new WitnessStateMachine(settings.list(), memberContext.wakeUp());
     MemberOptions options = memberTransport.nodeOptions();
-    SyncTimes syncs = new SyncTimes(memberContext.clock());
-    NodeSetup.apply(options, settings, syncs);
+    SyncLatencyTracker syncs = new SyncLatencyTracker(memberContext.clock());
+    RaftNodeLifecycle.apply(options, settings, syncs);
     var electionTuner = new ElectionTimeoutTuner(node, options, syncs);
-    NodeSetup.start(node, options, founders, machine, machine::failure);
+    RaftNodeLifecycle.start(node, options, founders, machine, machine::failure);
     return new WitnessMember(settings, node, machine, electionTuner, memberContext.clock());
   }
 
@@ -141,7 +141,8 @@ final class WitnessMember implements OpenMember {
   }
 
   /**
-   * Detects a gap: a store that was down for a long time may need log that this witness has already dropped, so that only the other store has it.
+   * Detects a gap: a store that was down for a long time may need log that this witness has already
+   * dropped, so that only the other store has it.
    */
   private void compareWithStores(long minStoreEnd) {
     long first = machine.kept().last().first();
@@ -152,13 +153,17 @@ final class WitnessMember implements OpenMember {
       lastCompleteNanos = clock.nanos();
       if (machine.hasGap()) {
         machine.setGap(false);
-        log.info("{}: the gap is closed; every store has caught up with the start of this witness's" + " log", settings.group());
+        log.info(
+            "{}: the gap is closed; every store has caught up with the start of this witness's"
+                + " log",
+            settings.group());
       }
     } else if (!machine.hasGap()
         && clock.nanos() - lastCompleteNanos > GAP_GRACE_PERIOD.toNanos()) {
       machine.setGap(true);
       log.warn(
-          "{}: one store has the log only up to position {}, and this witness's log starts" + " at {}: until that store has caught up, only the other store has all data",
+          "{}: one store has the log only up to position {}, and this witness's log starts"
+              + " at {}: until that store has caught up, only the other store has all data",
           settings.group(),
           minStoreEnd,
           first);
@@ -176,8 +181,9 @@ final class WitnessMember implements OpenMember {
     boolean due =
         newBytes >= Math.min(timing.checkpointBytes(), MAX_BYTES_BETWEEN_SNAPSHOTS)
             || (late && newBytes > 0);
-    boolean isLacked = kept.droppable() > kept.last().first() && minStoreEnd <= kept.droppable();
-    if (due && !snapshotting && (!isLacked || kept.sizeBytes() > limits.maxBytes())) {
+    boolean neededByStore =
+        kept.droppable() > kept.last().first() && minStoreEnd <= kept.droppable();
+    if (due && !snapshotting && (!neededByStore || kept.sizeBytes() > limits.maxBytes())) {
       dropLog();
     }
   }
@@ -196,7 +202,7 @@ final class WitnessMember implements OpenMember {
   @Override
   public String describe() {
     WitnessStateMachine.KeptLog kept = machine.kept();
-    return NodeSetup.describe(node)
+    return RaftNodeLifecycle.describe(node)
         + "; a witness with the log from "
         + kept.last().first()
         + " to "
@@ -207,6 +213,6 @@ final class WitnessMember implements OpenMember {
 
   @Override
   public void close() {
-    NodeSetup.shutDown(node);
+    RaftNodeLifecycle.shutDown(node);
   }
 }

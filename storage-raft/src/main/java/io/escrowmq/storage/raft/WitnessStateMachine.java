@@ -9,7 +9,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.escrowmq.storage.commitlog.replica.EntryId;
 import io.escrowmq.storage.commitlog.replica.LogChunk;
 import io.escrowmq.storage.commitlog.replica.ReplicaCheckpoint;
-import io.escrowmq.storage.raft.library.SmallFile;
+import io.escrowmq.storage.raft.library.AtomicFileWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -90,14 +90,14 @@ final class WitnessStateMachine extends MemberStateMachine {
       list.offer(members);
       return;
     }
-    LogChunk piece = LogChunkCodec.decode(data);
+    LogChunk chunk = LogChunkCodec.decode(data);
     ReplicaCheckpoint last = kept.last();
     if (entry.index() <= last.entry().index()) {
       return; // Already applied: a store's snapshot can be ahead of JRaft's index.
     }
-    boolean counts = piece.epoch() == entry.epoch() && piece.from() == last.end();
-    long end = counts ? piece.to() : last.end();
-    long storeId = counts && end > 0 ? piece.storeId() : last.storeId();
+    boolean applies = chunk.epoch() == entry.epoch() && chunk.from() == last.end();
+    long end = applies ? chunk.to() : last.end();
+    long storeId = applies && end > 0 ? chunk.storeId() : last.storeId();
     kept = new KeptLog(new ReplicaCheckpoint(storeId, entry, end, last.first()), kept.droppable());
   }
 
@@ -121,7 +121,7 @@ final class WitnessStateMachine extends MemberStateMachine {
         new ReplicaCheckpoint(last.storeId(), last.entry(), last.end(), before.droppable());
     try {
       Path own = Path.of(writer.getPath()).resolve(KEPT_FILE);
-      SmallFile.write(own, before.droppable() + " " + gap);
+      AtomicFileWriter.write(own, before.droppable() + " " + gap);
       if (SnapshotFile.add(writer, next, list) && writer.addFile(KEPT_FILE)) {
         kept = new KeptLog(next, next.end());
         done.run(Status.OK());
@@ -134,7 +134,8 @@ final class WitnessStateMachine extends MemberStateMachine {
   }
 
   /**
-   * Loads this member's own snapshot at startup, or another member's snapshot. In the second case, this witness's log starts at the end of that snapshot.
+   * Loads this member's own snapshot at startup, or another member's snapshot. In the second case,
+   * this witness's log starts at the end of that snapshot.
    */
   @Override
   public boolean onSnapshotLoad(SnapshotReader reader) {

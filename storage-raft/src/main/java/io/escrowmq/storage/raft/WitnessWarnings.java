@@ -30,7 +30,8 @@ record WitnessWarnings(MemberList list, List<MemberState> states) {
                     + ": another member lacks a part of the log that witness "
                     + witness.member()
                     + " does not have either",
-                "Start the member that is down. Do not stop any other server until it has" + " caught up."));
+                "Start the member that is down. Do not stop any other server until it has"
+                    + " caught up."));
   }
 
   private Stream<Warning> second(MemberState state) {
@@ -38,7 +39,12 @@ record WitnessWarnings(MemberList list, List<MemberState> states) {
         .filter(first -> !first.toString().equals(state.member()))
         .map(first ->
             new Warning(
-                "member " + state.member() + " is configured as a witness, but " + first + " is already the witness",
-                "A store can have only one witness: set escrowmq.storage.raft.witness=false" + " on one of them and restart it."));
+                "member "
+                    + state.member()
+                    + " is configured as a witness, but "
+                    + first
+                    + " is already the witness",
+                "A store can have only one witness: set escrowmq.storage.raft.witness=false"
+                    + " on one of them and restart it."));
   }
 }

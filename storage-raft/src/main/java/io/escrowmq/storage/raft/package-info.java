@@ -6,11 +6,11 @@
  * <p><b>Where to start.</b> {@link ShardGroup} is this server's member of one group. {@link
  * LeaderProposer} proposes the chunks of the leader's store, {@link ShardStateMachine} applies
  * committed chunks to every member's store, and {@link LogChunkCodec} encodes a chunk. {@link
- * CatchUp} fetches the data that JRaft can no longer supply. {@link PreparedStore} bootstraps a
- * group from the data of a single server or a backup, which {@link RaftShardFiles} put in place.
- * {@link WitnessMember} is a member without a store, for two machines that have stores. {@link
- * MemberTransport} is a server's single port: every peer must authenticate as a member, and no
- * peer-named class is deserialized.
+ * CatchUpFetcher} fetches the data that JRaft can no longer supply. {@link StoreBootstrapper}
+ * bootstraps a group from the data of a single server or a backup, which {@link RaftShardFiles} put
+ * in place. {@link WitnessMember} is a member without a store, for two machines that have stores.
+ * {@link MemberTransport} is a server's single port: every peer must authenticate as a member, and
+ * no peer-named class is deserialized.
  *
  * <p>The content of the chunks, and how a store applies them, is defined in {@code
  * io.escrowmq.storage.commitlog.replica}.

@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.raft.library.LeaderStickyNode;
-import io.escrowmq.storage.raft.library.SyncTimes;
+import io.escrowmq.storage.raft.library.SyncLatencyTracker;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,7 @@ final class ElectionTimeoutTunerTest {
   ElectionTimeoutTunerTest() {
     options.setElectionTimeoutMs(TIMEOUT_MS);
     TimeSource clock = TimeSource.system();
-    pace = new ElectionTimeoutTuner(node, options, new SyncTimes(clock));
+    pace = new ElectionTimeoutTuner(node, options, new SyncLatencyTracker(clock));
   }
 
   @Test

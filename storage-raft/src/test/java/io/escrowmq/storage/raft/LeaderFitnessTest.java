@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
-import io.escrowmq.storage.raft.library.SyncTimes;
+import io.escrowmq.storage.raft.library.SyncLatencyTracker;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,7 @@ final class LeaderFitnessTest {
   @Test
   void aMemberThatWasFullGetsItsShardsBackOnlyWhenItHasHadRoomForLong() {
     ManualTimeSource clock = new ManualTimeSource();
-    LeaderFitness.Monitor monitor = new LeaderFitness.Monitor(new SyncTimes(clock), clock);
+    LeaderFitness.Monitor monitor = new LeaderFitness.Monitor(new SyncLatencyTracker(clock), clock);
     monitor.update(Optional.of(new StorageException.Full("no room")));
     assertThat(monitor.current().acceptsMessages()).isFalse();
 

@@ -42,7 +42,7 @@ final class MemberCallTest {
                         0, 7, List.of(new MemberState.Follower("b:9870", true, true, 12, 500)))),
                 new MemberList.VersionedList(
                     3, List.of(new Endpoint("a", 9870), new Endpoint("b", 1))))),
-        new MemberCall.AskHistory(2),
+        new MemberCall.GetHistory(2),
         new MemberCall.Join(1, "b:9870", true),
         new MemberCall.ReadLog(1, 1L << 40, 4096),
         new MemberCall.BeginCopy(3),
@@ -81,7 +81,7 @@ final class MemberCallTest {
   void aGreetingOfTheSecondVersionSaysNothingOfMembers() throws IOException {
     MemberCall.Heartbeat call = (MemberCall.Heartbeat) calls().getFirst();
     byte[] old = Arrays.copyOf(call.encode(), secondVersionLength(call));
-    assertThat(MemberCall.decode(old)).isEqualTo(of(call, call.state().ledShard()));
+    assertThat(MemberCall.decode(old)).isEqualTo(of(call, call.state().ledShards()));
   }
 
   @Test
@@ -89,7 +89,7 @@ final class MemberCallTest {
     MemberCall.Heartbeat call = (MemberCall.Heartbeat) calls().getFirst();
     byte[] old = Arrays.copyOf(call.encode(), thirdVersionLength(call));
     MemberState state = call.state();
-    assertThat(MemberCall.decode(old)).isEqualTo(of(call, state.ledShard(), state.members()));
+    assertThat(MemberCall.decode(old)).isEqualTo(of(call, state.ledShards(), state.members()));
     assertThat(state.isWitness()).isTrue();
     assertThat(((MemberCall.Heartbeat) MemberCall.decode(old)).state().isWitness()).isFalse();
   }
@@ -131,7 +131,7 @@ final class MemberCallTest {
 
   private static int secondVersionLength(MemberCall call) {
     return call instanceof MemberCall.Heartbeat heartbeat
-        ? lengthWithoutMembers(of(heartbeat, heartbeat.state().ledShard()))
+        ? lengthWithoutMembers(of(heartbeat, heartbeat.state().ledShards()))
         : -1;
   }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class MemberSecretTest {
 
   private static final Duration PATIENCE = Duration.ofMinutes(1);
-  private static final MemberCall CALL = new MemberCall.AskHistory(7);
+  private static final MemberCall CALL = new MemberCall.GetHistory(7);
 
   @TempDir private Path folder;
   private final List<Endpoint> addresses = FreePorts.find(2);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class MemberTransportTest {
 
   private static final Duration PATIENCE = Duration.ofMinutes(1);
-  private static final MemberCall CALL = new MemberCall.AskHistory(7);
+  private static final MemberCall CALL = new MemberCall.GetHistory(7);
 
   @TempDir private Path folder;
   private final List<Endpoint> addresses = FreePorts.find(3);
@@ -69,7 +69,7 @@ final class MemberTransportTest {
     try (MemberTransport other = open(1, Optional.of(bank.member("b")))) {
       assertThat(other.request(member.self(), CALL, PATIENCE)).containsExactly(4, 2);
       assertThat(member.request(other.self(), CALL, PATIENCE)).containsExactly(4, 2);
-      assertThatThrownBy(() -> other.request(member.self(), new MemberCall.AskHistory(8), PATIENCE))
+      assertThatThrownBy(() -> other.request(member.self(), new MemberCall.GetHistory(8), PATIENCE))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("not this one");
     }

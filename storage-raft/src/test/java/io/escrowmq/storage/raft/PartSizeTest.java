@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member gives up a part after 10 s. */
 final class PartSizeTest {
-  private final OtherMembers.PartSize size = new OtherMembers.PartSize();
+  private final PeerDataClient.PartSize size = new PeerDataClient.PartSize();
 
   /** How long the slowest of twenty parts took. */
   private Duration fetchAt(long bytesPerSecond) {

@@ -55,8 +55,12 @@ final class RaftOptionsTest {
 
   @Test
   void saysWhatIsWrong() {
-    refuses(Map.of(), "members", "must be a list of distinct addresses: host:port,host:port,host:port");
-    refuses(Map.of("members", "a:1,b,c:1"), "members", "must be a list of distinct addresses: host:port");
+    refuses(
+        Map.of(), "members", "must be a list of distinct addresses: host:port,host:port,host:port");
+    refuses(
+        Map.of("members", "a:1,b,c:1"),
+        "members",
+        "must be a list of distinct addresses: host:port");
     refuses(Map.of("members", "a:1,a:1,c:1"), "members", "distinct addresses");
     refuses(
         Map.of("members", "127.0.0.1:1,127.0.0.1:2", "address", "127.0.0.1:1"),

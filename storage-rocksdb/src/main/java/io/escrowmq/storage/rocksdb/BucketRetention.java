@@ -46,11 +46,11 @@ final class BucketRetention {
   private final ToldReaders readers = new ToldReaders();
   private final RocksDbDiskPressure pressure;
   private final Limits limits;
-  private boolean stuck;
+  private boolean blockedByConsumers;
 
   record Limits(RetentionPolicy policy, Duration decisions) {}
 
-  private record Member(int uid, QueueId queue, long firstOffset) {}
+  private record BucketQueue(int uid, QueueId queue, long firstOffset) {}
 
   BucketRetention(
       RocksDbDatabase rocksDbDatabase,
@@ -108,12 +108,12 @@ final class BucketRetention {
     Map<QueueId, Long> next = new HashMap<>();
     messagesIn(oldest).forEach((queue, messages) -> next.put(queue, messages.max()));
     boolean unread = !readers.haveRead(next);
-    if (unread && !stuck) {
+    if (unread && !blockedByConsumers) {
       LOG.warn(
           "the disk is nearly full, and the oldest messages are kept because not all"
               + " consumers have read them: free disk space, or let their consumers catch up");
     }
-    stuck = unread;
+    blockedByConsumers = unread;
     return !unread && freesSpace(oldest);
   }
 
@@ -123,15 +123,16 @@ final class BucketRetention {
     Map<QueueId, QueueBounds> messages = new HashMap<>();
     Optional<Bytes> cursor = Optional.of(Bytes.wrap(RocksDbKeys.queuesInBucket()));
     while (cursor.isPresent()) {
-      List<Member> members = members(oldest, cursor.get().toArray());
-      for (Member member : members) {
-        QueueBounds all = queues.head(member.queue()).orElseThrow().bounds();
-        long end = Math.min(all.max(), queues.endInBucket(member.uid(), member.firstOffset()));
+      List<BucketQueue> bucketQueues = members(oldest, cursor.get().toArray());
+      for (BucketQueue bucketQueue : bucketQueues) {
+        QueueBounds all = queues.head(bucketQueue.queue()).orElseThrow().bounds();
+        long end =
+            Math.min(all.max(), queues.endInBucket(bucketQueue.uid(), bucketQueue.firstOffset()));
         if (end > all.min()) {
-          messages.put(member.queue(), new QueueBounds(all.min(), end));
+          messages.put(bucketQueue.queue(), new QueueBounds(all.min(), end));
         }
       }
-      cursor = after(members);
+      cursor = after(bucketQueues);
     }
     return messages;
   }
@@ -147,7 +148,8 @@ final class BucketRetention {
         if (MessageBucket.ordinalOf(new String(file.columnFamilyName(), UTF_8)) == oldest.ordinal()
             && HardLinks.isShared(path)) {
           LOG.warn(
-              "the disk is nearly full, and {} is hard-linked into a backup: delete old" + " backups to free its space",
+              "the disk is nearly full, and {} is hard-linked into a backup: delete old"
+                  + " backups to free its space",
               path);
           return false;
         }
@@ -216,25 +218,29 @@ final class BucketRetention {
   /** Raises the minimum offsets of some queues past the bucket, and returns where to continue. */
   private Optional<Bytes> trimQueues(MessageBucket messageBucket, byte[] from)
       throws RocksDBException {
-    List<Member> members = members(messageBucket, from);
-    for (Member member : members) {
+    List<BucketQueue> bucketQueues = members(messageBucket, from);
+    for (BucketQueue bucketQueue : bucketQueues) {
       mutationApplier
           .queueAppender()
-          .leaveBucket(member.queue(), member.uid(), member.firstOffset(), messageBucket.ordinal());
+          .leaveBucket(
+              bucketQueue.queue(),
+              bucketQueue.uid(),
+              bucketQueue.firstOffset(),
+              messageBucket.ordinal());
     }
     groupCommitter.commitTask(false);
-    return after(members);
+    return after(bucketQueues);
   }
 
-  private static Optional<Bytes> after(List<Member> members) {
-    return members.size() < QUEUES_PER_STEP
+  private static Optional<Bytes> after(List<BucketQueue> bucketQueues) {
+    return bucketQueues.size() < QUEUES_PER_STEP
         ? Optional.empty()
         : Optional.of(
-            Bytes.wrap(RowKeys.after(RocksDbKeys.queueInBucket(members.getLast().uid()))));
+            Bytes.wrap(RowKeys.after(RocksDbKeys.queueInBucket(bucketQueues.getLast().uid()))));
   }
 
-  private List<Member> members(MessageBucket messageBucket, byte[] from) {
-    List<Member> members = new ArrayList<>();
+  private List<BucketQueue> members(MessageBucket messageBucket, byte[] from) {
+    List<BucketQueue> bucketQueues = new ArrayList<>();
     rocksDbDatabase.scan(
         messageBucket,
         from,
@@ -243,14 +249,14 @@ final class BucketRetention {
             return false;
           }
           byte[] name = Arrays.copyOfRange(value, Long.BYTES, value.length);
-          members.add(
-              new Member(
+          bucketQueues.add(
+              new BucketQueue(
                   RocksDbKeys.uidOfQueueInBucket(key),
                   RocksDbKeys.queueOf(name),
                   ByteBuffer.wrap(value).getLong()));
-          return members.size() < QUEUES_PER_STEP;
+          return bucketQueues.size() < QUEUES_PER_STEP;
         });
-    return members;
+    return bucketQueues;
   }
 
   private boolean finish(MessageBucket messageBucket) throws RocksDBException {

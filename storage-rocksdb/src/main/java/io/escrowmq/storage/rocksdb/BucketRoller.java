@@ -15,7 +15,7 @@ import org.rocksdb.RocksDBException;
 final class BucketRoller {
 
   private final RocksDbDatabase rocksDbDatabase;
-  private final StoreState state;
+  private final RocksDbCounters state;
   private final RocksDbOptions options;
   private final Set<MessageBucket> changed = new LinkedHashSet<>();
   private final List<MessageBucket> finished = new ArrayList<>();
@@ -27,7 +27,7 @@ final class BucketRoller {
   private long newBytes;
   private long newestMs;
 
-  BucketRoller(RocksDbDatabase rocksDbDatabase, StoreState state, RocksDbOptions options) {
+  BucketRoller(RocksDbDatabase rocksDbDatabase, RocksDbCounters state, RocksDbOptions options) {
     this.rocksDbDatabase = rocksDbDatabase;
     this.state = state;
     this.options = options;

@@ -53,7 +53,7 @@ final class GroupCommitter implements AutoCloseable {
   }
 
   /** A batch and its result; the receipt is null if the batch was refused. */
-  private record Decided(
+  private record DecidedBatch(
       QueuedBatch batch, @Nullable WriteReceipt receipt, @Nullable StorageException refusal) {
     void complete() {
       if (receipt == null) {
@@ -93,7 +93,7 @@ final class GroupCommitter implements AutoCloseable {
   void submit(QueuedBatch batch) {
     waiting.add(batch);
     if (stopped) {
-      refuseWaiting();
+      rejectPending();
     } else {
       signal.raise();
     }
@@ -104,7 +104,7 @@ final class GroupCommitter implements AutoCloseable {
     CompletableFuture<T> done = new CompletableFuture<>();
     tasks.add(new Task<>(action, done));
     if (stopped) {
-      refuseWaiting();
+      rejectPending();
     } else {
       signal.raise();
     }
@@ -142,7 +142,7 @@ final class GroupCommitter implements AutoCloseable {
       admission.fail(RocksDbFailures.writing(e));
     } finally {
       stopped = true;
-      refuseWaiting();
+      rejectPending();
     }
   }
 
@@ -163,7 +163,7 @@ final class GroupCommitter implements AutoCloseable {
       next.receipt().completeExceptionally(admission.failure().get());
       return true;
     }
-    List<Decided> group = new ArrayList<>();
+    List<DecidedBatch> group = new ArrayList<>();
     List<QueuedBatch> taken = new ArrayList<>();
     try {
       boolean sync = false;
@@ -177,7 +177,7 @@ final class GroupCommitter implements AutoCloseable {
       }
       Map<QueueId, Long> grown = mutationApplier.commit(sync);
       counters = counters.with(group.size(), sync);
-      group.forEach(Decided::complete);
+      group.forEach(DecidedBatch::complete);
       listeners.announce(grown);
     } catch (RocksDBException | RuntimeException | Error e) {
       StorageException failure = fail(e);
@@ -186,11 +186,11 @@ final class GroupCommitter implements AutoCloseable {
     return true;
   }
 
-  private Decided decide(QueuedBatch batch) throws RocksDBException {
+  private DecidedBatch decide(QueuedBatch batch) throws RocksDBException {
     try {
-      return new Decided(batch, mutationApplier.decide(batch), null);
+      return new DecidedBatch(batch, mutationApplier.decide(batch), null);
     } catch (StorageException.Fenced | StorageException.TooLarge refused) {
-      return new Decided(batch, null, refused);
+      return new DecidedBatch(batch, null, refused);
     }
   }
 
@@ -221,7 +221,7 @@ final class GroupCommitter implements AutoCloseable {
     return failure;
   }
 
-  private void refuseWaiting() {
+  private void rejectPending() {
     StorageException reason = admission.failure().orElseGet(StorageException.Closed::new);
     for (QueuedBatch batch = waiting.poll(); batch != null; batch = waiting.poll()) {
       batch.receipt().completeExceptionally(reason);

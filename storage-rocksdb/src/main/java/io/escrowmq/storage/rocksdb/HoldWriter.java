@@ -117,7 +117,7 @@ final class HoldWriter {
       return now;
     }
     deleteExpired(id);
-    remember(id, HoldDecision.of(decided.status()));
+    storeDecision(id, HoldDecision.of(decided.status()));
     return Outcome.APPLIED;
   }
 
@@ -223,10 +223,10 @@ final class HoldWriter {
     remove(entry);
     out.delete(rocksDbDatabase.number(StoreFamily.HOLDS), RowKeys.id(entry.id()));
     out.delete(rocksDbDatabase.number(StoreFamily.BODIES), RowKeys.id(entry.id()));
-    remember(entry.id(), holdDecision);
+    storeDecision(entry.id(), holdDecision);
   }
 
-  private void remember(HoldId id, HoldDecision holdDecision) {
+  private void storeDecision(HoldId id, HoldDecision holdDecision) {
     out.put(
         rocksDbDatabase.number(StoreFamily.DECIDED),
         RowKeys.id(id),

@@ -1,7 +1,9 @@
 package io.escrowmq.storage.rocksdb;
 
 /**
- * Encodes a message's position as a run number and the message's index in that run. A run is a range of up to 2^31 consecutive offsets of one queue; the run's row stores the queue and the first offset.
+ * Encodes a message's position as a run number and the message's index in that run. A run is a
+ * range of up to 2^31 consecutive offsets of one queue; the run's row stores the queue and the
+ * first offset.
  */
 final class MessagePositions {
 

@@ -28,7 +28,7 @@ final class MutationApplier implements Preconditions.Known {
   private final RocksDbClock clock;
   private final long maxReleasedBytes;
   private final BatchBuffer out = new BatchBuffer();
-  private final StoreState state;
+  private final RocksDbCounters state;
   private final BucketRoller bucketRoller;
   private final QueueAppender queueAppender;
   private final HoldWriter holdWriter;
@@ -39,7 +39,7 @@ final class MutationApplier implements Preconditions.Known {
     this.sink = sink;
     this.clock = clock;
     this.maxReleasedBytes = options.releaseBytes();
-    this.state = new StoreState(rocksDbDatabase, clock);
+    this.state = new RocksDbCounters(rocksDbDatabase, clock);
     this.bucketRoller = new BucketRoller(rocksDbDatabase, state, options);
     this.queueAppender = new QueueAppender(rocksDbDatabase, state, bucketRoller, out);
     this.holdWriter = new HoldWriter(rocksDbDatabase, queueAppender, clock, out);

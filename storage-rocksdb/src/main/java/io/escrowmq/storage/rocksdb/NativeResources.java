@@ -1,6 +1,6 @@
 package io.escrowmq.storage.rocksdb;
 
-import io.escrowmq.rocksdb.files.ErrorRecovery;
+import io.escrowmq.rocksdb.files.AutoRecoveryDisabler;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -62,7 +62,7 @@ final class NativeResources implements AutoCloseable {
     BloomFilter bloom = own(new BloomFilter(BLOOM_BITS_PER_KEY));
     // This family is small, and is flushed to truncate the write-ahead log long before it could
     // fill any buffer.
-    counters = ErrorRecovery.switchOff(family(options).setTableFormatConfig(table()));
+    counters = AutoRecoveryDisabler.disable(family(options).setTableFormatConfig(table()));
     points = family(options).setTableFormatConfig(table().setFilterPolicy(bloom));
     ranges = family(options).setTableFormatConfig(table());
     bodies = family(options).setTableFormatConfig(table().setFilterPolicy(bloom));

@@ -20,7 +20,7 @@ final class QueueAppender {
   private static final int MAX_CACHED = 100_000;
 
   private final RocksDbDatabase rocksDbDatabase;
-  private final StoreState state;
+  private final RocksDbCounters state;
   private final BucketRoller bucketRoller;
   private final BatchBuffer out;
 
@@ -46,7 +46,7 @@ final class QueueAppender {
 
   QueueAppender(
       RocksDbDatabase rocksDbDatabase,
-      StoreState state,
+      RocksDbCounters state,
       BucketRoller bucketRoller,
       BatchBuffer out) {
     this.rocksDbDatabase = rocksDbDatabase;
@@ -203,7 +203,8 @@ final class QueueAppender {
   }
 
   /**
-   * Evicts the least recently used heads. Called only when no entry has unwritten changes, so any entry may be evicted.
+   * Evicts the least recently used heads. Called only when no entry has unwritten changes, so any
+   * entry may be evicted.
    */
   private void trimCache() {
     Iterator<QueueId> eldest = cache.keySet().iterator();

@@ -26,7 +26,8 @@ record QueueReader(RocksDbDatabase rocksDbDatabase) {
   }
 
   /**
-   * Returns the queue's first offset in the next bucket, given its first offset in this bucket; {@code Long.MAX_VALUE} if no later bucket has messages of the queue.
+   * Returns the queue's first offset in the next bucket, given its first offset in this bucket;
+   * {@code Long.MAX_VALUE} if no later bucket has messages of the queue.
    */
   long endInBucket(int uid, long firstInBucket) {
     long[] end = {Long.MAX_VALUE};

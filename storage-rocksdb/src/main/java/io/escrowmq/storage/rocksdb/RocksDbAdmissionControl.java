@@ -28,7 +28,7 @@ final class RocksDbAdmissionControl {
   void check(WriteBatch batch) {
     checkOpen();
     Optional<StorageException> reason =
-        failure().or(batch.carriesMessages() ? pressure::refusal : pressure::exhaustion);
+        failure().or(batch.carriesMessages() ? pressure::refusal : pressure::smallBatchRefusal);
     if (reason.isPresent()) {
       throw reason.get();
     }

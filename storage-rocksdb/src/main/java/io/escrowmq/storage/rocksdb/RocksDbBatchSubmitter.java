@@ -70,7 +70,7 @@ final class RocksDbBatchSubmitter {
       pendingBytes.addAndGet(-bytes);
       throw new StorageException.Overloaded("too many batches are in flight", RETRY_AFTER);
     }
-    var _ = receipt.whenComplete((answer, failure) -> pendingBytes.addAndGet(-bytes));
+    var _ = receipt.whenComplete((result, failure) -> pendingBytes.addAndGet(-bytes));
   }
 
   private static QueuedBatch copy(

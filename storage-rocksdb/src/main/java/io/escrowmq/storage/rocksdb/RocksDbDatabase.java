@@ -2,9 +2,9 @@ package io.escrowmq.storage.rocksdb;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.escrowmq.rocksdb.files.NativeLibrary;
-import io.escrowmq.rocksdb.files.OpenFamilies;
-import io.escrowmq.rocksdb.files.OpenFamilies.Access;
+import io.escrowmq.rocksdb.files.ColumnFamilyHandles;
+import io.escrowmq.rocksdb.files.ColumnFamilyHandles.Access;
+import io.escrowmq.rocksdb.files.RocksDbLibraryLoader;
 import io.escrowmq.rocksdb.files.RowVisitor;
 import io.escrowmq.rocksdb.files.StoredTables;
 import io.escrowmq.spi.storage.StorageException;
@@ -36,12 +36,12 @@ import org.rocksdb.WriteBatch;
 final class RocksDbDatabase implements GroupSink, AutoCloseable {
 
   static {
-    NativeLibrary.load();
+    RocksDbLibraryLoader.load();
   }
 
   private final NativeResources nativeResources;
   private final RocksDB rocks;
-  private final OpenFamilies<StoreFamily> families;
+  private final ColumnFamilyHandles<StoreFamily> families;
   private final ConcurrentSkipListMap<Long, MessageBucket> messageBuckets =
       new ConcurrentSkipListMap<>();
 
@@ -63,7 +63,7 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
     try {
       Iterator<ColumnFamilyHandle> next = handles.iterator();
       families =
-          new OpenFamilies<>(
+          new ColumnFamilyHandles<>(
               rocks,
               nativeResources.reading(),
               StoreFamily.class,
@@ -302,18 +302,18 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
 
   Map<String, Long> statistics() {
     try (Access _ = families.enter()) {
-      Map<String, Long> figures = new HashMap<>();
+      Map<String, Long> statistics = new HashMap<>();
       long readers = sum("rocksdb.estimate-table-readers-mem");
-      figures.put("native-memory-bytes", nativeResources.cacheBytes() + readers);
-      figures.put("block-cache-bytes", nativeResources.cacheBytes());
-      figures.put("table-readers-bytes", readers);
-      figures.put("memory-tables-bytes", sum("rocksdb.cur-size-all-mem-tables"));
-      figures.put("files-bytes", sum("rocksdb.total-sst-files-size") + blobBytes());
-      figures.put("compactions-pending-bytes", sum("rocksdb.estimate-pending-compaction-bytes"));
-      figures.put("background-errors", rocks.getLongProperty("rocksdb.background-errors"));
-      figures.put("open-reads", (long) openReads() - 1);
-      figures.put("buckets", (long) messageBuckets.size());
-      return figures;
+      statistics.put("native-memory-bytes", nativeResources.cacheBytes() + readers);
+      statistics.put("block-cache-bytes", nativeResources.cacheBytes());
+      statistics.put("table-readers-bytes", readers);
+      statistics.put("memory-tables-bytes", sum("rocksdb.cur-size-all-mem-tables"));
+      statistics.put("files-bytes", sum("rocksdb.total-sst-files-size") + blobBytes());
+      statistics.put("compactions-pending-bytes", sum("rocksdb.estimate-pending-compaction-bytes"));
+      statistics.put("background-errors", rocks.getLongProperty("rocksdb.background-errors"));
+      statistics.put("open-reads", (long) openReads() - 1);
+      statistics.put("buckets", (long) messageBuckets.size());
+      return statistics;
     } catch (RocksDBException e) {
       throw RocksDbFailures.reading("reading the statistics of RocksDB", e);
     }
@@ -343,7 +343,8 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
     try {
       flushLocked();
     } catch (StorageException.Unavailable | StorageException.Corrupt e) {
-      RocksDbRuntime.LOG.warn("the final flush failed while closing; the next start replays the write-ahead log", e);
+      RocksDbRuntime.LOG.warn(
+          "the final flush failed while closing; the next start replays the write-ahead log", e);
     }
   }
 

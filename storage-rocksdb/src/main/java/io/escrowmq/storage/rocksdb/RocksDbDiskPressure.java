@@ -10,7 +10,7 @@ import java.util.Optional;
 /** Tracks how full the file system is, and which writes that level forbids. Thread-safe. */
 final class RocksDbDiskPressure {
 
-  private static final int RESERVE_SHARE = 10;
+  private static final int RESERVE_DIVISOR = 10;
 
   /**
    * The thresholds.
@@ -54,10 +54,15 @@ final class RocksDbDiskPressure {
       return Optional.of(last.atLimit(limits.readOnlyPercent()));
     }
     boolean percentOff = limits.readOnlyPercent() > 100;
-    long reserve = Math.min(limits.reserveBytes(), last.totalBytes() / RESERVE_SHARE);
+    long reserve = Math.min(limits.reserveBytes(), last.totalBytes() / RESERVE_DIVISOR);
     if (!percentOff && last.totalBytes() > 0 && last.usableBytes() < reserve) {
       return Optional.of(
-          last.full("has " + last.usableBytes() + " bytes left, but " + reserve + " bytes must be kept free"));
+          last.full(
+              "has "
+                  + last.usableBytes()
+                  + " bytes left, but "
+                  + reserve
+                  + " bytes must be kept free"));
     }
     return Optional.empty();
   }
@@ -67,9 +72,9 @@ final class RocksDbDiskPressure {
    * reserved for flushes and compactions, because running out of space in one of them fails the
    * store until it is reopened.
    */
-  Optional<StorageException> exhaustion() {
+  Optional<StorageException> smallBatchRefusal() {
     DiskUse last = use;
-    long minBytes = Math.min(limits.reserveBytes(), last.totalBytes() / RESERVE_SHARE) / 2;
+    long minBytes = Math.min(limits.reserveBytes(), last.totalBytes() / RESERVE_DIVISOR) / 2;
     return limits.readOnlyPercent() <= 100 && last.usableBytes() < minBytes
         ? refusal()
         : Optional.empty();

@@ -93,9 +93,7 @@ record RocksDbEscrow(RocksDbDatabase rocksDbDatabase, RocksDbClock clock) implem
     return HoldWriter.counts(rocksDbDatabase);
   }
 
-  /**
-   * Scans an index whose keys end with hold ids, and returns those holds.
-   */
+  /** Scans an index whose keys end with hold ids, and returns those holds. */
   private List<HoldEntry> entries(
       StoreFamily index, byte[] from, int limit, java.util.function.Predicate<byte[]> wanted) {
     return rocksDbDatabase.withSnapshot(snapshotView -> {

@@ -27,7 +27,8 @@ final class RocksDbFailures {
     String full = e instanceof RocksDBException failure && isNoSpace(failure) ? NO_SPACE : "";
     return StorageException.fatal(
         "writing to RocksDB failed, so the store is read-only: " + e.getMessage() + full,
-        "Check the device and its free space, then restart the server, which recovers all" + " acknowledged data.",
+        "Check the device and its free space, then restart the server, which recovers all"
+            + " acknowledged data.",
         e);
   }
 

@@ -22,7 +22,7 @@ record RocksDbIndex(RocksDbDatabase rocksDbDatabase, RocksDbLog log) implements 
         continue;
       }
       search.in(messageBucket);
-      if (search.isOver) {
+      if (search.isFinished) {
         break;
       }
     }
@@ -37,8 +37,8 @@ record RocksDbIndex(RocksDbDatabase rocksDbDatabase, RocksDbLog log) implements 
     private final Optional<Cursor> after;
     private final List<Message> found = new ArrayList<>();
     private Optional<Bytes> last = Optional.empty();
-    private boolean isOver;
-    private boolean isCut;
+    private boolean isFinished;
+    private boolean hasMore;
 
     private Search(Query query) {
       this.query = query;
@@ -46,12 +46,12 @@ record RocksDbIndex(RocksDbDatabase rocksDbDatabase, RocksDbLog log) implements 
       this.prefix = RocksDbKeys.indexPrefix(hash);
       this.toMs = query.toMs();
       this.after = query.continuation().map(Cursor::decode);
-      this.isOver = toMs < 0;
+      this.isFinished = toMs < 0;
     }
 
     private boolean mayBeIn(MessageBucket messageBucket) {
       boolean isLater = after.isPresent() && messageBucket.ordinal() > after.get().bucket();
-      return !isOver && !isLater && messageBucket.stats().firstMs() <= toMs;
+      return !isFinished && !isLater && messageBucket.stats().firstMs() <= toMs;
     }
 
     private void in(MessageBucket messageBucket) {
@@ -72,7 +72,7 @@ record RocksDbIndex(RocksDbDatabase rocksDbDatabase, RocksDbLog log) implements 
         return false;
       }
       if (RocksDbKeys.timeOfIndex(key) < query.fromMs()) {
-        isOver = true;
+        isFinished = true;
         return false;
       }
       Optional<Message> message =
@@ -82,8 +82,8 @@ record RocksDbIndex(RocksDbDatabase rocksDbDatabase, RocksDbLog log) implements 
         return true;
       }
       if (found.size() == query.limit()) {
-        isCut = true;
-        isOver = true;
+        hasMore = true;
+        isFinished = true;
         return false;
       }
       found.add(message.get());
@@ -92,7 +92,7 @@ record RocksDbIndex(RocksDbDatabase rocksDbDatabase, RocksDbLog log) implements 
     }
 
     private Answer answer() {
-      return new Answer(found, isCut ? last : Optional.empty());
+      return new Answer(found, hasMore ? last : Optional.empty());
     }
   }
 

@@ -173,6 +173,10 @@ record RocksDbLog(RocksDbDatabase rocksDbDatabase, QueueReader queues, AppendLis
 
   private static StorageException missing(QueueId queue, long offset) {
     return new StorageException.Corrupt(
-        "queue " + queue + " has no message at offset " + offset + ", although the offset is within the queue's bounds");
+        "queue "
+            + queue
+            + " has no message at offset "
+            + offset
+            + ", although the offset is within the queue's bounds");
   }
 }

@@ -66,7 +66,7 @@ record RocksDbMaintenance(
   public Verification verify() {
     admission.checkOpen();
     rocksDbDatabase.verifyFiles();
-    long[] figures = new long[2];
+    long[] statistics = new long[2];
     for (MessageBucket messageBucket : rocksDbDatabase.messageBuckets()) {
       rocksDbDatabase.scanUncached(
           messageBucket,
@@ -77,39 +77,39 @@ record RocksDbMaintenance(
               return false;
             }
             check(messageBucket, key, value);
-            figures[0]++;
-            figures[1] += value.length;
+            statistics[0]++;
+            statistics[1] += value.length;
             return true;
           });
     }
-    return new Verification(figures[0], figures[1]);
+    return new Verification(statistics[0], statistics[1]);
   }
 
   @Override
   public Map<String, Long> statistics() {
     admission.checkOpen();
-    Map<String, Long> figures = new HashMap<>(rocksDbDatabase.statistics());
+    Map<String, Long> statistics = new HashMap<>(rocksDbDatabase.statistics());
     long messages = 0;
     long bytes = 0;
     for (MessageBucket messageBucket : rocksDbDatabase.messageBuckets()) {
       messages += messageBucket.stats().messages();
       bytes += messageBucket.stats().bytes();
     }
-    figures.put("used-bytes", figures.getOrDefault("files-bytes", 0L));
-    figures.put("messages", messages);
-    figures.put("messages-bytes", bytes);
-    figures.put(
+    statistics.put("used-bytes", statistics.getOrDefault("files-bytes", 0L));
+    statistics.put("messages", messages);
+    statistics.put("messages-bytes", bytes);
+    statistics.put(
         "holds", HoldWriter.counts(rocksDbDatabase).values().stream().mapToLong(n -> n).sum());
-    figures.put("groups", groupCommitter.counters().groups());
-    figures.put("syncs", groupCommitter.counters().syncs());
-    figures.put("batches", groupCommitter.counters().batches());
-    figures.put("pending-bytes", rocksDbBatchSubmitter.pendingBytes());
+    statistics.put("groups", groupCommitter.counters().groups());
+    statistics.put("syncs", groupCommitter.counters().syncs());
+    statistics.put("batches", groupCommitter.counters().batches());
+    statistics.put("pending-bytes", rocksDbBatchSubmitter.pendingBytes());
     DiskUse disk = pressure.use();
-    figures.put("disk-used-percent", (long) disk.percent());
+    statistics.put("disk-used-percent", (long) disk.percent());
     if (disk.totalBytes() > 0) {
-      figures.put("free-bytes", disk.usableBytes());
+      statistics.put("free-bytes", disk.usableBytes());
     }
-    return figures;
+    return statistics;
   }
 
   @Override

@@ -30,7 +30,7 @@ record RocksDbOptions(
   private static final long HOUR_MS = 3_600_000;
   private static final int BUCKETS_BY_AGE = 24;
   private static final int BUCKETS_BY_SIZE = 16;
-  private static final int HEAP_SHARE = 16;
+  private static final int HEAP_DIVISOR = 16;
   private static final String WRITE_BUFFER = "write-buffer-bytes";
   private static final String BUCKET = "bucket-bytes";
   private static final String BUCKET_AGE = "bucket-ms";
@@ -77,7 +77,8 @@ record RocksDbOptions(
   }
 
   /**
-   * Returns the default time span of a bucket: long enough to keep the number of column families low, and short enough to stay close to the configured retention.
+   * Returns the default time span of a bucket: long enough to keep the number of column families
+   * low, and short enough to stay close to the configured retention.
    */
   private static long defaultBucketMs(RetentionPolicy retention) {
     return Math.clamp(
@@ -89,6 +90,6 @@ record RocksDbOptions(
   }
 
   private static long defaultReleaseBytes() {
-    return Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_SHARE, 32 * MIB, 512 * MIB);
+    return Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR, 32 * MIB, 512 * MIB);
   }
 }

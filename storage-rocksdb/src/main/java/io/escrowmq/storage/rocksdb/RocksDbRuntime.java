@@ -30,21 +30,24 @@ final class RocksDbRuntime implements AutoCloseable {
   private static final long POLL_INTERVAL_MS = 500;
 
   private final AtomicBoolean closed = new AtomicBoolean();
-  private final Opened opened;
+  private final OpenedResources openedResources;
   private final GroupCommitter groupCommitter;
   private final RocksDbBatchSubmitter rocksDbBatchSubmitter;
   private final AssembledStorage.Parts parts;
-  private final BackgroundScheduler chores = new BackgroundScheduler("rocksdb", 3);
+  private final BackgroundScheduler scheduler = new BackgroundScheduler("rocksdb", 3);
 
   private RocksDbRuntime(
-      Opened opened, StorageSettings settings, StorageContext context, RocksDbOptions options) {
-    this.opened = opened;
-    RocksDbDatabase rocksDbDatabase = opened.rocksDbDatabase();
+      OpenedResources openedResources,
+      StorageSettings settings,
+      StorageContext context,
+      RocksDbOptions options) {
+    this.openedResources = openedResources;
+    RocksDbDatabase rocksDbDatabase = openedResources.rocksDbDatabase();
     RocksDbClock clock = new RocksDbClock(context.time());
-    RocksDbDiskPressure pressure = opened.pressure();
-    RocksDbAdmissionControl admission = opened.admission();
+    RocksDbDiskPressure pressure = openedResources.pressure();
+    RocksDbAdmissionControl admission = openedResources.admission();
     MutationApplier mutationApplier =
-        new MutationApplier(rocksDbDatabase, opened.sink(), clock, options);
+        new MutationApplier(rocksDbDatabase, openedResources.sink(), clock, options);
     AppendListeners listeners = new AppendListeners();
     groupCommitter = new GroupCommitter(mutationApplier, admission, listeners, options);
     rocksDbBatchSubmitter =
@@ -79,26 +82,27 @@ final class RocksDbRuntime implements AutoCloseable {
     groupCommitter.start();
     HoldIndexCompaction holdIndexCompaction =
         new HoldIndexCompaction(rocksDbDatabase, mutationApplier.holdWriter());
-    chores.repeat(
+    scheduler.repeat(
         "checking the disk",
         POLL_INTERVAL_MS,
         () -> {
-          opened.sink().syncWritten();
+          openedResources.sink().syncWritten();
           pressure.sample();
         });
-    chores.repeat("compacting", POLL_INTERVAL_MS, holdIndexCompaction::runIfDue);
-    chores.repeat("the retention run", options.retentionIntervalMs(), maintenance::retainQuietly);
+    scheduler.repeat("compacting", POLL_INTERVAL_MS, holdIndexCompaction::runIfDue);
+    scheduler.repeat(
+        "the retention run", options.retentionIntervalMs(), maintenance::retainQuietly);
   }
 
   /**
    * The resources that all other components use, and that must be closed if a later step of opening
    * fails.
    */
-  private record Opened(
+  private record OpenedResources(
       DirectoryLock lock,
       RocksDbDatabase rocksDbDatabase,
       SyncedSequenceMark mark,
-      MarkingSink sink,
+      SyncTrackingSink sink,
       RocksDbAdmissionControl admission,
       RocksDbDiskPressure pressure) {
     void close() throws IOException {
@@ -119,12 +123,12 @@ final class RocksDbRuntime implements AutoCloseable {
       RocksDbDiskPressure pressure =
           new RocksDbDiskPressure(context.disk(), directory, options.disk());
       pressure.sample();
-      Opened opened = locked(directory, options, pressure, sinkDecorator);
+      OpenedResources openedResources = locked(directory, options, pressure, sinkDecorator);
       try {
-        opened.mark().check(opened.rocksDbDatabase().sequence());
-        return new RocksDbRuntime(opened, settings, context, options);
+        openedResources.mark().check(openedResources.rocksDbDatabase().sequence());
+        return new RocksDbRuntime(openedResources, settings, context, options);
       } catch (IOException | RuntimeException e) {
-        opened.close();
+        openedResources.close();
         throw e;
       }
     } catch (IOException e) {
@@ -135,7 +139,7 @@ final class RocksDbRuntime implements AutoCloseable {
     }
   }
 
-  private static Opened locked(
+  private static OpenedResources locked(
       Path directory,
       RocksDbOptions options,
       RocksDbDiskPressure pressure,
@@ -150,7 +154,7 @@ final class RocksDbRuntime implements AutoCloseable {
     }
   }
 
-  private static Opened open(
+  private static OpenedResources open(
       DirectoryLock lock,
       Path directory,
       RocksDbOptions options,
@@ -163,10 +167,10 @@ final class RocksDbRuntime implements AutoCloseable {
     try {
       SyncedSequenceMark mark = SyncedSequenceMark.open(directory.resolve(MARK));
       RocksDbAdmissionControl admission = new RocksDbAdmissionControl(pressure);
-      MarkingSink sink =
-          new MarkingSink(
+      SyncTrackingSink sink =
+          new SyncTrackingSink(
               sinkDecorator.apply(rocksDbDatabase), rocksDbDatabase, mark, admission::fail);
-      return new Opened(lock, rocksDbDatabase, mark, sink, admission, pressure);
+      return new OpenedResources(lock, rocksDbDatabase, mark, sink, admission, pressure);
     } catch (IOException | RuntimeException e) {
       rocksDbDatabase.close();
       throw e;
@@ -174,7 +178,7 @@ final class RocksDbRuntime implements AutoCloseable {
   }
 
   RocksDbDatabase rocksDbDatabase() {
-    return opened.rocksDbDatabase();
+    return openedResources.rocksDbDatabase();
   }
 
   RocksDbBatchSubmitter rocksDbBatchSubmitter() {
@@ -191,11 +195,11 @@ final class RocksDbRuntime implements AutoCloseable {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    opened.admission().close();
-    chores.close();
+    openedResources.admission().close();
+    scheduler.close();
     groupCommitter.close();
     try {
-      opened.close();
+      openedResources.close();
     } catch (IOException e) {
       LOG.warn("closing the store's files failed", e);
     }

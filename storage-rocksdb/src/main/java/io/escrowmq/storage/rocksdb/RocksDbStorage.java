@@ -25,9 +25,9 @@ final class RocksDbStorage extends AssembledStorage {
 
   /** Opens a store with a decorator around the sink of its groups, for tests. */
   static RocksDbStorage open(
-      StorageSettings settings, StorageContext context, UnaryOperator<GroupSink> detour) {
+      StorageSettings settings, StorageContext context, UnaryOperator<GroupSink> sinkDecorator) {
     requireLocal("rocksdb", settings.durability());
-    return new RocksDbStorage(RocksDbRuntime.open(settings, context, detour), context);
+    return new RocksDbStorage(RocksDbRuntime.open(settings, context, sinkDecorator), context);
   }
 
   RocksDbRuntime rocksDbRuntime() {

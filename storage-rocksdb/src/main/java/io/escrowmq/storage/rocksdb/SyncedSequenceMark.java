@@ -10,7 +10,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /**
- * A file beside the database with a lower bound of the durable data: the sequence number of the last synced group and its checksum, 16 bytes. RocksDB stops replaying its log at the first damage and cannot distinguish a torn tail from lost data; this number lets the engine distinguish them. The file is written after the sync and is never synced itself, so its value may be stale but is never too high. Confined to one thread.
+ * A file beside the database with a lower bound of the durable data: the sequence number of the
+ * last synced group and its checksum, 16 bytes. RocksDB stops replaying its log at the first damage
+ * and cannot distinguish a torn tail from lost data; this number lets the engine distinguish them.
+ * The file is written after the sync and is never synced itself, so its value may be stale but is
+ * never too high. Confined to one thread.
  */
 final class SyncedSequenceMark implements AutoCloseable {
 
@@ -59,7 +63,8 @@ final class SyncedSequenceMark implements AutoCloseable {
     long marked = read();
     if (recoveredSequence < marked) {
       throw new StorageException.Corrupt(
-          ("%s was recovered only up to sequence number %s, but %s had been synced: the" + " write-ahead log is damaged")
+          ("%s was recovered only up to sequence number %s, but %s had been synced: the"
+                  + " write-ahead log is damaged")
               .formatted(file.getParent(), recoveredSequence, marked));
     }
   }

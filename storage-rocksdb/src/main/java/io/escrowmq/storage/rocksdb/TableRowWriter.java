@@ -14,7 +14,7 @@ import java.util.Optional;
 final class TableRowWriter {
 
   private final RocksDbDatabase rocksDbDatabase;
-  private final StoreState state;
+  private final RocksDbCounters state;
   private final BatchBuffer out;
 
   /** The rows that this group has changed or read. */
@@ -22,7 +22,7 @@ final class TableRowWriter {
 
   private record Name(String table, Bytes key) {}
 
-  TableRowWriter(RocksDbDatabase rocksDbDatabase, StoreState state, BatchBuffer out) {
+  TableRowWriter(RocksDbDatabase rocksDbDatabase, RocksDbCounters state, BatchBuffer out) {
     this.rocksDbDatabase = rocksDbDatabase;
     this.state = state;
     this.out = out;

@@ -62,7 +62,7 @@ class EndlessRecordsTest extends StorageContract {
     long end = Files.size(log());
     Files.write(log(), tail, StandardOpenOption.APPEND);
     assertThat(records().find())
-        .containsExactly(new RecycledRecordRepair.Found(log(), end + TYPE_AT, type));
+        .containsExactly(new RecycledRecordRepair.RecyclableRecord(log(), end + TYPE_AT, type));
     assertThat(openAndCount()).isEqualTo(MESSAGES);
     assertThat(openAndCount()).isEqualTo(MESSAGES);
   }

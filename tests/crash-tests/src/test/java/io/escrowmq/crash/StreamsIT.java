@@ -111,7 +111,8 @@ final class StreamsIT {
     changed.stream("clicks", TEXT).keyBy("by-page", it -> it, TEXT).sum("counts", String::length);
     assertThatThrownBy(() -> settings.start(changed))
         .isInstanceOf(StreamsException.class)
-        .hasMessageContainingAll("has stored state for 'count by by-page'", "Give the step a new name");
+        .hasMessageContainingAll(
+            "has stored state for 'count by by-page'", "Give the step a new name");
   }
 
   @Test

@@ -2,7 +2,7 @@ package io.escrowmq.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.escrowmq.broker.intake.IntakeTopics;
+import io.escrowmq.broker.intake.IntakeTopicAllowlist;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.spi.storage.Message;
@@ -73,12 +73,12 @@ final class IntakeFixture implements AutoCloseable {
         directory,
         new JdbcStorageProvider(),
         optionsBeside(bank),
-        Map.of("bank", besideTheStore(bank, IntakeTopics.ALL)),
+        Map.of("bank", besideTheStore(bank, IntakeTopicAllowlist.ALL)),
         change);
   }
 
   /** The settings of that intake. */
-  static IntakeSettings besideTheStore(String bank, IntakeTopics topics) {
+  static IntakeSettings besideTheStore(String bank, IntakeTopicAllowlist topics) {
     return IntakeSettings.of(Map.of("schema", schemaOf(bank)), topics);
   }
 
@@ -101,7 +101,7 @@ final class IntakeFixture implements AutoCloseable {
         directory,
         engine,
         Map.of(),
-        Map.of("bank", IntakeSettings.of(Map.of("url", bank), IntakeTopics.ALL)),
+        Map.of("bank", IntakeSettings.of(Map.of("url", bank), IntakeTopicAllowlist.ALL)),
         settings -> settings);
   }
 

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.escrowmq.broker.intake.IntakeTopics;
+import io.escrowmq.broker.intake.IntakeTopicAllowlist;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.IntakeRow;
 import io.escrowmq.spi.storage.IntakeScope;
@@ -197,7 +197,8 @@ class IntakeIT {
   @Test
   void rowsForTopicsThatTheIntakeMayNotSendToArePutAside() throws Exception {
     String bank = bank();
-    IntakeTopics topics = IntakeTopics.of("escrowmq.intake.bank.topics", "payments, order-*");
+    IntakeTopicAllowlist topics =
+        IntakeTopicAllowlist.of("escrowmq.intake.bank.topics", "payments, order-*");
     Map<String, IntakeSettings> intakes =
         Map.of("bank", IntakeFixture.besideTheStore(bank, topics));
     try (IntakeFixture node =

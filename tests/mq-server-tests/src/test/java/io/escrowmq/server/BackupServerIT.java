@@ -39,7 +39,8 @@ final class BackupServerIT {
       assertThat(again.err()).contains("monday already exists");
       CliRun outside = CliRun.of("backup", "--to", directory.resolve("x").toString(), there);
       assertThat(outside.code()).isEqualTo(2);
-      assertThat(outside.err()).contains("a backup must be written to its own folder", "escrowmq.backup.dir");
+      assertThat(outside.err())
+          .contains("a backup must be written to its own folder", "escrowmq.backup.dir");
       CliRun running = restore("commitlog:" + data);
       assertThat(running.code()).isEqualTo(4);
       assertThat(running.err()).contains("is not empty", "Stop its server");

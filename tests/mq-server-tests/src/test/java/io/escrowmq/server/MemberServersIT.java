@@ -70,7 +70,8 @@ final class MemberServersIT {
 
       CliRun refused = member("two", "add", members.getLast());
       assertThat(refused.code()).isEqualTo(2);
-      assertThat(refused.err()).contains("cannot reach the new member at", "Start its server first");
+      assertThat(refused.err())
+          .contains("cannot reach the new member at", "Start its server first");
 
       // Typed on the one that goes: it passes it on to who leads.
       assertThat(member("two", "remove", second).out()).contains("is no longer a member");

@@ -193,7 +193,7 @@ final class OutsideChecksIT {
                 .formatted(secret, secret));
     assertThatThrownBy(() -> ChecksFile.read(file))
         .satisfies(e ->
-            assertThat(StartFailure.text(e))
+            assertThat(StartFailureFormatter.text(e))
                 .contains("unknown key 'b.smtp.url'", " 3:")
                 .contains("underscore in its host name 'my_service:8080'", " 1:")
                 .contains("'3' has no unit", " 6:"));

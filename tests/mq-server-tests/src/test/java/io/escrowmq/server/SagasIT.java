@@ -148,7 +148,8 @@ final class SagasIT {
         "{\"step\":\"flight\",\"outcome\":\"done\",\"answer\":\"{}\",\"reason\":\"by phone\"}";
     assertThat(as("eve", saga + "/answer", done).statusCode()).isEqualTo(403);
     assertThat(as("ann", saga + "/turn-back", "{\"reason\":\"no\"}").statusCode()).isEqualTo(202);
-    assertThat(as("bob", saga + "/answer", done).body()).contains("ann proposed a different action");
+    assertThat(as("bob", saga + "/answer", done).body())
+        .contains("ann proposed a different action");
     assertThat(as("bob", saga + "/withdraw", "{\"reason\":\"it is booked\"}").statusCode())
         .isEqualTo(200);
     assertThat(as("ann", saga + "/answer", done).statusCode()).isEqualTo(202);

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.certificates.CertificateState;
 import io.escrowmq.commandline.CliRun;
-import io.escrowmq.server.tls.CertificateWatch;
+import io.escrowmq.server.tls.CertificateWatcher;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -55,7 +55,7 @@ final class TlsServerIT {
       String[] byOther = {"topic", "list", "--server", url, "--ca", certificate.toString()};
       assertThat(CliRun.of(byOther).code()).isEqualTo(6);
 
-      CertificateWatch watch = server.context().getBean(CertificateWatch.class);
+      CertificateWatcher watch = server.context().getBean(CertificateWatcher.class);
       Files.writeString(keys, "half of it");
       await().atMost(PATIENCE).until(() -> warnings(watch) == 2);
       assertThat(byDirectory(data)).as("the old one is still shown").isZero();
@@ -74,7 +74,7 @@ final class TlsServerIT {
     return CliRun.of("topic", "list", "--data", data.toString()).code();
   }
 
-  private static long warnings(CertificateWatch watch) {
+  private static long warnings(CertificateWatcher watch) {
     return watch.states().stream().filter(state -> state.warning().isPresent()).count();
   }
 

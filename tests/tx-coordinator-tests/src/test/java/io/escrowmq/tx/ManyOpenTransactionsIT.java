@@ -121,7 +121,7 @@ final class ManyOpenTransactionsIT {
 
   /** Every page of the register looks at a bounded number; memory has one page. */
   private static void listAll(Scene scene, TimeSource clock) {
-    TransactionRegister register = scene.coordinator().register();
+    TransactionQueryService register = scene.coordinator().register();
     long start = clock.nanos();
     long longest = 0;
     long pages = 0;
@@ -137,7 +137,7 @@ final class ManyOpenTransactionsIT {
                   Optional.empty(),
                   Optional.empty(),
                   0,
-                  TransactionRegister.MAX_LIMIT,
+                  TransactionQueryService.MAX_LIMIT,
                   cursor));
       longest = Math.max(longest, clock.nanos() - pageStart);
       pages++;
@@ -147,7 +147,7 @@ final class ManyOpenTransactionsIT {
     report("looked through all in " + pages + " pages", start, clock);
     System.out.println("longest page " + longest / 1_000_000 + " ms");
     assertThat(found).isEqualTo(1);
-    assertThat(pages).isGreaterThanOrEqualTo(COUNT / TransactionRegister.MAX_SCANNED);
+    assertThat(pages).isGreaterThanOrEqualTo(COUNT / TransactionQueryService.MAX_SCANNED);
   }
 
   /** One of a million, by its key: one page, in the time of a few reads. */
@@ -166,7 +166,7 @@ final class ManyOpenTransactionsIT {
                       Optional.empty(),
                       Optional.of(key),
                       0,
-                      TransactionRegister.MAX_LIMIT,
+                      TransactionQueryService.MAX_LIMIT,
                       Optional.empty()));
       assertThat(page.entries()).extracting(TransactionEntry::key).containsExactly(key);
       assertThat(page.cursor()).isEmpty();

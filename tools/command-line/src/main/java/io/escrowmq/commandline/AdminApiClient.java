@@ -192,7 +192,8 @@ final class AdminApiClient {
           ExitCode.USAGE,
           base + " is not a valid server address (" + e.getMessage() + ")",
           base.contains("_")
-              ? "Host names must not contain an underscore: use another name of the host, or" + " its IP address."
+              ? "Host names must not contain an underscore: use another name of the host, or"
+                  + " its IP address."
               : "Use a URL such as http://127.0.0.1:8080.");
     }
     authorization().ifPresent(user -> request.header("Authorization", user));
@@ -233,7 +234,8 @@ final class AdminApiClient {
         "no server answers at " + base() + " (" + e + ")",
         closed
             ? data
-                + " belongs to another account: run this command as that account, or specify" + " the server with --server URL."
+                + " belongs to another account: run this command as that account, or specify"
+                + " the server with --server URL."
             : "Start a server with './mq server', or specify another one with --server URL.");
   }
 
@@ -282,9 +284,7 @@ final class AdminApiClient {
     return ExitCode.OK;
   }
 
-  /**
-   * Prints the whole response as JSON.
-   */
+  /** Prints the whole response as JSON. */
   void print(Object answer) {
     out().println(JSON.writerWithDefaultPrettyPrinter().writeValueAsString(answer));
   }
@@ -297,7 +297,8 @@ final class AdminApiClient {
   }
 
   /**
-   * Whether the data directory contains an endpoints file, which means that a server is running or did not shut down cleanly.
+   * Whether the data directory contains an endpoints file, which means that a server is running or
+   * did not shut down cleanly.
    */
   boolean isAnnounced() {
     return local().isPresent();
@@ -321,7 +322,8 @@ final class AdminApiClient {
       throw new CliException(
           ExitCode.FAILED,
           "the response (HTTP " + status + ") is not JSON",
-          "Check that --server is the address of an EscrowMQ server. With TLS, the address" + " begins with https://.");
+          "Check that --server is the address of an EscrowMQ server. With TLS, the address"
+              + " begins with https://.");
     }
     if (!ok) {
       throw new CliException(

@@ -113,14 +113,14 @@ final class AuditCommand implements Callable<Integer> {
       description = "Exports all matching changes as CSV, for spreadsheets and archives.")
   int export(
       @Mixin AdminApiClient server,
-      @Mixin FilterOptions span,
+      @Mixin FilterOptions filterOptions,
       @Option(
               names = "--bom",
               description = "Start with a byte-order mark, so that Excel detects the encoding")
           boolean bom,
       @Mixin OutputOption outputOption)
       throws IOException {
-    Map<String, Object> query = span.query();
+    Map<String, Object> query = filterOptions.query();
     if (bom) {
       query.put("bom", true);
     }

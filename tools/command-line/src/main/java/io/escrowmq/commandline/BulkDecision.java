@@ -69,7 +69,9 @@ final class BulkDecision {
       String decision) {
     if (all == (handles != null && !handles.isEmpty())) {
       throw new CliException(
-          ExitCode.USAGE, "specify either transaction handles or --all", "Pass one or more handles, or --all, but not both.");
+          ExitCode.USAGE,
+          "specify either transaction handles or --all",
+          "Pass one or more handles, or --all, but not both.");
     }
     if (preview) {
       ObjectNode found = findMatching(adminApiClient, decision);
@@ -140,7 +142,8 @@ final class BulkDecision {
       } catch (CliException e) {
         if (sum.path("count").asLong() > 0) {
           String text =
-              ("%s transactions are done and %s remain: run the command again; decisions" + " that were already made are kept")
+              ("%s transactions are done and %s remain: run the command again; decisions"
+                      + " that were already made are kept")
                   .formatted(sum.path("count"), left.size());
           adminApiClient.out().println(text);
         }
@@ -173,7 +176,8 @@ final class BulkDecision {
             out.println(
                 "  "
                     + proposed
-                    + " of them are proposed: another operator must request the same" + " decision, for example with --all --proposed");
+                    + " of them are proposed: another operator must request the same"
+                    + " decision, for example with --all --proposed");
           }
           if (!refused.isEmpty()) {
             printRefused(refused, out);

@@ -41,12 +41,14 @@ final class CertificateDiagnosis {
     if (presented != null && presented.getNotAfter().toInstant().isBefore(now)) {
       return failure(
           subject + " expired on " + presented.getNotAfter().toInstant(),
-          "Replace the server's certificate file (server.ssl.certificate); no restart is" + " needed.");
+          "Replace the server's certificate file (server.ssl.certificate); no restart is"
+              + " needed.");
     }
     if (presented != null && presented.getNotBefore().toInstant().isAfter(now)) {
       return failure(
           subject + " is not valid until " + presented.getNotBefore().toInstant(),
-          "Check this machine's clock. If it is correct, wait, or give the server another" + " certificate.");
+          "Check this machine's clock. If it is correct, wait, or give the server another"
+              + " certificate.");
     }
     if (presented != null
         && String.valueOf(refusal.getMessage()).matches("(?s).*No (subject alt|name match).*")) {

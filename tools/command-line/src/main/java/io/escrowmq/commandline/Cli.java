@@ -32,9 +32,9 @@ import picocli.CommandLine.ScopeType;
       StorageCommand.class,
       BackupCommand.class,
       RestoreCommand.class,
-      ApplicationTables.IntakeCommand.class,
-      ApplicationTables.InboxCommand.class,
-      ApplicationTables.JournalCommand.class,
+      ApplicationTableCommands.IntakeCommand.class,
+      ApplicationTableCommands.InboxCommand.class,
+      ApplicationTableCommands.JournalCommand.class,
       ConfigCommand.class,
       DoctorCommand.class
     })

@@ -50,7 +50,7 @@ final class ClusterDrainCommand implements Callable<Integer> {
       List<Integer> left = servedHere(answer);
       String why = left.isEmpty() ? "" : ": no other server takes shard " + left;
       out.println("Do not stop " + server + " yet" + why + ".");
-      ClusterStatusCommand.printTroubles(answer, out);
+      ClusterStatusCommand.printProblems(answer, out);
     }
   }
 

@@ -23,8 +23,7 @@ final class ClusterMemberCommand extends ParentCommand {
   int list(@Mixin AdminApiClient adminApiClient) {
     JsonNode answer = adminApiClient.get(PATH);
     if (answer.path("members").isEmpty()) {
-      return adminApiClient.print(
-          answer, "There are no members: this store is not replicated.");
+      return adminApiClient.print(answer, "There are no members: this store is not replicated.");
     }
     return adminApiClient.print(
         answer,
@@ -97,7 +96,9 @@ final class ClusterMemberCommand extends ParentCommand {
         done
             ? success
             : halfway
-                + OwnCommand.in(" This continues in the background; check the progress with './mq cluster" + " status'."));
+                + OwnCommand.in(
+                    " This continues in the background; check the progress with './mq cluster"
+                        + " status'."));
     return done ? ExitCode.OK : ExitCode.FAILED;
   }
 

@@ -48,10 +48,11 @@ final class ClusterStatusCommand implements Callable<Integer> {
     if (answer.path("drained").asBoolean()) {
       out.printf(
           OwnCommand.in(
-              "%s is drained: restart it, or undo the drain with './mq cluster drain" + " --undo'.%n"),
+              "%s is drained: restart it, or undo the drain with './mq cluster drain"
+                  + " --undo'.%n"),
           answer.path("server").asString());
     }
-    printTroubles(answer, out);
+    printProblems(answer, out);
     if (answer.path("well").asBoolean()) {
       out.println(allIsWell(answer.path("shards")));
     }
@@ -72,7 +73,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
   }
 
   /** Prints each problem and its remedy. */
-  static void printTroubles(JsonNode answer, PrintWriter out) {
+  static void printProblems(JsonNode answer, PrintWriter out) {
     for (JsonNode trouble : answer.path("troubles")) {
       out.printf("%s%n  %s%n", trouble.path("text").asString(), trouble.path("remedy").asString());
     }

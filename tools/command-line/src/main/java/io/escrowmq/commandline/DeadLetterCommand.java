@@ -151,7 +151,9 @@ final class DeadLetterCommand extends ParentCommand {
     boolean named = letters != null && !letters.isEmpty();
     if (named == resendOptions.all) {
       throw new CliException(
-          ExitCode.USAGE, "specify either dead letters or --all", "Pass one or more dead letters, like 0-17, or --all, but not both.");
+          ExitCode.USAGE,
+          "specify either dead letters or --all",
+          "Pass one or more dead letters, like 0-17, or --all, but not both.");
     }
     Map<String, Object> body =
         RestFields.of("again", resendOptions.again, "reason", resendOptions.reason);
@@ -205,7 +207,9 @@ final class DeadLetterCommand extends ParentCommand {
     Matcher matcher = POSITION_PATTERN.matcher(letter);
     if (!matcher.matches()) {
       throw new CliException(
-          ExitCode.USAGE, letter + " does not identify a dead letter", "Use the form QUEUE-OFFSET, like 0-17.");
+          ExitCode.USAGE,
+          letter + " does not identify a dead letter",
+          "Use the form QUEUE-OFFSET, like 0-17.");
     }
     return Map.of(
         "queue", Integer.valueOf(matcher.group(1)), "offset", Long.valueOf(matcher.group(2)));

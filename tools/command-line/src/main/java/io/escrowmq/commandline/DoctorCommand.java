@@ -1,7 +1,7 @@
 package io.escrowmq.commandline;
 
-import io.escrowmq.commandline.machine.CertificateFindings;
-import io.escrowmq.commandline.machine.DirectoryFindings;
+import io.escrowmq.commandline.machine.CertificateChecks;
+import io.escrowmq.commandline.machine.DataDirectoryChecks;
 import io.escrowmq.commandline.machine.DoctorFinding;
 import io.escrowmq.commandline.machine.InstalledDefaults;
 import io.escrowmq.commandline.machine.PortOwner;
@@ -93,8 +93,8 @@ final class DoctorCommand implements Callable<Integer> {
   public Integer call() {
     checkJava();
     SettingsReport report = checkSettings();
-    doctorFindings.addAll(CertificateFindings.of(report, Instant.ofEpochMilli(time.nowMs())));
-    DirectoryFindings directory = new DirectoryFindings(adminApiClient.data, disk, time);
+    doctorFindings.addAll(CertificateChecks.of(report, Instant.ofEpochMilli(time.nowMs())));
+    DataDirectoryChecks directory = new DataDirectoryChecks(adminApiClient.data, disk, time);
     doctorFindings.addAll(directory.space());
     if (!checkServer() && adminApiClient.server == null) {
       directory.owner(account).ifPresent(doctorFindings::add);
@@ -201,7 +201,9 @@ final class DoctorCommand implements Callable<Integer> {
             "clock",
             off.compareTo(CLOCK_TOLERANCE) <= 0,
             value,
-            "Synchronize both clocks with a time server (timedatectl set-ntp true): the" + " ages of messages and transactions and the validity of certificates depend on" + " them."));
+            "Synchronize both clocks with a time server (timedatectl set-ntp true): the"
+                + " ages of messages and transactions and the validity of certificates depend on"
+                + " them."));
   }
 
   /**

@@ -44,7 +44,9 @@ final class GroupCommand extends ParentCommand {
           if (answer.path("streamApplication").asBoolean(false)) {
             out.println(
                 OwnCommand.in(
-                    "  it is a stream application: './mq streams show " + group + "' shows details"));
+                    "  it is a stream application: './mq streams show "
+                        + group
+                        + "' shows details"));
           }
           long waiting = answer.path("waitingForRetry").asLong();
           if (waiting > 0) {
@@ -57,7 +59,8 @@ final class GroupCommand extends ParentCommand {
                   out.println(
                       "  "
                           + id.asString()
-                          + " is the id of several clients, which all receive the same" + " messages. Give each client its own instance name."));
+                          + " is the id of several clients, which all receive the same"
+                          + " messages. Give each client its own instance name."));
           new ConsoleTable("TOPIC", "QUEUE", "OFFSET", "MAX OFFSET", "LAG")
               .rows(answer.path("queues"), "topic", "queue", "committed", "maxOffset", "lag")
               .print(out);

@@ -45,7 +45,7 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    StoreLocation target = to.side();
+    StoreLocation target = to.location();
     StoreOption.createDirectory(target);
     long start = time.nanos();
     BackupRestore restore = new BackupRestore(from, fromShard, target, StorageContext.system());

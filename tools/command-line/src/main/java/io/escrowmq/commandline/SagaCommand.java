@@ -220,9 +220,9 @@ final class SagaCommand extends ParentCommand {
               + " service.")
   int ddl(
       @Mixin ScriptPrinter scriptPrinter,
-      @Option(names = "--vendor", required = true, description = ApplicationTables.VENDOR)
+      @Option(names = "--vendor", required = true, description = ApplicationTableCommands.VENDOR)
           String name) {
-    return scriptPrinter.print(() -> Fence.ddl(ApplicationTables.vendor(this, name)));
+    return scriptPrinter.print(() -> Fence.ddl(ApplicationTableCommands.vendor(this, name)));
   }
 
   private static int postAction(

@@ -1,6 +1,6 @@
 package io.escrowmq.commandline;
 
-import io.escrowmq.server.files.PlainText;
+import io.escrowmq.server.files.TextFileReader;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ final class SecretOptions {
 
   private static String fromFile(Path file) {
     try {
-      String secret = PlainText.firstLine(file);
+      String secret = TextFileReader.firstLine(file);
       if (secret.isEmpty()) {
         throw new CliException(
             ExitCode.USAGE, file + " is empty", "Put the secret on the first line of the file.");

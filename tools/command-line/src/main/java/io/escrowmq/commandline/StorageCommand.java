@@ -55,7 +55,10 @@ final class StorageCommand extends ParentCommand {
       return scriptPrinter.print(() -> {
         if (!SchemaManager.vendors().contains(vendor)) {
           throw new IllegalArgumentException(
-              "No table definitions for vendor " + vendor + "; supported vendors: " + SchemaManager.vendors());
+              "No table definitions for vendor "
+                  + vendor
+                  + "; supported vendors: "
+                  + SchemaManager.vendors());
         }
         return shards > 0
             ? SchemaManager.sharedScript(vendor, schema, shards)
@@ -78,7 +81,7 @@ final class StorageCommand extends ParentCommand {
     @Unmatched
     @SuppressWarnings(
         "UnusedVariable") // Accepted so that no error message echoes an option, which may be a
-                          // password.
+    // password.
     private List<String> options = List.of();
 
     @Override

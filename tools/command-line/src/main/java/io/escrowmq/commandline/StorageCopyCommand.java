@@ -68,9 +68,9 @@ final class StorageCopyCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     StoreLocation source =
-        OptionParsing.parse(spec, () -> StoreOption.side("--from", from, fromSettings))
+        OptionParsing.parse(spec, () -> StoreOption.location("--from", from, fromSettings))
             .withShard(fromShard);
-    StoreLocation target = to.side().withShard(toShard);
+    StoreLocation target = to.location().withShard(toShard);
     StoreOption.createDirectory(target);
     long start = time.nanos();
     StorageCopy copy = new StorageCopy(source, target, acceptDegraded, StorageContext.system());
@@ -95,6 +95,8 @@ final class StorageCopyCommand implements Callable<Integer> {
             seconds);
     spec.commandLine()
         .getOut()
-        .println(StoreOption.advice(target, to) + "; keep the source until you have checked the new server");
+        .println(
+            StoreOption.advice(target, to)
+                + "; keep the source until you have checked the new server");
   }
 }

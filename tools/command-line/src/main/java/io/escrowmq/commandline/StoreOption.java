@@ -6,9 +6,9 @@ import io.escrowmq.node.OfflineStore;
 import io.escrowmq.node.StorageCopy.StoreLocation;
 import io.escrowmq.server.files.OwnerOnlyPermissions;
 import io.escrowmq.server.files.SettingsProblems;
+import io.escrowmq.server.settings.CommandSettingsBinder;
 import io.escrowmq.server.settings.EscrowSettings;
 import io.escrowmq.server.settings.NodeSettingsFactory;
-import io.escrowmq.server.settings.SettingsText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -55,8 +55,8 @@ public final class StoreOption {
     private List<String> settings = List.of();
 
     /** Returns the store that the options describe. */
-    public StoreLocation side() {
-      return OptionParsing.parse(command, () -> StoreOption.side("--to", to, settings));
+    public StoreLocation location() {
+      return OptionParsing.parse(command, () -> StoreOption.location("--to", to, settings));
     }
 
     /** Returns the option's value as typed. */
@@ -76,7 +76,7 @@ public final class StoreOption {
    * @throws IllegalArgumentException with the reason and a remedy if the input does not describe a
    *     store
    */
-  public static StoreLocation side(String option, String store, List<String> settings) {
+  public static StoreLocation location(String option, String store, List<String> settings) {
     int colon = store.indexOf(':');
     String type = colon < 0 ? store : store.substring(0, colon);
     String directory = colon < 0 ? DEFAULT_DIRECTORY : store.substring(colon + 1);
@@ -87,7 +87,8 @@ public final class StoreOption {
     for (String setting : settings) {
       int equals = setting.indexOf('=');
       if (equals < 1) {
-        throw new IllegalArgumentException(option + "-set expects KEY=VALUE, not '" + setting + "'");
+        throw new IllegalArgumentException(
+            option + "-set expects KEY=VALUE, not '" + setting + "'");
       }
       String key = setting.substring(0, equals);
       values.put(
@@ -96,7 +97,7 @@ public final class StoreOption {
     }
     values.put(SERVER_SETTING + "storage.type", type);
     values.put(SERVER_SETTING + "data-dir", directory);
-    return side(option, values);
+    return location(option, values);
   }
 
   /**
@@ -123,16 +124,20 @@ public final class StoreOption {
   /** Returns the next step for the operator after a store was filled. */
   static String advice(StoreLocation target, TargetOptions store) {
     return OfflineStore.isSharded(target)
-        ? "start this server on " + store + ", and start the other servers without data: they will replicate everything"
+        ? "start this server on "
+            + store
+            + ", and start the other servers without data: they will replicate everything"
         : "start the server on " + store;
   }
 
-  private static StoreLocation side(String option, Map<String, String> values) {
+  private static StoreLocation location(String option, Map<String, String> values) {
     try {
-      EscrowSettings settings = SettingsText.bind(values);
+      EscrowSettings settings = CommandSettingsBinder.bind(values);
       if (settings.cluster().shards() > 0) {
         throw new IllegalArgumentException(
-            ("%s: cluster.shards=%s splits one database into several stores, but this" + " command supports only a single store. Specify a store without cluster.shards;" + " to get messages into servers that share a database, send them as a producer")
+            ("%s: cluster.shards=%s splits one database into several stores, but this"
+                    + " command supports only a single store. Specify a store without cluster.shards;"
+                    + " to get messages into servers that share a database, send them as a producer")
                 .formatted(option, settings.cluster().shards()));
       }
       NodeSettings node = NodeSettingsFactory.from(settings);

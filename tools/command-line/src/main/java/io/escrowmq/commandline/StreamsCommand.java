@@ -106,9 +106,7 @@ final class StreamsCommand extends ParentCommand {
     return reportSilentBrokers(adminApiClient, answer);
   }
 
-  /**
-   * Prints lines with control characters replaced, because clients supply these texts.
-   */
+  /** Prints lines with control characters replaced, because clients supply these texts. */
   private static void printLines(PrintWriter out, JsonNode text, int skipped) {
     text.asString()
         .lines()
@@ -235,7 +233,8 @@ final class StreamsCommand extends ParentCommand {
     if (adminApiClient.broker != null) {
       throw new CliException(
           ExitCode.USAGE,
-          "an application must be reset on all brokers, because a partly reset application" + " cannot start",
+          "an application must be reset on all brokers, because a partly reset application"
+              + " cannot start",
           "Omit --broker.");
     }
     String path = path(name) + "/reset";
@@ -247,7 +246,8 @@ final class StreamsCommand extends ParentCommand {
       ConfirmationPrompt.require(
           "forget "
               + loss(name, preview)
-              + "? At its next start it reprocesses all messages that its inputs still have," + " and writes the results again.",
+              + "? At its next start it reprocesses all messages that its inputs still have,"
+              + " and writes the results again.",
           name + " was not reset");
     }
     JsonNode answer =

@@ -34,7 +34,9 @@ final class TransactionCommand extends ParentCommand {
     Map<String, Object> requestBody() {
       if (reason == null) {
         throw new CliException(
-            ExitCode.USAGE, "why?", "Give a reason with --reason TEXT; it becomes part of the audit record.");
+            ExitCode.USAGE,
+            "why?",
+            "Give a reason with --reason TEXT; it becomes part of the audit record.");
       }
       return RestFields.of("reason", reason, "operator", operatorOption.name().orElse(null));
     }
@@ -63,7 +65,7 @@ final class TransactionCommand extends ParentCommand {
     @Option(
         names = "--min-age",
         paramLabel = "TIME",
-        converter = TimeOption.class,
+        converter = DurationConverter.class,
         description = "Minimum age, for example 5m")
     @Nullable String minAge;
 
@@ -119,7 +121,8 @@ final class TransactionCommand extends ParentCommand {
           events(answer).print(out);
           if (!answer.path("eventsComplete").asBoolean(true)) {
             out.println(
-                "There are more events; only the newest and the decision are shown. To list" + " the others:"
+                "There are more events; only the newest and the decision are shown. To list"
+                    + " the others:"
                     + OwnCommand.in(
                         " './mq message get --topic EMQ_SYS_TX_AUDIT --limit 500 --key ")
                     + handle
@@ -302,8 +305,10 @@ final class TransactionCommand extends ParentCommand {
     if (!whole) {
       throw new CliException(
           ExitCode.INCOMPLETE,
-          "the export is incomplete: the store's retention has deleted the records of the" + " oldest decisions in that period",
-          "Export more often, for example daily, or increase" + " escrowmq.storage.retention.max-age, and max-bytes if it is set.");
+          "the export is incomplete: the store's retention has deleted the records of the"
+              + " oldest decisions in that period",
+          "Export more often, for example daily, or increase"
+              + " escrowmq.storage.retention.max-age, and max-bytes if it is set.");
     }
     return ExitCode.OK;
   }
@@ -323,7 +328,8 @@ final class TransactionCommand extends ParentCommand {
     String text =
         switch (answer.path("outcome").asString()) {
           case "proposed" ->
-              ("%s of %s is proposed: another operator must request the same decision before" + " %s")
+              ("%s of %s is proposed: another operator must request the same decision before"
+                      + " %s")
                   .formatted(decision, handle, answer.path("proposal").path("until").asString());
           case "repeated" -> handle + " had this decision already: " + decision;
           default -> handle + " is decided: " + decision;

@@ -41,14 +41,14 @@ final class TransactionRulesCommand extends ParentCommand {
 
     @Option(
         names = "--first",
-        converter = TimeOption.class,
+        converter = DurationConverter.class,
         paramLabel = "TIME",
         description = "Time until the first check-back, for example 10s")
     @Nullable String first;
 
     @Option(
         names = "--interval",
-        converter = TimeOption.class,
+        converter = DurationConverter.class,
         paramLabel = "TIME",
         description = "Time from the first check-back to the second")
     @Nullable String interval;
@@ -61,7 +61,7 @@ final class TransactionRulesCommand extends ParentCommand {
 
     @Option(
         names = "--max-interval",
-        converter = TimeOption.class,
+        converter = DurationConverter.class,
         paramLabel = "TIME",
         description = "Maximum interval")
     @Nullable String maxInterval;
@@ -80,7 +80,7 @@ final class TransactionRulesCommand extends ParentCommand {
 
     @Option(
         names = "--max-age",
-        converter = TimeOption.class,
+        converter = DurationConverter.class,
         paramLabel = "TIME",
         description = "Age at which the server gives up")
     @Nullable String maxAge;

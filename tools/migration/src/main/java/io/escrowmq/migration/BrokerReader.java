@@ -67,7 +67,7 @@ record BrokerReader(SourceCluster cluster) {
         topic.getPerm(),
         topic.getTopicSysFlag(),
         topic.isOrder(),
-        unsigned(topic.getAttributes()));
+        withoutPlusPrefix(topic.getAttributes()));
   }
 
   private Map<String, GroupConfig> groups(SourceBroker broker) {
@@ -92,7 +92,7 @@ record BrokerReader(SourceCluster cluster) {
         group.isNotifyConsumerIdsChangedEnable(),
         group.getRetryQueueNums(),
         group.getRetryMaxTimes(),
-        unsigned(group.getAttributes()),
+        withoutPlusPrefix(group.getAttributes()),
         // The remaining fields, in the form in which an admin tool would set them on EscrowMQ; see
         // GroupConfig#others.
         Map.of(
@@ -123,7 +123,7 @@ record BrokerReader(SourceCluster cluster) {
     };
   }
 
-  private static Map<String, String> unsigned(Map<String, String> attributes) {
+  private static Map<String, String> withoutPlusPrefix(Map<String, String> attributes) {
     Map<String, String> plain = new LinkedHashMap<>();
     attributes.forEach(
         (name, value) -> plain.put(name.startsWith("+") ? name.substring(1) : name, value));
@@ -178,7 +178,8 @@ record BrokerReader(SourceCluster cluster) {
       return 0;
     }
     RemotingCommand response =
-        cluster.invoke("fetching the progress of delayed messages", broker, RequestCode.GET_ALL_DELAY_OFFSET);
+        cluster.invoke(
+            "fetching the progress of delayed messages", broker, RequestCode.GET_ALL_DELAY_OFFSET);
     JSONObject delivered = object(object(response), "offsetTable");
     long waiting = 0;
     for (int number = 0; number < topic.writeQueues(); number++) {
@@ -194,7 +195,8 @@ record BrokerReader(SourceCluster cluster) {
 
   private long timed(SourceBroker broker) {
     RemotingCommand response =
-        cluster.invoke("fetching the counts of timed messages", broker, RequestCode.GET_TIMER_METRICS);
+        cluster.invoke(
+            "fetching the counts of timed messages", broker, RequestCode.GET_TIMER_METRICS);
     JSONObject topics = object(object(response), "timingCount");
     long waiting = 0;
     for (String topic : topics.keySet()) {

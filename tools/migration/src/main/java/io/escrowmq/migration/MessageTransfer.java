@@ -180,7 +180,10 @@ final class MessageTransfer {
       if (!asWanted) {
         throw new MigrationException(
             Reason.FAILED,
-            "the target returned the unexpected outcome " + outcome + " to " + pendingBatch.mutations().get(i),
+            "the target returned the unexpected outcome "
+                + outcome
+                + " to "
+                + pendingBatch.mutations().get(i),
             "Another process wrote to the target: migrate into a new store.");
       }
     }

@@ -79,7 +79,7 @@ final class MigrateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    StoreLocation target = to.side();
+    StoreLocation target = to.location();
     SourceSettings settings = OptionParsing.parse(spec, () -> cluster.settings(environment));
     MigrationPlanner.Filters filters =
         new MigrationPlanner.Filters(NameFilter.of(topics), NameFilter.of(groups), messages);
@@ -132,7 +132,8 @@ final class MigrateCommand implements Callable<Integer> {
     if (result.newMessages() + result.movedOffsets() > 0) {
       out.printf(
           Locale.ROOT,
-          "since this run began the cluster received %d messages and %d offsets changed:" + " run again when its clients are stopped%n",
+          "since this run began the cluster received %d messages and %d offsets changed:"
+              + " run again when its clients are stopped%n",
           result.newMessages(),
           result.movedOffsets());
     }

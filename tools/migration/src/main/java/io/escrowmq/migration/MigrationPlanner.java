@@ -71,7 +71,9 @@ final class MigrationPlanner {
               notes.add(
                   "topic "
                       + topic
-                      + " is left out: it belongs to no known group (it holds the retries of" + " POP consumers, or of a deleted group). Let such consumers drain it" + " before you switch over.");
+                      + " is left out: it belongs to no known group (it holds the retries of"
+                      + " POP consumers, or of a deleted group). Let such consumers drain it"
+                      + " before you switch over.");
               yield false;
             }
           };
@@ -143,7 +145,8 @@ final class MigrationPlanner {
               && other.attributes().equals(first.attributes());
       if (!same) {
         notes.add(
-            ("topic %s is configured differently on different brokers; the configuration of" + " %s is used")
+            ("topic %s is configured differently on different brokers; the configuration of"
+                    + " %s is used")
                 .formatted(topic, hosts.getFirst().broker().name()));
       }
     }
@@ -204,7 +207,9 @@ final class MigrationPlanner {
       if (from < bounds.min() || from > bounds.max()) {
         String change =
             from < bounds.min()
-                ? ": its retention removed messages in between. Migrate into a new store, and" + " increase the source's retention (fileReservedTime) for the duration of" + " the migration."
+                ? ": its retention removed messages in between. Migrate into a new store, and"
+                    + " increase the source's retention (fileReservedTime) for the duration of"
+                    + " the migration."
                 : ": it was emptied or replaced by another queue. Migrate into a new store.";
         obstacles.add(
             "queue %s has offsets %s to %s now, and was copied up to %s%s"
@@ -226,7 +231,8 @@ final class MigrationPlanner {
   }
 
   /**
-   * Returns the lowest committed offset of any group. Empty if no group has consumed from the topic, or if one of its groups has never consumed from this queue.
+   * Returns the lowest committed offset of any group. Empty if no group has consumed from the
+   * topic, or if one of its groups has never consumed from this queue.
    */
   private OptionalLong lowestCommitted(SourceQueue queue) {
     Map<String, Map<SourceQueue, Long>> groups = committed.getOrDefault(queue.topic(), Map.of());
@@ -264,17 +270,20 @@ final class MigrationPlanner {
       return;
     }
     String name = topic.config().name();
-    String leaveOut = " Or leave it out: --topics '!" + name + "' (for a retry topic, use --groups).";
+    String leaveOut =
+        " Or leave it out: --topics '!" + name + "' (for a retry topic, use --groups).";
     if ((topic.config().permission() & READABLE) == 0) {
       obstacles.add(
-          ("topic %s has %s messages to copy and is not readable. Set its permission to 6" + " (read and write) at the source (mqadmin updateTopicPerm).%s")
+          ("topic %s has %s messages to copy and is not readable. Set its permission to 6"
+                  + " (read and write) at the source (mqadmin updateTopicPerm).%s")
               .formatted(name, topic.messages(), leaveOut));
     }
     String queueType = topic.config().attributes().getOrDefault("queue.type", "SimpleCQ");
     String cleanup = topic.config().attributes().getOrDefault("cleanup.policy", "DELETE");
     if (!queueType.equals("SimpleCQ") || !cleanup.equals("DELETE")) {
       obstacles.add(
-          ("topic %s has queue.type=%s and cleanup.policy=%s, whose offsets have gaps and" + " cannot be kept. Resend its messages with a program of your own.%s")
+          ("topic %s has queue.type=%s and cleanup.policy=%s, whose offsets have gaps and"
+                  + " cannot be kept. Resend its messages with a program of your own.%s")
               .formatted(name, queueType, cleanup, leaveOut));
     }
   }
@@ -291,7 +300,8 @@ final class MigrationPlanner {
             GroupConfig before = groups.putIfAbsent(name, group);
             if (before != null && !before.equals(group)) {
               notes.add(
-                  ("group %s is configured differently on different brokers; the first" + " broker's configuration is used")
+                  ("group %s is configured differently on different brokers; the first"
+                          + " broker's configuration is used")
                       .formatted(name));
             }
           });
@@ -339,7 +349,8 @@ final class MigrationPlanner {
     }
     if (!without.isEmpty()) {
       notes.add(
-          "groups without committed offsets at the source; as at the source, their" + " consumers start according to their own setting (ConsumeFromWhere): "
+          "groups without committed offsets at the source; as at the source, their"
+              + " consumers start according to their own setting (ConsumeFromWhere): "
               + String.join(", ", without));
     }
     return offsets;
@@ -355,14 +366,16 @@ final class MigrationPlanner {
             .toList();
     if (!unconsumed.isEmpty()) {
       notes.add(
-          "no selected group has committed an offset in these topics, so all their messages" + " count as unconsumed: "
+          "no selected group has committed an offset in these topics, so all their messages"
+              + " count as unconsumed: "
               + String.join(", ", unconsumed));
     }
   }
 
   private void noteWaiting() {
     SourceSnapshot.PendingCounts pendingCounts = source.waiting();
-    String stay = " Keep the old cluster running until they are delivered; a later run copies them.";
+    String stay =
+        " Keep the old cluster running until they are delivered; a later run copies them.";
     if (pendingCounts.delayed() + pendingCounts.timed() > 0) {
       notes.add(
           "not copied: %s messages that wait for a delay level and %s that wait for a time.%s"
@@ -372,13 +385,16 @@ final class MigrationPlanner {
       notes.add(
           "not copied: up to "
               + pendingCounts.half()
-              + " half messages of transactions (the count includes decided ones that the" + " broker has not cleaned up yet). Leave their producers connected to the old" + " cluster until they are decided; a later run copies the committed ones.");
+              + " half messages of transactions (the count includes decided ones that the"
+              + " broker has not cleaned up yet). Leave their producers connected to the old"
+              + " cluster until they are decided; a later run copies the committed ones.");
     }
     if (pendingCounts.givenUp() > 0) {
       notes.add(
           "not copied: "
               + pendingCounts.givenUp()
-              + " half messages whose check-backs the old cluster has given up; they are in" + " its topic TRANS_CHECK_MAX_TIME_TOPIC. Resolve them there.");
+              + " half messages whose check-backs the old cluster has given up; they are in"
+              + " its topic TRANS_CHECK_MAX_TIME_TOPIC. Resolve them there.");
     }
   }
 }

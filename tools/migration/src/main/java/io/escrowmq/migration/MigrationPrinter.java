@@ -88,7 +88,8 @@ record MigrationPrinter(PrintWriter out) {
     if (result.restamped() > 0) {
       out.printf(
           Locale.ROOT,
-          "%d messages were given the store time of the preceding message, because the" + " cluster's clocks had gone back or a later run copied them%n",
+          "%d messages were given the store time of the preceding message, because the"
+              + " cluster's clocks had gone back or a later run copied them%n",
           result.restamped());
     }
     out.flush();

@@ -80,7 +80,11 @@ record QueueProgress(
     byte version = value.get();
     if (version != VERSION) {
       throw new IllegalStateException(
-          "the progress of " + target + " has the format " + version + ", written by a newer version of the migration tool");
+          "the progress of "
+              + target
+              + " has the format "
+              + version
+              + ", written by a newer version of the migration tool");
     }
     int number = value.getInt();
     long first = value.getLong();

@@ -112,7 +112,9 @@ final class QueueReader {
     return new MigrationException(
         Reason.FAILED,
         "queue " + queue.source() + " returned no message at offset " + next + ": " + what,
-        "If the source's retention has removed it, increase the retention" + " (fileReservedTime) and run again; if messages of this queue were copied before" + " the gap, use a new store. Otherwise exclude the topic with --topics '!"
+        "If the source's retention has removed it, increase the retention"
+            + " (fileReservedTime) and run again; if messages of this queue were copied before"
+            + " the gap, use a new store. Otherwise exclude the topic with --topics '!"
             + queue.source().topic()
             + "'.");
   }

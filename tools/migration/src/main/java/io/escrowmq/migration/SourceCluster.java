@@ -250,12 +250,14 @@ final class SourceCluster implements AutoCloseable {
         e.getResponseCode() == ResponseCode.NO_PERMISSION || text.contains("AclException");
     String peer = address.equals(ANY_NAME_SERVER) ? settings.nameServers() : address;
     String message =
-        "%s: %s rejected the request with code %s: %s".formatted(description, peer, e.getResponseCode(), text);
+        "%s: %s rejected the request with code %s: %s"
+            .formatted(description, peer, e.getResponseCode(), text);
     return permission
         ? new MigrationException(
             Reason.NO_PERMISSION,
             message,
-            "Pass --access-key and the secret of a user who may read every topic and the" + " brokers' configuration (an administrator of the cluster).",
+            "Pass --access-key and the secret of a user who may read every topic and the"
+                + " brokers' configuration (an administrator of the cluster).",
             e)
         : new MigrationException(
             Reason.FAILED, message, "Look for the cause in the broker's log, then run again.", e);
@@ -270,7 +272,9 @@ final class SourceCluster implements AutoCloseable {
         nameServer
             ? "Check the address after --from and that the name server runs (its port is 9876 by"
                 + " default)."
-            : "Check that the broker is running and that this machine can reach the address," + " which is the one that the broker registered with its name server (brokerIP1)." + " The data copied so far is kept: run again to resume.",
+            : "Check that the broker is running and that this machine can reach the address,"
+                + " which is the one that the broker registered with its name server (brokerIP1)."
+                + " The data copied so far is kept: run again to resume.",
         e);
   }
 

@@ -56,7 +56,9 @@ record TargetState(String source, long lastTimeMs, long restamped, Bytes fingerp
     byte version = value.get();
     if (version != VERSION) {
       throw new IllegalStateException(
-          "the target's state has the format " + version + ", written by a newer version of the migration tool");
+          "the target's state has the format "
+              + version
+              + ", written by a newer version of the migration tool");
     }
     long lastTimeMs = value.getLong();
     long restamped = value.getLong();

@@ -29,7 +29,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /** The store of the new server, while no server has it open. Blocking and not thread-safe. */
-record TargetStore(Storage storage, StoreLocation side) implements AutoCloseable {
+record TargetStore(Storage storage, StoreLocation location) implements AutoCloseable {
 
   private static final int PAGE = 256;
   private static final int QUEUES_PAGE = 1000;
@@ -91,7 +91,8 @@ record TargetStore(Storage storage, StoreLocation side) implements AutoCloseable
     // While the mark exists, no server can open the store and the rows are incomplete.
     if (!same || !unfinished && !fingerprint().equals(state.fingerprint())) {
       throw notUsable(
-          "was used by a server since it was migrated: the server's changes would be mixed" + " with this run's data",
+          "was used by a server since it was migrated: the server's changes would be mixed"
+              + " with this run's data",
           "Leave this store to its server and move the rest by consuming it from the old cluster"
               + " (docs/operating/migration.md, 'Side by side'), or migrate into a new store.");
     }
@@ -188,7 +189,7 @@ record TargetStore(Storage storage, StoreLocation side) implements AutoCloseable
       if (e.getCause() instanceof StorageException cause) {
         throw new MigrationException(
             Reason.FAILED,
-            side.name() + ": " + cause.getMessage(),
+            location.name() + ": " + cause.getMessage(),
             cause.remedy() + " Then run again; the migration resumes where it stopped.",
             cause);
       }
@@ -202,7 +203,7 @@ record TargetStore(Storage storage, StoreLocation side) implements AutoCloseable
   }
 
   private MigrationException notUsable(String what, String remedy) {
-    return new MigrationException(Reason.NOT_POSSIBLE, side.name() + " " + what, remedy);
+    return new MigrationException(Reason.NOT_POSSIBLE, location.name() + " " + what, remedy);
   }
 
   @Override

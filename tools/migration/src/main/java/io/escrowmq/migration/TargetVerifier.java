@@ -68,7 +68,12 @@ final class TargetVerifier {
     if (bounds.max() != queue.next() || bounds.min() != queue.first()) {
       differs(
           name,
-          "holds offsets " + bounds + ", but the copied range is " + queue.first() + " to " + queue.next());
+          "holds offsets "
+              + bounds
+              + ", but the copied range is "
+              + queue.first()
+              + " to "
+              + queue.next());
       return false;
     }
     Bytes found = queue.comparedChain();

@@ -24,7 +24,7 @@ final class HaltedMigration {
               NameFilter.of(List.of(args[2])), NameFilter.of(List.of("nobody")), MessageScope.ALL);
       new MigrationJob(
               source,
-              StoreOption.side("--to", args[1], List.of()),
+              StoreOption.location("--to", args[1], List.of()),
               filters,
               StorageContext.system())
           .run(new Dying(last), _ -> {});

@@ -40,7 +40,8 @@ final class TargetVerifierTest {
   void fill() {
     target =
         TargetStore.open(
-            StoreOption.side("--to", "commitlog:" + folder, List.of()), StorageContext.system());
+            StoreOption.location("--to", "commitlog:" + folder, List.of()),
+            StorageContext.system());
     target.write(List.of(new Mutation.Restore.Begin(QUEUE, 5), ROW));
     for (int i = 0; i < 3; i++) {
       Message message = message("m" + i, 5 + i);
@@ -69,7 +70,8 @@ final class TargetVerifierTest {
 
   @Test
   void aMissingMessageDiffers() {
-    assertThat(verify(progress(9, chain), ROW).get("orders")).contains("the copied range is 5 to 9");
+    assertThat(verify(progress(9, chain), ROW).get("orders"))
+        .contains("the copied range is 5 to 9");
   }
 
   @Test

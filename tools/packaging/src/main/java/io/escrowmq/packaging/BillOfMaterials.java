@@ -29,7 +29,8 @@ final class BillOfMaterials {
   private static final String REF = "bom-ref";
 
   /**
-   * The minimum size of a licence text. A shorter text is only a note that the licence text is unavailable.
+   * The minimum size of a licence text. A shorter text is only a note that the licence text is
+   * unavailable.
    */
   private static final int MIN_LICENCE_TEXT_BYTES = 100;
 

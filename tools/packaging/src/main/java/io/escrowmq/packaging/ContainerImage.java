@@ -116,7 +116,7 @@ final class ContainerImage {
   private static JibContainerBuilder describe(
       JibContainerBuilder image, InstallationLayout installationLayout) {
     return image
-        .setPlatforms(Set.of(new Platform(JavaRuntime.architecture(), "linux")))
+        .setPlatforms(Set.of(new Platform(JavaRuntimeBuilder.architecture(), "linux")))
         .setCreationTime(installationLayout.tree().time())
         .setEntrypoint(COMMAND)
         .setUser(USER)

@@ -82,7 +82,7 @@ public final class Packages implements Callable<Integer> {
     DebianPackage.write(installationLayout, scratch.resolve("deb"), written.getLast());
     if (!noImage) {
       written.add(dist.resolve(name + "-image.tar"));
-      JavaRuntime runtime = new JavaRuntime(scratch.resolve("image"));
+      JavaRuntimeBuilder runtime = new JavaRuntimeBuilder(scratch.resolve("image"));
       Map<String, Path> system = new TreeMap<>();
       Path java = runtime.link();
       system.put(ContainerImage.RUNTIME, java);

@@ -13,7 +13,8 @@ import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Parses the JSON of audit records: objects, arrays, strings, integers, booleans (as strings) and null (as an empty string). Thread-safe.
+ * Parses the JSON of audit records: objects, arrays, strings, integers, booleans (as strings) and
+ * null (as an empty string). Thread-safe.
  */
 public final class AuditJson {
 

@@ -162,10 +162,14 @@ public record AuditReader(Storage storage) {
 
   private static void add(List<AuditEvent> records, Message message) {
     try {
-      records.add(AuditEvents.of(message));
+      records.add(AuditEventParser.of(message));
     } catch (IllegalArgumentException e) {
       // A foreign message, or one from a newer version. The other records are still useful.
-      log.warn("Skipping message {} of {}, which is not a readable audit record", message.queueOffset(), AuditTrail.QUEUE, e);
+      log.warn(
+          "Skipping message {} of {}, which is not a readable audit record",
+          message.queueOffset(),
+          AuditTrail.QUEUE,
+          e);
     }
   }
 }

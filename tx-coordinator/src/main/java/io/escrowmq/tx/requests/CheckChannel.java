@@ -28,7 +28,7 @@ public interface CheckChannel {
    *     CheckSendResult.NotWritten} if there was no connection or the write failed. An exceptional
    *     completion is logged and treated as not written.
    */
-  CompletionStage<CheckSendResult> ask(CheckRequest checkRequest);
+  CompletionStage<CheckSendResult> sendCheckBack(CheckRequest checkRequest);
 
   /**
    * A check-back request for one transaction.

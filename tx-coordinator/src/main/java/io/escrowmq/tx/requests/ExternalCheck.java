@@ -23,7 +23,7 @@ public interface ExternalCheck extends AutoCloseable {
    * Sends a check-back. Never blocks, and completes within 10 s. An exceptional completion means
    * that the target was unreachable, and does not count as an attempt.
    */
-  CompletionStage<Answer> ask(CheckChannel.CheckRequest checkRequest);
+  CompletionStage<Answer> checkBack(CheckChannel.CheckRequest checkRequest);
 
   @Override
   void close();

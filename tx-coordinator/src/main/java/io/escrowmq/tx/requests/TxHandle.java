@@ -16,7 +16,8 @@ public record TxHandle(long a, long b) {
 
   public TxHandle {
     if (a < 0 || b < 0) {
-      throw new IllegalArgumentException("both numbers of a transaction handle must be non-negative: " + a + ", " + b);
+      throw new IllegalArgumentException(
+          "both numbers of a transaction handle must be non-negative: " + a + ", " + b);
     }
   }
 

@@ -3,12 +3,15 @@ package io.escrowmq.tx.rules;
 import java.time.Duration;
 
 /**
- * The schedule and the rate limits of check-backs for undecided transactions. The defaults are those of RocketMQ's broker, except that a transaction is finally parked instead of being lost.
+ * The schedule and the rate limits of check-backs for undecided transactions. The defaults are
+ * those of RocketMQ's broker, except that a transaction is finally parked instead of being lost.
+ *
  * @param rules the rules for transactions whose message, topic and group override nothing
  * @param groupRatePerSecond the maximum check-backs per second to one producer group
  * @param groupBurst the maximum burst of check-backs to one producer group
  * @param ramp the time in which a reconnected group reaches its full rate
- * @param parksOnly true if no rule ever rolls a transaction back, whatever a group configures. Otherwise a single operator could bypass the four-eyes rule by setting such a rule
+ * @param parksOnly true if no rule ever rolls a transaction back, whatever a group configures.
+ *     Otherwise a single operator could bypass the four-eyes rule by setting such a rule
  */
 public record CheckPolicy(
     CheckRules rules, int groupRatePerSecond, int groupBurst, Duration ramp, boolean parksOnly) {

@@ -83,18 +83,18 @@ public final class CheckRuleRegistry {
 
   /** Loads the overrides from the store. Blocks. */
   public static CheckRuleRegistry open(Storage storage, TimeSource time, CheckPolicy policy) {
-    CheckRuleRegistry book = new CheckRuleRegistry(storage, time, policy);
+    CheckRuleRegistry registry = new CheckRuleRegistry(storage, time, policy);
     Optional<Bytes> after = Optional.empty();
     while (true) {
       List<TableRow> page = storage.tables().scan(TABLE, Bytes.EMPTY, after, PAGE_SIZE);
       for (TableRow row : page) {
         Key key = Key.of(row.key());
-        Rules changes = RuleRow.decode(row.value());
-        book.changes.put(key, changes);
-        book.warnIfUnsafe(key, changes);
+        Rules changes = CheckRulesCodec.decode(row.value());
+        registry.changes.put(key, changes);
+        registry.warnIfUnsafe(key, changes);
       }
       if (page.size() < PAGE_SIZE) {
-        return book;
+        return registry;
       }
       after = Optional.of(page.getLast().key());
     }
@@ -105,8 +105,8 @@ public final class CheckRuleRegistry {
     if (changes.isEmpty()) {
       return cluster;
     }
-    Rules group = changes.getOrDefault(new Key(Scope.GROUP, producerGroup), RuleRow.NONE);
-    Rules ofTopic = changes.getOrDefault(new Key(Scope.TOPIC, topic), RuleRow.NONE);
+    Rules group = changes.getOrDefault(new Key(Scope.GROUP, producerGroup), CheckRulesCodec.NONE);
+    Rules ofTopic = changes.getOrDefault(new Key(Scope.TOPIC, topic), CheckRulesCodec.NONE);
     CheckRules rules = cluster.changedBy(group).changedBy(ofTopic);
     return parksOnly ? rules.parking() : rules;
   }
@@ -140,7 +140,10 @@ public final class CheckRuleRegistry {
     }
     if (parksOnly && wantsRollBacks(overrides)) {
       throw new IllegalArgumentException(
-          "rules cannot roll transactions back while the four-eyes rule" + " (escrowmq.transactions.four-eyes) is enabled, because the operator who sets" + " such a rule would decide alone. Keep onGiveUp=park, and have two operators" + " decide the parked transactions");
+          "rules cannot roll transactions back while the four-eyes rule"
+              + " (escrowmq.transactions.four-eyes) is enabled, because the operator who sets"
+              + " such a rule would decide alone. Keep onGiveUp=park, and have two operators"
+              + " decide the parked transactions");
     }
     if (changes.size() >= MAX_ENTRIES && !changes.containsKey(key)) {
       throw new IllegalArgumentException(
@@ -153,7 +156,7 @@ public final class CheckRuleRegistry {
         scope,
         name,
         operator,
-        RuleRow.encode(overrides).asUtf8());
+        CheckRulesCodec.encode(overrides).asUtf8());
     warnIfUnsafe(key, overrides);
   }
 
@@ -181,7 +184,7 @@ public final class CheckRuleRegistry {
       }
       Mutation row =
           overrides.isPresent()
-              ? new Mutation.Put(TABLE, key.bytes(), RuleRow.encode(overrides.get()))
+              ? new Mutation.Put(TABLE, key.bytes(), CheckRulesCodec.encode(overrides.get()))
               : new Mutation.Delete(TABLE, key.bytes());
       Mutation record =
           AuditTrail.ruleChange(
@@ -205,7 +208,7 @@ public final class CheckRuleRegistry {
   }
 
   private static String json(Optional<Rules> changes) {
-    return RuleRow.encode(changes.orElse(RuleRow.NONE)).asUtf8();
+    return CheckRulesCodec.encode(changes.orElse(CheckRulesCodec.NONE)).asUtf8();
   }
 
   private static boolean wantsRollBacks(Rules changes) {
@@ -215,7 +218,9 @@ public final class CheckRuleRegistry {
   private void warnIfUnsafe(Key key, Rules changes) {
     if (parksOnly && wantsRollBacks(changes)) {
       log.warn(
-          "Producer group {} has the rule onGiveUp=rollback, which was set before the" + " four-eyes rule was enabled. It is ignored while the four-eyes rule is on: the" + " group's transactions are parked instead.",
+          "Producer group {} has the rule onGiveUp=rollback, which was set before the"
+              + " four-eyes rule was enabled. It is ignored while the four-eyes rule is on: the"
+              + " group's transactions are parked instead.",
           key.name());
     } else if (wantsRollBacks(changes)) {
       log.warn(

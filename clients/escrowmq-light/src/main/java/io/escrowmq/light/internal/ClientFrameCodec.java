@@ -102,7 +102,8 @@ public final class ClientFrameCodec {
         || length < Integer.BYTES + headerBytes
         || (encoding != JSON && encoding != BINARY)) {
       throw new ProtocolException(
-          "the server does not speak the remoting protocol on this port, or requires TLS;" + " check the port and the TLS settings");
+          "the server does not speak the remoting protocol on this port, or requires TLS;"
+              + " check the port and the TLS settings");
     }
     ByteBuffer all = read(in, length - Integer.BYTES);
     ByteBuffer header = all.slice(0, headerBytes);

@@ -20,9 +20,7 @@ public record ConsumerGroupSpec(
   /** A placeholder for an absent offset. No offset is sent to the broker. */
   public static final long NO_OFFSET = -1;
 
-  /**
-   * The size limit of a pull response. A larger message is returned alone.
-   */
+  /** The size limit of a pull response. A larger message is returned alone. */
   private static final int MAX_PULL_BYTES = 512 << 10;
 
   private static final int FLAG_COMMIT_OFFSET = 1;
@@ -55,13 +53,13 @@ public record ConsumerGroupSpec(
     return new ConsumerGroupSpec(
         name,
         mode,
-        Stream.concat(subscriptionFilters.stream(), Stream.of(selection(retryTopic())))
+        Stream.concat(subscriptionFilters.stream(), Stream.of(filterFor(retryTopic())))
             .distinct()
             .toList());
   }
 
   /** Returns the group's filter for a topic. The default accepts all messages. */
-  public SubscriptionFilter selection(String topic) {
+  public SubscriptionFilter filterFor(String topic) {
     return subscriptionFilters.stream()
         .filter(it -> it.topic().equals(topic))
         .findFirst()
@@ -107,7 +105,7 @@ public record ConsumerGroupSpec(
 
   /** Builds a request that the broker rejects if it cannot parse the filter. */
   public OutboundRequest check(SubscriptionFilter subscriptionFilter, String clientId) {
-    return new OutboundRequest(ProtocolCodes.CHECK_SELECTION)
+    return new OutboundRequest(ProtocolCodes.CHECK_FILTER)
         .withBody(
             "{\"clientId\":%s,\"group\":%s,\"subscriptionData\":%s}"
                 .formatted(
@@ -149,19 +147,19 @@ public record ConsumerGroupSpec(
   /**
    * Builds a long poll for up to {@code count} messages, starting at an offset.
    *
-   * @param done the offset to commit, before which all messages are processed; or {@link
+   * @param commitOffset the offset to commit, before which all messages are processed; or {@link
    *     #NO_OFFSET}
    */
-  public OutboundRequest pull(QueueName queue, long from, int count, long done) {
-    SubscriptionFilter subscriptionFilter = selection(queue.topic());
+  public OutboundRequest pull(QueueName queue, long from, int count, long commitOffset) {
+    SubscriptionFilter subscriptionFilter = filterFor(queue.topic());
     return request(ProtocolCodes.PULL, queue)
         .with("queueOffset", from)
         .with("maxMsgNums", count)
         .with("maxMsgBytes", MAX_PULL_BYTES)
         .with(
             "sysFlag",
-            FLAG_SUSPEND | FLAG_SUBSCRIPTION | (done == NO_OFFSET ? 0 : FLAG_COMMIT_OFFSET))
-        .with("commitOffset", Math.max(0, done))
+            FLAG_SUSPEND | FLAG_SUBSCRIPTION | (commitOffset == NO_OFFSET ? 0 : FLAG_COMMIT_OFFSET))
+        .with("commitOffset", Math.max(0, commitOffset))
         .with("suspendTimeoutMillis", LONG_POLL_MS)
         .with("expressionType", subscriptionFilter.type())
         .with("subscription", subscriptionFilter.expression())

@@ -13,7 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The receipt by which a broker identifies one delivery of a popped message (source: {@code ExtraInfoUtil} of Apache RocketMQ 5.x). Immutable.
+ * The receipt by which a broker identifies one delivery of a popped message (source: {@code
+ * ExtraInfoUtil} of Apache RocketMQ 5.x). Immutable.
+ *
  * @param popCheckpoint the part shared by the messages of one queue in one pop response
  * @param expiryNanos when the lease expires, in {@link ClientClock#nanos} time
  */
@@ -81,7 +83,8 @@ public record LeaseReceipt(PopCheckpoint popCheckpoint, long offset, long expiry
   private static LeaseReceipt parse(String text, long expiryNanos) {
     String[] parts = text.split(" ", -1);
     if (parts.length != 8) {
-      throw new IllegalArgumentException("malformed POP receipt: found " + parts.length + " fields instead of 8");
+      throw new IllegalArgumentException(
+          "malformed POP receipt: found " + parts.length + " fields instead of 8");
     }
     PopCheckpoint popCheckpoint =
         new PopCheckpoint(

@@ -145,7 +145,8 @@ public final class PropertyCodec {
     if (!valid) {
       throw new IllegalArgumentException(
           description
-              + " is empty, or contains a control character or an unpaired surrogate; put" + " such text in the body");
+              + " is empty, or contains a control character or an unpaired surrogate; put"
+              + " such text in the body");
     }
     return text;
   }

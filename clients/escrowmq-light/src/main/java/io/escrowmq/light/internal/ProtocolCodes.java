@@ -24,7 +24,7 @@ public final class ProtocolCodes {
   public static final int MEMBERS_CHANGED = 40;
   public static final int LOCK = 41;
   public static final int UNLOCK = 42;
-  public static final int CHECK_SELECTION = 46;
+  public static final int CHECK_FILTER = 46;
   public static final int ROUTE = 105;
   public static final int OFFSETS_RESET = 220;
   public static final int SEND_REPLY = 324;
@@ -50,7 +50,7 @@ public final class ProtocolCodes {
   public static final int NONE_MATCHED = 20;
   public static final int OFFSET_MOVED = 21;
   public static final int NOTHING_STORED = 22;
-  public static final int WRONG_SELECTION = 23;
+  public static final int INVALID_FILTER = 23;
   public static final int NO_GROUP = 26;
   public static final int NOT_ONLINE = 206;
   public static final int NO_MESSAGE = 208;

@@ -43,7 +43,8 @@ public final class QueueOffsetTracker {
   }
 
   /**
-   * Returns the distance from the committable offset to the next pull offset, which bounds the redeliveries after a crash.
+   * Returns the distance from the committable offset to the next pull offset, which bounds the
+   * redeliveries after a crash.
    */
   public synchronized long span() {
     return next - committableOffset();

@@ -162,12 +162,14 @@ public record StoredMessage(
               .getMethod("clientDecode", ByteBuffer.class, boolean.class)
               .invoke(null, bytes.duplicate(), true);
       if (decoded == null) {
-        throw new IllegalStateException("the body is marked as compressed, but its data is damaged");
+        throw new IllegalStateException(
+            "the body is marked as compressed, but its data is damaged");
       }
       return (byte[]) decoded.getClass().getMethod("getBody").invoke(decoded);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(
-          "the body is compressed with LZ4 or Zstandard. Configure the producer to use" + " ZLIB, or add the dependency io.escrowmq:escrowmq-client",
+          "the body is compressed with LZ4 or Zstandard. Configure the producer to use"
+              + " ZLIB, or add the dependency io.escrowmq:escrowmq-client",
           e);
     }
   }
@@ -230,7 +232,9 @@ public record StoredMessage(
     }
     if (!isSupportedCodec(systemFlag)) {
       throw new IllegalStateException(
-          "the body is compressed with LZ4 or Zstandard, but this client supports only" + " zlib. Configure the producer to use ZLIB, or receive the message with the" + " official client");
+          "the body is compressed with LZ4 or Zstandard, but this client supports only"
+              + " zlib. Configure the producer to use ZLIB, or receive the message with the"
+              + " official client");
     }
     try (InputStream in =
         new InflaterInputStream(new ByteArrayInputStream(body.array(), from, body.remaining()))) {
@@ -240,7 +244,8 @@ public record StoredMessage(
       }
       return decompressed;
     } catch (IOException e) {
-      throw new IllegalStateException("the body is marked as compressed, but its data is damaged: " + e, e);
+      throw new IllegalStateException(
+          "the body is marked as compressed, but its data is damaged: " + e, e);
     }
   }
 }

@@ -50,7 +50,8 @@ public final class SystemTls {
   private static final Logger log = LoggerFactory.getLogger(SystemTls.class);
 
   /**
-   * The official client's class that copies the system properties once into static fields, which applications may also set.
+   * The official client's class that copies the system properties once into static fields, which
+   * applications may also set.
    */
   private static final String OFFICIAL_CONFIG_CLASS =
       "org.apache.rocketmq.remoting.netty.TlsSystemConfig";
@@ -94,7 +95,10 @@ public final class SystemTls {
       try {
         official().set(null, value);
       } catch (ReflectiveOperationException absent) {
-        log.trace("Could not set {} in the official client, which is probably not on the class path", property, absent);
+        log.trace(
+            "Could not set {} in the official client, which is probably not on the class path",
+            property,
+            absent);
       }
     }
 
@@ -193,7 +197,8 @@ public final class SystemTls {
         KEY.matcher(file.isBlank() ? "" : new String(Files.readAllBytes(Path.of(file)), UTF_8));
     if (!pem.find()) {
       throw new InvalidKeySpecException(
-          "tls.client.keyPath must name a PEM file with a PKCS #8 key; convert the key with" + " openssl pkcs8 -topk8");
+          "tls.client.keyPath must name a PEM file with a PKCS #8 key; convert the key with"
+              + " openssl pkcs8 -topk8");
     }
     byte[] bytes = Base64.getMimeDecoder().decode(pem.group(2));
     return KeyFactory.getInstance(algorithm)

@@ -47,7 +47,7 @@ final class DriverErrors {
     }
     int code = Wire.code(reported);
     DriverErrorCode driverErrorCode =
-        code == ProtocolCodes.NONE ? codeWithoutResponse(reported) : problem(code);
+        code == ProtocolCodes.NONE ? codeWithoutResponse(reported) : errorCodeOf(code);
     return new DriverException(
         driverErrorCode,
         failureText + ": " + reported.getMessage() + remedy(driverErrorCode, code),
@@ -57,7 +57,7 @@ final class DriverErrors {
   /** Returns the driver exception for an error response. */
   static DriverException of(String failureText, int code, String reason) {
     return new DriverException(
-        problem(code), failureText + ": " + reason + remedy(problem(code), code));
+        errorCodeOf(code), failureText + ": " + reason + remedy(errorCodeOf(code), code));
   }
 
   private static DriverErrorCode codeWithoutResponse(ClientException failure) {
@@ -70,14 +70,14 @@ final class DriverErrors {
     return broken ? DriverErrorCode.UNAVAILABLE : DriverErrorCode.TIMED_OUT;
   }
 
-  private static DriverErrorCode problem(int code) {
+  private static DriverErrorCode errorCodeOf(int code) {
     return switch (code) {
       case ProtocolCodes.BUSY, ProtocolCodes.FLOW_CONTROL -> DriverErrorCode.BUSY;
       case ProtocolCodes.MESSAGE_ILLEGAL -> DriverErrorCode.BAD_MESSAGE;
       case ProtocolCodes.NOT_SERVING -> DriverErrorCode.UNAVAILABLE;
       case ProtocolCodes.NO_PERMISSION -> DriverErrorCode.NOT_ALLOWED;
       case ProtocolCodes.NO_TOPIC -> DriverErrorCode.NO_QUEUE;
-      case ProtocolCodes.WRONG_SELECTION -> DriverErrorCode.BAD_SETTING;
+      case ProtocolCodes.INVALID_FILTER -> DriverErrorCode.BAD_SETTING;
       case ProtocolCodes.NO_GROUP -> DriverErrorCode.NO_GROUP;
       // The receipt is stale: it does not belong to the message's latest delivery.
       case ProtocolCodes.NO_MESSAGE -> DriverErrorCode.TIMED_OUT;

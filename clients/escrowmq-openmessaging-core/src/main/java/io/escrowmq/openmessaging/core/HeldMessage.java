@@ -68,7 +68,8 @@ public final class HeldMessage {
           DriverErrorCode.TRANSACTION,
           unknown
               ? e.getMessage()
-                  + ". The outcome is unknown: repeat the decision, which is safe, or leave" + " it to the server's check-back"
+                  + ". The outcome is unknown: repeat the decision, which is safe, or leave"
+                  + " it to the server's check-back"
               : String.valueOf(e.getMessage()),
           e);
     }

@@ -168,7 +168,7 @@ public final class PartitionReader {
             : List.<StoredMessage>of()) {
       cursor.next = message.offset();
       try {
-        if (consumerGroupSpec.selection(queue.topic()).accepts(message)) {
+        if (consumerGroupSpec.filterFor(queue.topic()).accepts(message)) {
           found.add(mapping.apply(new FetchedMessage(message, queue.broker())));
         }
       } catch (DriverException e) {

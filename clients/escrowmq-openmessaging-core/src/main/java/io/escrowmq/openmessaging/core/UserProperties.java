@@ -25,8 +25,7 @@ public final class UserProperties {
       throw invalidProperty(name, "has an empty name or value: omit the property");
     }
     if (isReserved(name)) {
-      throw invalidProperty(
-          name, "has a reserved name: choose a different name");
+      throw invalidProperty(name, "has a reserved name: choose a different name");
     }
     message.put(name, value);
   }

@@ -95,7 +95,8 @@ final class DriverPayloadCodec {
     }
     throw new DriverException(
         DriverErrorCode.BAD_MESSAGE,
-        ("a message of %s was deserialized to a %s, but its listener expects a %s: set a" + " matching deserializer in the property %s")
+        ("a message of %s was deserialized to a %s, but its listener expects a %s: set a"
+                + " matching deserializer in the property %s")
             .formatted(
                 topic, value.getClass().getName(), type.getName(), OMSBuiltinKeys.DESERIALIZER));
   }

@@ -16,7 +16,7 @@ final class EscrowOrderProducer extends PubSubProducerBase implements OrderProdu
   public SendResult send(Message message, String shardingKey) {
     return PubSubExceptions.translated(() -> {
       var mapped = MessageMapping.toServer(message);
-      MessageMapping.order(mapped, shardingKey);
+      MessageMapping.setOrderingKey(mapped, shardingKey);
       return send(message, mapped);
     });
   }

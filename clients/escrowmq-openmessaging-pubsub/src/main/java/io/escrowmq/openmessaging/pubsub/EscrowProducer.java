@@ -35,7 +35,7 @@ final class EscrowProducer extends PubSubProducerBase implements Producer {
   public void sendOneway(Message message) {
     try {
       var mapped = MessageMapping.toServer(message);
-      running().sendOneway(mapped, MessageMapping.placement(mapped));
+      running().sendOneway(mapped, MessageMapping.partitionSelector(mapped));
     } catch (DriverException e) {
       log.warn("A one-way send failed; the message is lost", e);
     }
@@ -56,7 +56,7 @@ final class EscrowProducer extends PubSubProducerBase implements Producer {
   private CompletableFuture<String> startSend(Message message) {
     try {
       var mapped = MessageMapping.toServer(message);
-      return running().sendAsync(mapped, MessageMapping.placement(mapped));
+      return running().sendAsync(mapped, MessageMapping.partitionSelector(mapped));
     } catch (DriverException e) {
       return CompletableFuture.failedFuture(e);
     }

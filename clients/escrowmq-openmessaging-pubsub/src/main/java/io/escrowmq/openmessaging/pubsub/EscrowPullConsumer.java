@@ -98,7 +98,8 @@ final class EscrowPullConsumer extends PubSubClientBase<EscrowPullConsumer.PullR
                 () ->
                     topicListeners
                         .keySet()
-                        .forEach(topic -> guarded(() -> refreshPartitions(starting, topic))),
+                        .forEach(
+                            topic -> runAndLogFailure(() -> refreshPartitions(starting, topic))),
                 PARTITION_POLL_MS,
                 PARTITION_POLL_MS,
                 TimeUnit.MILLISECONDS);
@@ -149,7 +150,7 @@ final class EscrowPullConsumer extends PubSubClientBase<EscrowPullConsumer.PullR
             now.reader().read(queue -> queue.topic().equals(topic), owned);
             AssignedTopicPartitionChangeListener listener = assignedListeners.get(topic);
             if (listener != null) {
-              guarded(() -> listener.onChanged(topic, partitions(all), partitions(owned)));
+              runAndLogFailure(() -> listener.onChanged(topic, partitions(all), partitions(owned)));
             }
           });
     }
@@ -164,9 +165,9 @@ final class EscrowPullConsumer extends PubSubClientBase<EscrowPullConsumer.PullR
     }
   }
 
-  private static void guarded(Runnable telling) {
+  private static void runAndLogFailure(Runnable notification) {
     try {
-      telling.run();
+      notification.run();
     } catch (RuntimeException e) { // includes anything that the application throws
       log.warn("Could not notify a listener of a topic's partitions", e);
     }
@@ -206,7 +207,8 @@ final class EscrowPullConsumer extends PubSubClientBase<EscrowPullConsumer.PullR
       if (!allowed.getAsBoolean()) {
         throw new DriverException(
             DriverErrorCode.BAD_REQUEST,
-            "a consumer cannot both subscribe to topics and be assigned partitions: use a" + " second consumer");
+            "a consumer cannot both subscribe to topics and be assigned partitions: use a"
+                + " second consumer");
       }
       PullResources now = runningOrNull();
       if (now != null) {

@@ -33,9 +33,12 @@ final class EscrowTransactionProducer extends PubSubProducerBase implements Tran
 
   /**
    * The checker that answers the check-backs of one topic.
-   * @param written the application's checker object, whose class determines the default producer group
+   *
+   * @param applicationChecker the application's checker object, whose class determines the default
+   *     producer group
    */
-  private record Checker(Object written, Function<FetchedMessage, TransactionStatus> answer) {}
+  private record Checker(
+      Object applicationChecker, Function<FetchedMessage, TransactionStatus> answer) {}
 
   EscrowTransactionProducer(
       DriverSettings settings,
@@ -50,11 +53,12 @@ final class EscrowTransactionProducer extends PubSubProducerBase implements Tran
     Object first =
         globalChecker != null
             ? globalChecker
-            : byTopic.values().stream().map(Checker::written).findFirst().orElse(null);
+            : byTopic.values().stream().map(Checker::applicationChecker).findFirst().orElse(null);
     if (first == null && settings().producerId().isEmpty()) {
       throw new DriverException(
           DriverErrorCode.BAD_SETTING,
-          "the transaction producer has neither a group id nor a checker: set the property" + " GROUP_ID, or register a checker before start()");
+          "the transaction producer has neither a group id nor a checker: set the property"
+              + " GROUP_ID, or register a checker before start()");
     }
     return open(settings().producerGroup(first), this::check);
   }
@@ -71,7 +75,8 @@ final class EscrowTransactionProducer extends PubSubProducerBase implements Tran
         message,
         () ->
             executer.execute(
-                MessageMapping.own(message, driverPayloadCodec(), executer.payloadClass()),
+                MessageMapping.toGenericMessage(
+                    message, driverPayloadCodec(), executer.payloadClass()),
                 argument));
   }
 
@@ -94,7 +99,7 @@ final class EscrowTransactionProducer extends PubSubProducerBase implements Tran
   public TransactionalResult prepare(Message message) {
     return PubSubExceptions.translated(() -> {
       var mapped = MessageMapping.toServer(message);
-      var held = running().hold(mapped, MessageMapping.placement(mapped));
+      var held = running().hold(mapped, MessageMapping.partitionSelector(mapped));
       return MessageMapping.stored(message, held.id(), new PreparedMessageResult(held));
     });
   }

@@ -34,12 +34,12 @@ final class MessageMapping {
   }
 
   /** Sets the ordering key. Messages with the same key are delivered in order. */
-  static void order(DriverMessageDraft message, String shardingKey) {
+  static void setOrderingKey(DriverMessageDraft message, String shardingKey) {
     message.put(PropertyCodec.ORDERING_KEY, shardingKey);
   }
 
   /** Returns the partition selector of a message. */
-  static PartitionSelector placement(DriverMessageDraft message) {
+  static PartitionSelector partitionSelector(DriverMessageDraft message) {
     String key = message.property(PropertyCodec.ORDERING_KEY);
     return key == null ? PartitionSelector.ANYWHERE : PartitionSelector.by(key);
   }
@@ -67,7 +67,7 @@ final class MessageMapping {
   }
 
   /** Copies an outgoing message and deserializes its body, for the local transaction. */
-  static <T> ReceivedMessage<T> own(
+  static <T> ReceivedMessage<T> toGenericMessage(
       Message message, DriverPayloadCodec driverPayloadCodec, Class<T> type) {
     ReceivedMessage<T> own =
         new ReceivedMessage<>(

@@ -44,7 +44,9 @@ abstract class PubSubProducerBase extends PubSubClientBase<DriverSender> impleme
   /** Sends a message and waits until it is stored. */
   final SendResult send(Message message, DriverMessageDraft mapped) {
     return MessageMapping.stored(
-        message, running().send(mapped, MessageMapping.placement(mapped)), new SendResult());
+        message,
+        running().send(mapped, MessageMapping.partitionSelector(mapped)),
+        new SendResult());
   }
 
   @Override

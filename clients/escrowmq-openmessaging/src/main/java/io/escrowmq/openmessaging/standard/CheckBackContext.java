@@ -37,7 +37,8 @@ final class CheckBackContext implements TransactionalContext {
     if (ended) {
       throw new OMSTransactionException(
           TRANSACTION,
-          "the check listener has already returned, and its answer was sent: answer within" + " check(); the server repeats the check-back while the answer is \"unknown\"");
+          "the check listener has already returned, and its answer was sent: answer within"
+              + " check(); the server repeats the check-back while the answer is \"unknown\"");
     }
     state = answer;
   }

@@ -31,7 +31,7 @@ final class EscrowConsumer extends StandardClientBase<EscrowConsumer.ConsumerRes
 
   /** The resources of a started consumer. */
   record ConsumerResources(
-      DriverConnection driverConnection, MessageMapping mapping, QueueRules rules) {}
+      DriverConnection driverConnection, MessageMapping mapping, QueueRulesCache rules) {}
 
   /**
    * A bound queue and its listener.
@@ -68,7 +68,7 @@ final class EscrowConsumer extends StandardClientBase<EscrowConsumer.ConsumerRes
         new ConsumerResources(
             driverConnection,
             new MessageMapping(names, driverConnection),
-            new QueueRules(driverConnection));
+            new QueueRulesCache(driverConnection));
     boolean complete = false;
     try {
       Binding wanted = binding;
@@ -285,7 +285,8 @@ final class EscrowConsumer extends StandardClientBase<EscrowConsumer.ConsumerRes
     Binding now = binding;
     if (now == null || now.activeBinding() == null) {
       throw new DriverException(
-          DriverErrorCode.BAD_REQUEST, "the consumer is not bound to a queue: call bindQueue first");
+          DriverErrorCode.BAD_REQUEST,
+          "the consumer is not bound to a queue: call bindQueue first");
     }
     return now.activeBinding();
   }

@@ -38,7 +38,8 @@ final class EscrowProducer extends StandardClientBase<EscrowProducer.ProducerRes
   private final List<ProducerInterceptor> interceptors = new CopyOnWriteArrayList<>();
 
   /** The resources of a started producer. */
-  record ProducerResources(DriverSender driverSender, MessageMapping mapping, QueueRules rules) {}
+  record ProducerResources(
+      DriverSender driverSender, MessageMapping mapping, QueueRulesCache rules) {}
 
   /** The id of a sent message. */
   private record Sent(String messageId) implements SendResult {}
@@ -63,7 +64,7 @@ final class EscrowProducer extends StandardClientBase<EscrowProducer.ProducerRes
     return new ProducerResources(
         driverSender,
         new MessageMapping(names, driverSender.driverConnection()),
-        new QueueRules(driverSender.driverConnection()));
+        new QueueRulesCache(driverSender.driverConnection()));
   }
 
   @Override
@@ -230,11 +231,12 @@ final class EscrowProducer extends StandardClientBase<EscrowProducer.ProducerRes
     for (String target : now.rules().targets(topic)) {
       all.add(
           new AddressedMessage(
-              now.mapping().toServer(message, target), MessageMapping.placementOfCopy(message)));
+              now.mapping().toServer(message, target),
+              MessageMapping.partitionSelectorOfCopy(message)));
     }
     all.add(
         new AddressedMessage(
-            now.mapping().toServer(message, topic), MessageMapping.placement(message)));
+            now.mapping().toServer(message, topic), MessageMapping.partitionSelector(message)));
     return all;
   }
 

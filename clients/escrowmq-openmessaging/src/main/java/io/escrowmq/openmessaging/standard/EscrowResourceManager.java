@@ -53,7 +53,7 @@ final class EscrowResourceManager implements ResourceManager {
         throw new DriverException(
             DriverErrorCode.NAMESPACE_EXISTS, "the namespace " + namespace + " already exists");
       }
-      put(driverConnection, QueueRules.NAMESPACES, namespace, SET);
+      put(driverConnection, QueueRulesCache.NAMESPACES, namespace, SET);
     });
   }
 
@@ -69,7 +69,7 @@ final class EscrowResourceManager implements ResourceManager {
                 ? "the default namespace cannot be deleted"
                 : "the namespace " + namespace + " still has queues; delete them first: " + queues);
       }
-      remove(driverConnection, QueueRules.NAMESPACES, Set.of(namespace));
+      remove(driverConnection, QueueRulesCache.NAMESPACES, Set.of(namespace));
     });
   }
 
@@ -118,12 +118,12 @@ final class EscrowResourceManager implements ResourceManager {
             broker,
             new OutboundRequest(DELETE_TOPIC).with("topic", topic));
       }
-      remove(driverConnection, QueueRules.FILTERS, Set.of(topic));
+      remove(driverConnection, QueueRulesCache.FILTERS, Set.of(topic));
       remove(
           driverConnection,
-          QueueRules.ROUTES,
-          QueueRules.values(driverConnection, QueueRules.ROUTES).keySet().stream()
-              .filter(route -> QueueRules.touches(route, topic))
+          QueueRulesCache.ROUTES,
+          QueueRulesCache.values(driverConnection, QueueRulesCache.ROUTES).keySet().stream()
+              .filter(route -> QueueRulesCache.touches(route, topic))
               .collect(Collectors.toSet()));
     });
   }
@@ -142,7 +142,7 @@ final class EscrowResourceManager implements ResourceManager {
       String topic = accessPoint.names().topic(queue);
       driverConnection.partitions(topic);
       if (condition == null || condition.isBlank()) {
-        remove(driverConnection, QueueRules.FILTERS, Set.of(topic));
+        remove(driverConnection, QueueRulesCache.FILTERS, Set.of(topic));
         return;
       }
       ConsumerGroupSpec any =
@@ -154,7 +154,7 @@ final class EscrowResourceManager implements ResourceManager {
           .limit(1)
           .forEach(broker ->
               driverConnection.call("the filter of " + queue + " was not set", broker, check));
-      put(driverConnection, QueueRules.FILTERS, topic, condition);
+      put(driverConnection, QueueRulesCache.FILTERS, topic, condition);
     });
   }
 
@@ -170,13 +170,14 @@ final class EscrowResourceManager implements ResourceManager {
             DriverErrorCode.BAD_REQUEST,
             "the queue " + sourceQueue + " cannot be routed to itself");
       }
-      put(driverConnection, QueueRules.ROUTES, QueueRules.route(source, target), SET);
+      put(driverConnection, QueueRulesCache.ROUTES, QueueRulesCache.route(source, target), SET);
     });
   }
 
   private static Set<String> namespaces(DriverConnection driverConnection) {
     Set<String> all =
-        new TreeSet<>(QueueRules.values(driverConnection, QueueRules.NAMESPACES).keySet());
+        new TreeSet<>(
+            QueueRulesCache.values(driverConnection, QueueRulesCache.NAMESPACES).keySet());
     all.add(QueueNames.DEFAULT);
     return all;
   }

@@ -84,7 +84,7 @@ final class MessageMapping {
   }
 
   /** Returns the partition selector that the message's headers request. */
-  static PartitionSelector placement(Message message) {
+  static PartitionSelector partitionSelector(Message message) {
     ExtensionHeader extension = message.extensionHeader().orElse(null);
     if (extension == null) {
       return PartitionSelector.ANYWHERE;
@@ -100,8 +100,8 @@ final class MessageMapping {
    * Returns the partition selector for a routed copy: keeps the ordering key, but ignores a
    * partition number, which applies only to the original queue.
    */
-  static PartitionSelector placementOfCopy(Message message) {
-    PartitionSelector requested = placement(message);
+  static PartitionSelector partitionSelectorOfCopy(Message message) {
+    PartitionSelector requested = partitionSelector(message);
     return requested.partition() >= 0 ? PartitionSelector.ANYWHERE : requested;
   }
 

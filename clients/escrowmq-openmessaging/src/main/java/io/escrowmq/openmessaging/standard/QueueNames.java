@@ -48,7 +48,8 @@ record QueueNames(String namespace) {
     if (!TOPIC.matcher(topic).matches()) {
       throw new DriverException(
           DriverErrorCode.BAD_REQUEST,
-          ("\"%s\" is not a valid queue name: it may contain only letters, digits, - and _," + " and with its")
+          ("\"%s\" is not a valid queue name: it may contain only letters, digits, - and _,"
+                      + " and with its")
                   .formatted(name)
               + " namespace must have 1 to 127 characters");
     }

@@ -114,6 +114,8 @@ final class SendFuture<V> implements Future<V> {
       }
     }
     return new OMSRuntimeException(
-        BAD_REQUEST, "the operation was cancelled; its message may still have been stored", failure);
+        BAD_REQUEST,
+        "the operation was cancelled; its message may still have been stored",
+        failure);
   }
 }

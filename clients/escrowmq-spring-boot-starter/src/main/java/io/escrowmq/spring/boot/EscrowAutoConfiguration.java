@@ -84,7 +84,7 @@ public class EscrowAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
   EscrowConnectionDetails escrowConnectionDetails(EscrowClientProperties properties) {
-    return new SettingsDetails(properties);
+    return new PropertiesConnectionDetails(properties);
   }
 
   @Bean
@@ -106,7 +106,8 @@ public class EscrowAutoConfiguration {
     } catch (IllegalArgumentException e) {
       throw new SetupException(
           "escrowmq.client.servers is '" + servers.servers() + "'",
-          "Specify the servers as a comma-separated list of host:port, for example" + " 127.0.0.1:9876.");
+          "Specify the servers as a comma-separated list of host:port, for example"
+              + " 127.0.0.1:9876.");
     }
   }
 
@@ -380,8 +381,10 @@ public class EscrowAutoConfiguration {
       BusinessDatabase target = database.getIfAvailable();
       if (target == null) {
         throw new SetupException(
-            "The application has several DataSources and none is @Primary, so the database" + " for @EscrowListener methods is ambiguous",
-            "Mark one DataSource as @Primary, or declare a BusinessDatabase bean that uses" + " it. Listeners with once = false need neither.");
+            "The application has several DataSources and none is @Primary, so the database"
+                + " for @EscrowListener methods is ambiguous",
+            "Mark one DataSource as @Primary, or declare a BusinessDatabase bean that uses"
+                + " it. Listeners with once = false need neither.");
       }
       return OnceInDatabase.among(
           target, beans.getBeansOfType(PlatformTransactionManager.class), managers.getIfUnique());
@@ -403,7 +406,10 @@ public class EscrowAutoConfiguration {
     @Nullable OnceInDatabase escrowOnceInDatabase(ListableBeanFactory beans) {
       if (beans.getBeanNamesForType(ReactiveTransactionManager.class, true, false).length > 0) {
         log.warn(
-            "Effects of @EscrowListener methods may happen twice: the application has only" + " reactive transactions (R2DBC), which messages cannot join. Declare a" + " DataSource for the listeners' writes, or set once = false on them if" + " duplicates are harmless.");
+            "Effects of @EscrowListener methods may happen twice: the application has only"
+                + " reactive transactions (R2DBC), which messages cannot join. Declare a"
+                + " DataSource for the listeners' writes, or set once = false on them if"
+                + " duplicates are harmless.");
       }
       return null;
     }

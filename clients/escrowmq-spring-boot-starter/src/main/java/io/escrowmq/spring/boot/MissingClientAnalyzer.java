@@ -20,7 +20,8 @@ final class MissingClientAnalyzer extends AbstractFailureAnalyzer<NoClassDefFoun
         "The application uses "
             + name
             + ", but the starter does not include the official RocketMQ client.",
-        "Add the dependency io.escrowmq:escrowmq-client, or change the listeners to take an" + " IncomingMessage instead of a MessageExt.",
+        "Add the dependency io.escrowmq:escrowmq-client, or change the listeners to take an"
+            + " IncomingMessage instead of a MessageExt.",
         rootFailure);
   }
 }

@@ -44,8 +44,8 @@ public final class ResumedTransactions {
   void connect(ConfigurableApplicationContext application) {
     boolean tested = application.getEnvironment().containsProperty(TEST);
     if (!tested && application.containsBean(ARGUMENTS) && sends(application.getBeanFactory())) {
-      outbox.ifAvailable(there -> {
-        Thread thread = new Thread(there::connect, "escrowmq-connect");
+      outbox.ifAvailable(available -> {
+        Thread thread = new Thread(available::connect, "escrowmq-connect");
         thread.setDaemon(true);
         thread.start();
         connecting = thread;

@@ -48,17 +48,18 @@ final class ServerTrust {
     if (!address.tls()) {
       return;
     }
-    Thread looking =
+    Thread thread =
         new Thread(
             () -> {
               ServerCertificates.outdated()
-                  .forEach(expired -> log.warn("Server certificates may soon be rejected: {}", expired));
+                  .forEach(
+                      expired -> log.warn("Server certificates may soon be rejected: {}", expired));
               ServerCertificates.refusal(address)
                   .ifPresent(reason -> log.warn("No connection to a server: {}", reason));
             },
             "escrowmq-certificates");
-    looking.setDaemon(true);
-    looking.start();
+    thread.setDaemon(true);
+    thread.start();
   }
 
   /** Call before the first connection. */
@@ -67,13 +68,15 @@ final class ServerTrust {
     if (stores.getKeyStore() != null) {
       throw new SetupException(
           "The SSL bundle " + name + " has a keystore, which this client does not use",
-          "Remove the keystore; for mutual TLS, set the system properties" + " tls.client.certPath and tls.client.keyPath to the certificate and key files.");
+          "Remove the keystore; for mutual TLS, set the system properties"
+              + " tls.client.certPath and tls.client.keyPath to the certificate and key files.");
     }
     @Nullable KeyStore trusted = stores.getTrustStore();
     if (trusted == null) {
       throw new SetupException(
           "The SSL bundle " + name + " trusts no certificate",
-          "Add a truststore with the certificate authority that signed the servers'" + " certificates.");
+          "Add a truststore with the certificate authority that signed the servers'"
+              + " certificates.");
     }
     if (ClassUtils.isPresent(ClientLogInitializer.CLIENT, ServerTrust.class.getClassLoader())
         && System.getProperty(HOST_NAMES) == null) {

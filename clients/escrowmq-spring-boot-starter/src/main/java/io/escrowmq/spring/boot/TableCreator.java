@@ -23,7 +23,8 @@ final class TableCreator {
       throw new IllegalStateException(
           "The tables escrow_tx and escrow_inbox cannot be created ("
               + e.getMessage()
-              + "): have an administrator create them, and set" + " escrowmq.client.create-tables=never",
+              + "): have an administrator create them, and set"
+              + " escrowmq.client.create-tables=never",
           e);
     }
   }

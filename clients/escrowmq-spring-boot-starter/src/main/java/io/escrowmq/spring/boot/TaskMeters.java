@@ -47,12 +47,16 @@ final class TaskMeters implements MeterBinder, AutoCloseable {
               "events", null, "Events that the task has processed in total", Task::events),
           new GaugeDefinition(
               "late", null, "Processed events that arrived too late for their window", Task::late),
-          new GaugeDefinition("failed", null, "Processed events that failed and were given up", Task::failed),
           new GaugeDefinition(
-              "parked", null, "1 while the task is parked, otherwise 0", task -> task.stop().isPresent() ? 1 : 0));
+              "failed", null, "Processed events that failed and were given up", Task::failed),
+          new GaugeDefinition(
+              "parked",
+              null,
+              "1 while the task is parked, otherwise 0",
+              task -> task.stop().isPresent() ? 1 : 0));
 
   private final EscrowStreams streams;
-  private final List<Bound> bound = new CopyOnWriteArrayList<>();
+  private final List<RegisteredGauge> registeredGauge = new CopyOnWriteArrayList<>();
   private final ScheduledExecutorService scheduler =
       Executors.newSingleThreadScheduledExecutor(work -> {
         Thread thread = new Thread(work, "escrowmq-streams-meters");
@@ -62,9 +66,9 @@ final class TaskMeters implements MeterBinder, AutoCloseable {
   private volatile Map<Tags, Task> tasks = Map.of();
 
   private record GaugeDefinition(
-      String name, @Nullable String unit, String meaning, ToDoubleFunction<Task> value) {}
+      String name, @Nullable String unit, String description, ToDoubleFunction<Task> value) {}
 
-  private record Bound(GaugeDefinition figure, MultiGauge gauges) {}
+  private record RegisteredGauge(GaugeDefinition definition, MultiGauge gauges) {}
 
   TaskMeters(EscrowStreams streams) {
     this.streams = streams;
@@ -82,9 +86,9 @@ final class TaskMeters implements MeterBinder, AutoCloseable {
     for (GaugeDefinition gaugeDefinition : GAUGES) {
       MultiGauge.Builder gauges =
           MultiGauge.builder("escrowmq.streams.task." + gaugeDefinition.name())
-              .description(gaugeDefinition.meaning())
+              .description(gaugeDefinition.description())
               .baseUnit(gaugeDefinition.unit());
-      bound.add(new Bound(gaugeDefinition, gauges.register(registry)));
+      registeredGauge.add(new RegisteredGauge(gaugeDefinition, gauges.register(registry)));
     }
   }
 
@@ -95,12 +99,12 @@ final class TaskMeters implements MeterBinder, AutoCloseable {
           .tasks()
           .forEach((topology, owned) -> owned.forEach(it -> now.put(tags(topology, it), it)));
       tasks = now;
-      for (Bound one : bound) {
+      for (RegisteredGauge one : registeredGauge) {
         one.gauges()
             .register(
                 now.keySet().stream()
                     .<MultiGauge.Row<?>>map(
-                        tags -> MultiGauge.Row.of(tags, () -> value(one.figure(), tags)))
+                        tags -> MultiGauge.Row.of(tags, () -> value(one.definition(), tags)))
                     .toList());
       }
     } catch (RuntimeException e) {

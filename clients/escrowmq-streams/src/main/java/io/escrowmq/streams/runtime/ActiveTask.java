@@ -71,9 +71,7 @@ final class ActiveTask {
     }
   }
 
-  /**
-   * Creates the task from its row. {@code brokers} lists the task's own broker first.
-   */
+  /** Creates the task from its row. {@code brokers} lists the task's own broker first. */
   ActiveTask(TaskRow row, CompiledTopology compiledTopology, List<String> brokers) {
     this.row = row;
     this.committed = row;
@@ -136,7 +134,7 @@ final class ActiveTask {
     return requireNonNull(inputs.get(name));
   }
 
-  StorePartition part(StateStore stateStore) {
+  StorePartition storePartition(StateStore stateStore) {
     StorePartition part = stateStores.get(stateStore);
     if (part == null) {
       part = new StorePartition(stateStore, this, beganEmpty);
@@ -219,9 +217,7 @@ final class ActiveTask {
     lag = sum;
   }
 
-  /**
-   * Returns the last committed status. Safe to call from any thread.
-   */
+  /** Returns the last committed status. Safe to call from any thread. */
   StreamsInstance.TaskStatus status(String broker, Duration commitTime) {
     return new StreamsInstance.TaskStatus(broker, committed, lag, commitTime);
   }

@@ -9,7 +9,8 @@ import java.util.List;
  */
 final class BatchSizer {
   /**
-   * The smallest round. If a batch of such rounds is still too large, events are processed one at a time and through the repartition queues, so that every commit fits.
+   * The smallest round. If a batch of such rounds is still too large, events are processed one at a
+   * time and through the repartition queues, so that every commit fits.
    */
   private static final int MIN_EVENTS = 8;
 
@@ -24,9 +25,10 @@ final class BatchSizer {
   private static final double TARGET_ROUND_MS = 100;
 
   /**
-   * A batch starts no further round once it has used this fraction of a commit's capacity, or has run for {@link #MAX_BATCH_MS}.
+   * A batch starts no further round once it has used this fraction of a commit's capacity, or has
+   * run for {@link #MAX_BATCH_MS}.
    */
-  private static final double FULL = 0.75;
+  private static final double MAX_FILL = 0.75;
 
   private static final long MAX_BATCH_MS = 500;
 
@@ -66,7 +68,7 @@ final class BatchSizer {
   }
 
   boolean hasRoom(double fill, long tookMs) {
-    return fill < FULL && tookMs < maxBatchMs;
+    return fill < MAX_FILL && tookMs < maxBatchMs;
   }
 
   /** Called when the task runner's set of tasks has changed. */
@@ -89,7 +91,7 @@ final class BatchSizer {
    * Distributes events evenly over the inputs, starting at a rotating input. Returns the number
    * left over.
    */
-  static int allow(List<InputQueue> inputQueues, int events, long turn) {
+  static int allot(List<InputQueue> inputQueues, int events, long turn) {
     int left = events;
     int wanting = (int) inputQueues.stream().filter(BatchSizer::hasMoreEvents).count();
     while (left > 0 && wanting > 0) {

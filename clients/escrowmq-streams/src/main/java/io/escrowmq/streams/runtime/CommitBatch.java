@@ -145,7 +145,8 @@ final class CommitBatch {
     long bytes = state.eventBytes() + outputBuffer.eventBytes();
     if (changes > MAX_EVENT_CHANGES || bytes > MAX_EVENT_BYTES) {
       throw new IllegalStateException(
-          ("a single event produces %s messages and rows with %s bytes, and the limits are" + " %s and %s")
+          ("a single event produces %s messages and rows with %s bytes, and the limits are"
+                  + " %s and %s")
               .formatted(changes, bytes, MAX_EVENT_CHANGES, MAX_EVENT_BYTES));
     }
   }
@@ -207,6 +208,6 @@ final class CommitBatch {
                 runnerContext.layout().id(),
                 changed,
                 outputBuffer.messages(),
-                outputBuffer.letters()));
+                outputBuffer.deadLetters()));
   }
 }

@@ -22,7 +22,8 @@ final class CommitBatchBuilder {
   private static final long WATERMARK_INTERVAL_MS = 1_000;
 
   /**
-   * The interval at which those watermarks are committed while only the clock advances them. It is longer because each update is a write.
+   * The interval at which those watermarks are committed while only the clock advances them. It is
+   * longer because each update is a write.
    */
   private static final long IDLE_WATERMARK_INTERVAL_MS = 10_000;
 
@@ -118,7 +119,7 @@ final class CommitBatchBuilder {
     for (CompiledTopology.Step step : runnerContext.compiledTopology().steps()) {
       if (step instanceof CompiledTopology.TimerStep timerStep) {
         assigned.partitions().stream()
-            .map(it -> it.part(timerStep.stateStore()))
+            .map(it -> it.storePartition(timerStep.stateStore()))
             .filter(it -> it.timerCache.needsPage())
             .forEach(parts::add);
       }
@@ -206,12 +207,12 @@ final class CommitBatchBuilder {
     // Due timers take priority because they delete state, which would grow without bound if they
     // fell behind the events.
     int taken =
-        allow(!commitBatch.single && repartitionRouter.hasDueTimers() ? 0 : batchSizer.events());
-    SourceRun sources =
-        new SourceRun(runnerContext, commitBatch, repartitionRouter, poisonPillHandler);
+        allot(!commitBatch.single && repartitionRouter.hasDueTimers() ? 0 : batchSizer.events());
+    SourceEventProcessor sources =
+        new SourceEventProcessor(runnerContext, commitBatch, repartitionRouter, poisonPillHandler);
     assigned.sources().forEach(sources::run);
-    PartitionRun partitions =
-        new PartitionRun(
+    PartitionEventProcessor partitions =
+        new PartitionEventProcessor(
             runnerContext,
             commitBatch,
             repartitionRouter,
@@ -242,16 +243,16 @@ final class CommitBatchBuilder {
    * Allots events to the inputs and returns the number allotted. Repartitioned events go first, so
    * that their queues do not grow.
    */
-  private int allow(int events) {
+  private int allot(int events) {
     assigned.sources().forEach(it -> it.allowed = 0);
     assigned.queues().forEach(it -> it.allowed = 0);
     int forSources = events / 4;
-    int left = forSources + BatchSizer.allow(assigned.queues(), events - forSources, number);
+    int left = forSources + BatchSizer.allot(assigned.queues(), events - forSources, number);
     List<InputQueue> sources =
         sourcesPaused
             ? assigned.sources().stream().filter(this::isOfTable).toList()
             : assigned.sources();
-    return events - BatchSizer.allow(sources, left, number);
+    return events - BatchSizer.allot(sources, left, number);
   }
 
   private boolean isOfTable(InputQueue inputQueue) {
@@ -287,7 +288,8 @@ final class CommitBatchBuilder {
       return;
     }
     String why =
-        ("the queue begins at offset %s and ends before %s: messages were deleted before" + " they were read, or the store was replaced by an older copy")
+        ("the queue begins at offset %s and ends before %s: messages were deleted before"
+                + " they were read, or the store was replaced by an older copy")
             .formatted(inputQueue.bounds.first, inputQueue.bounds.end);
     poisonPillHandler.park(
         activeTask,
@@ -311,7 +313,8 @@ final class CommitBatchBuilder {
   }
 
   /**
-   * Returns whether other tasks may wait for this runner's committed watermarks, which is the case unless all repartitioned events are passed in memory.
+   * Returns whether other tasks may wait for this runner's committed watermarks, which is the case
+   * unless all repartitioned events are passed in memory.
    */
   private boolean isWaitedFor() {
     return runnerContext.compiledTopology().repartitions().stream()

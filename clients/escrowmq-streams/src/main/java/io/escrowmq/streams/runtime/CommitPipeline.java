@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class CommitPipeline {
 
   /**
-   * The task runner starts another batch with up to this many commits unconfirmed. Timer batches are quick to build and slow for the broker to apply, and event batches are the opposite; with only one commit, each side would wait for the other.
+   * The task runner starts another batch with up to this many commits unconfirmed. Timer batches
+   * are quick to build and slow for the broker to apply, and event batches are the opposite; with
+   * only one commit, each side would wait for the other.
    */
   static final int MAX_UNCONFIRMED = 2;
 
@@ -30,7 +32,7 @@ final class CommitPipeline {
   private long committedBatch;
   private volatile long lastDurationMs;
 
-  private record PendingCommit(Commit commit, long cycle) {}
+  private record PendingCommit(Commit commit, long batchNumber) {}
 
   CommitPipeline(TaskRunner.RunnerContext runnerContext, Consumer<Commit> applied) {
     this.runnerContext = runnerContext;
@@ -51,23 +53,23 @@ final class CommitPipeline {
     return Duration.ofMillis(lastDurationMs);
   }
 
-  void add(Commit commit, long cycle) {
-    pending.add(new PendingCommit(commit, cycle));
+  void add(Commit commit, long batchNumber) {
+    pending.add(new PendingCommit(commit, batchNumber));
     if (pending.size() == 1) {
       sendFirst();
     }
   }
 
   /** Called when a batch has ended, with or without a commit. */
-  void onBatchEnded(long cycle) {
-    committedBatch = pending.isEmpty() ? cycle : committedBatch;
+  void onBatchEnded(long batchNumber) {
+    committedBatch = pending.isEmpty() ? batchNumber : committedBatch;
   }
 
   /** Discards all pending commits. Nothing up to the given batch is sent any more. */
-  void clear(long cycle) {
+  void clear(long batchNumber) {
     pending.clear();
     verdict = null;
-    committedBatch = cycle;
+    committedBatch = batchNumber;
   }
 
   /**
@@ -110,7 +112,7 @@ final class CommitPipeline {
     }
     PendingCommit done = pending.remove();
     verdict = null;
-    committedBatch = done.cycle();
+    committedBatch = done.batchNumber();
     lastDurationMs = runnerContext.steadyMs().getAsLong() - sentMs;
     applied.accept(done.commit());
     if (!pending.isEmpty()) {

@@ -169,7 +169,9 @@ final class EventFetcher {
   }
 
   /**
-   * Returns whether the task has an event of this input's step that waits for a table. The step's queues on all brokers are checked, because the table may be on a different broker than the event.
+   * Returns whether the task has an event of this input's step that waits for a table. The step's
+   * queues on all brokers are checked, because the table may be on a different broker than the
+   * event.
    */
   private static boolean waitsForTable(InputQueue inputQueue) {
     ActiveTask activeTask = inputQueue.source.activeTask();
@@ -178,7 +180,7 @@ final class EventFetcher {
   }
 
   private boolean wantsBacklog() {
-    int maxBytes = bytesForEach();
+    int maxBytes = bufferBytesPerQueue();
     long events = 0;
     for (InputQueue inputQueue : inputQueues) {
       events += inputQueue.hasRoom(maxBytes) ? inputQueue.unfetched() : 0;
@@ -187,9 +189,10 @@ final class EventFetcher {
   }
 
   /**
-   * Returns the buffer size per queue. Most queues are empty, so only the queues with a lag share the buffer space.
+   * Returns the buffer size per queue. Most queues are empty, so only the queues with a lag share
+   * the buffer space.
    */
-  private int bytesForEach() {
+  private int bufferBytesPerQueue() {
     int behind = 0;
     for (InputQueue inputQueue : inputQueues) {
       behind += inputQueue.lag() > 0 ? 1 : 0;
@@ -198,7 +201,7 @@ final class EventFetcher {
   }
 
   private void send(int wantedWaitMs, long committedBatch) {
-    int maxBytes = bytesForEach();
+    int maxBytes = bufferBytesPerQueue();
     List<ReadEvents.Cursor> cursors = new ArrayList<>(inputQueues.size());
     int waitMs = wantedWaitMs;
     for (InputQueue inputQueue : inputQueues) {

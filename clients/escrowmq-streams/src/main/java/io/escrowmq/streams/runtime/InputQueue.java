@@ -21,7 +21,8 @@ final class InputQueue {
   final Source source;
 
   /**
-   * The number of events that the current round may take. The next field counts those that the current batch has taken.
+   * The number of events that the current round may take. The next field counts those that the
+   * current batch has taken.
    */
   int allowed;
 
@@ -77,7 +78,8 @@ final class InputQueue {
     boolean gap;
 
     /**
-     * The newest upstream watermarks that apply, because the queue has been consumed up to the end offset that was reported with them.
+     * The newest upstream watermarks that apply, because the queue has been consumed up to the end
+     * offset that was reported with them.
      */
     @Nullable UpstreamWatermarks reached;
 
@@ -86,7 +88,8 @@ final class InputQueue {
     private @Nullable UpstreamWatermarks newest;
 
     /**
-     * Updates {@link #reached} for the given position. Under load the newest end offset is never reached, so an older end offset is kept as the target until it is reached.
+     * Updates {@link #reached} for the given position. Under load the newest end offset is never
+     * reached, so an older end offset is kept as the target until it is reached.
      */
     void readTo(long position) {
       if (newest != null && position >= end) {
@@ -143,7 +146,8 @@ final class InputQueue {
   }
 
   /**
-   * Returns whether more events may be fetched. {@code maxBytes} is this input's share of the memory for fetched events.
+   * Returns whether more events may be fetched. {@code maxBytes} is this input's share of the
+   * memory for fetched events.
    */
   boolean hasRoom(int maxBytes) {
     return waiting() <= 2 * MAX_FETCH_EVENTS
@@ -192,9 +196,9 @@ final class InputQueue {
   }
 
   /** Records that this task runner has written to the queue in the given batch. */
-  void writtenIn(long cycle) {
+  void writtenIn(long batchNumber) {
     ownEnd = UNKNOWN;
-    lastWrittenIn = cycle;
+    lastWrittenIn = batchNumber;
   }
 
   /** Called when the task runner's set of tasks has changed. */

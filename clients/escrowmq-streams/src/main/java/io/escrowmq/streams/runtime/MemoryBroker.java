@@ -45,7 +45,7 @@ public final class MemoryBroker implements StreamRequests {
   private final NavigableMap<byte[], byte[]> state = new TreeMap<>(Arrays::compareUnsigned);
   private final Map<TaskName, TaskRow> tasks = new TreeMap<>();
   private final TaskAssignment taskAssignment = new TaskAssignment(1);
-  private final List<Commit.Letter> letters = new ArrayList<>();
+  private final List<Commit.Letter> deadLetters = new ArrayList<>();
   private final Map<String, List<Commit.Output>> results = new HashMap<>();
   private Optional<ApplicationRow> application = Optional.empty();
   private boolean refusesCommit;
@@ -65,9 +65,7 @@ public final class MemoryBroker implements StreamRequests {
     topics.computeIfAbsent(topic, it -> Stream.generate(Queue::new).limit(queues).toList());
   }
 
-  /**
-   * Appends a message. {@code queue} may be any number; equal numbers select the same queue.
-   */
+  /** Appends a message. {@code queue} may be any number; equal numbers select the same queue. */
   public void append(String topic, int queue, String key, long bornMs, byte[] body) {
     queue(topic, queue).events.add(new ReadEvents.Event(bornMs, clock.millis(), 0, key, "", body));
   }
@@ -87,8 +85,8 @@ public final class MemoryBroker implements StreamRequests {
     return results.getOrDefault(topic, List.of());
   }
 
-  public List<Commit.Letter> letters() {
-    return letters;
+  public List<Commit.Letter> deadLetters() {
+    return deadLetters;
   }
 
   public Collection<TaskRow> tasks() {
@@ -114,7 +112,7 @@ public final class MemoryBroker implements StreamRequests {
 
   public void resume(boolean skip) {
     tasks.replaceAll((task, row) -> row.stop().isPresent() ? row.resumed(skip) : row);
-    taskAssignment.touch();
+    taskAssignment.incrementRevision();
   }
 
   private static <T> CompletionStage<T> answer(Supplier<T> call) {
@@ -132,7 +130,7 @@ public final class MemoryBroker implements StreamRequests {
             row.plan()
                 .handOvers()
                 .forEach(step -> createTopic(row.handOverTopic(step), row.layout().partitions()));
-            taskAssignment.touch();
+            taskAssignment.incrementRevision();
           });
       return new Open.Answer(
           name,
@@ -246,12 +244,12 @@ public final class MemoryBroker implements StreamRequests {
     return answer(() -> {
       CommitRules.check(request, application.orElseThrow(), StreamLimits.COMMIT_CHANGES);
       Commit.Verdict verdict =
-          refusesCommit ? Commit.Verdict.FENCED : CommitRules.judge(request, tasks);
+          refusesCommit ? Commit.Verdict.FENCED : CommitRules.verdictFor(request, tasks);
       refusesCommit = false;
       if (verdict == Commit.Verdict.APPLIED) {
         request.tasks().forEach(this::apply);
         request.outputs().forEach(this::store);
-        letters.addAll(request.letters());
+        deadLetters.addAll(request.letters());
       }
       return verdict;
     });

@@ -19,7 +19,7 @@ final class OutputBuffer {
   private final List<Entry> kept = new ArrayList<>();
   private final Map<OutputRow, Entry> outputRow = new HashMap<>();
   private final List<Entry> currentEventEntries = new ArrayList<>();
-  private final List<Commit.Letter> letters = new ArrayList<>();
+  private final List<Commit.Letter> deadLetters = new ArrayList<>();
   private long bytes;
   private long eventBytes;
 
@@ -51,9 +51,7 @@ final class OutputBuffer {
       return body.length + (row != null && row.window() instanceof String ? 1 : 0);
     }
 
-    /**
-     * Returns the estimated size of the message, including its ordering key.
-     */
+    /** Returns the estimated size of the message, including its ordering key. */
     private int sizeBytes() {
       return StreamLimits.MESSAGE_BYTES
           + body.length
@@ -100,15 +98,16 @@ final class OutputBuffer {
   }
 
   /**
-   * Adds a dead letter. {@code sizeBytes} is the size of the message that the broker builds from the dead letter.
+   * Adds a dead letter. {@code sizeBytes} is the size of the message that the broker builds from
+   * the dead letter.
    */
   void add(Commit.Letter letter, int sizeBytes) {
-    letters.add(letter);
+    deadLetters.add(letter);
     bytes += sizeBytes;
   }
 
   int count() {
-    return kept.size() + letters.size();
+    return kept.size() + deadLetters.size();
   }
 
   /** Returns the number of messages that no later event can replace. */
@@ -170,7 +169,7 @@ final class OutputBuffer {
     return kept.stream().map(it -> it.output(printed)).toList();
   }
 
-  List<Commit.Letter> letters() {
-    return letters;
+  List<Commit.Letter> deadLetters() {
+    return deadLetters;
   }
 }

@@ -16,7 +16,7 @@ final class PoisonPillHandler {
   private static final int MAX_CAUSE_LENGTH = 1_000;
 
   /** The maximum size that the broker adds to a dead letter. */
-  private static final int LETTER_OVERHEAD_BYTES = 34 << 10;
+  private static final int DEAD_LETTER_OVERHEAD_BYTES = 34 << 10;
 
   private final InstanceSettings instanceSettings;
   private final String application;
@@ -37,7 +37,7 @@ final class PoisonPillHandler {
    * @param bodyBytes the size of the dead letter's body, if it is a copy of a stored message
    * @return false if the task must be parked
    */
-  boolean giveUp(
+  boolean skipOrDeadLetter(
       CommitBatch commitBatch,
       ActiveTask activeTask,
       String origin,
@@ -58,12 +58,13 @@ final class PoisonPillHandler {
           kept.get(),
           Math.min(
               CommitBatch.MAX_EVENT_BYTES,
-              bodyBytes + kept.get().body().length + LETTER_OVERHEAD_BYTES));
+              bodyBytes + kept.get().body().length + DEAD_LETTER_OVERHEAD_BYTES));
     }
     activeTask.current.failed++;
     if (loggedSteps.add(failure.step())) {
       log.warn(
-          "{} skipped or dead-lettered a failing event in step {}, from {}; further" + " failures in this step are only counted",
+          "{} skipped or dead-lettered a failing event in step {}, from {}; further"
+              + " failures in this step are only counted",
           application,
           failure.step(),
           origin,
@@ -77,7 +78,8 @@ final class PoisonPillHandler {
         new TaskRow.Stop(
             failure.step(), origin, describe(failure.cause()), instanceSettings.clock().millis());
     log.error(
-        "{} parked task {} in step {}, at {}. The task processes no events until you run:" + " ./mq streams resume {}",
+        "{} parked task {} in step {}, at {}. The task processes no events until you run:"
+            + " ./mq streams resume {}",
         application,
         activeTask.name(),
         failure.step(),

@@ -65,7 +65,9 @@ public final class ProcessingContext {
   public <V> void at(long otherMs, V value, CompiledTopology.Sink<V> next) {
     if (otherMs > MAX_TIME_MS || otherMs < -MAX_TIME_MS) {
       throw new IllegalArgumentException(
-          "an event time of " + otherMs + " ms from 1970 is out of range; check the unit of the timestamp");
+          "an event time of "
+              + otherMs
+              + " ms from 1970 is out of range; check the unit of the timestamp");
     }
     long before = timeMs;
     timeMs = otherMs;
@@ -99,7 +101,7 @@ public final class ProcessingContext {
   /** Returns the current key's state in a store. */
   public KeyState state(StateStore stateStore) {
     step = stateStore.name();
-    state = activeTask.part(stateStore).state(stateKey());
+    state = activeTask.storePartition(stateStore).state(stateKey());
     stateKey = state.stateKey; // The state's own key object may already have its text cached.
     return state;
   }
@@ -107,7 +109,7 @@ public final class ProcessingContext {
   /** Sets a slot's value. Null deletes the slot. */
   public void put(
       StateStore stateStore, KeyState state, StateSlot stateSlot, byte @Nullable [] value) {
-    commitBatch.state.set(activeTask.part(stateStore), state, stateSlot, value);
+    commitBatch.state.set(activeTask.storePartition(stateStore), state, stateSlot, value);
   }
 
   /**
@@ -141,7 +143,8 @@ public final class ProcessingContext {
   public void sendLatest(String topic, StateStore table, Object window, byte[] body) {
     if (stateKey().text().isEmpty()) {
       throw new IllegalArgumentException(
-          "a table's key becomes the ordering key in a topic, so it must be UTF-8 text" + " without control characters");
+          "a table's key becomes the ordering key in a topic, so it must be UTF-8 text"
+              + " without control characters");
     }
     commitBatch.outputBuffer.addLatest(
         new OutputBuffer.OutputRow(topic, table, stateKey(), window),

@@ -22,7 +22,8 @@ final class RepartitionRouter {
   private static final int MAX_PAUSED_BATCHES = 8;
 
   /**
-   * The number of batches until the next attempt, if the pause did not drain the queues or passing events in memory failed.
+   * The number of batches until the next attempt, if the pause did not drain the queues or passing
+   * events in memory failed.
    */
   private static final int BACKOFF_BATCHES = 64;
 
@@ -80,7 +81,7 @@ final class RepartitionRouter {
       for (ActiveTask activeTask : partitions) {
         if (activeTask != null
             && !activeTask.isParked()
-            && activeTask.part(stateStore).timerCache.firstDueMs()
+            && activeTask.storePartition(stateStore).timerCache.firstDueMs()
                 <= reached(activeTask, stateStore)) {
           return true;
         }
@@ -108,7 +109,9 @@ final class RepartitionRouter {
   }
 
   /**
-   * Chooses for each step and partition whether the next batch passes events in memory or through the queue.
+   * Chooses for each step and partition whether the next batch passes events in memory or through
+   * the queue.
+   *
    * @return true if the sources must pause
    */
   boolean plan(boolean useMemory) {

@@ -1,7 +1,7 @@
 package io.escrowmq.streams.runtime;
 
 import io.escrowmq.light.ClientException;
-import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.StreamRejectedException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
@@ -25,7 +25,7 @@ final class ResponseFutures {
 
   /** Whether the failure is a rejection that a retry would not resolve. */
   static boolean isRefusal(RuntimeException failure) {
-    return failure instanceof StreamRefusal
+    return failure instanceof StreamRejectedException
         || (failure instanceof ClientException it
             && (it.kind() == ClientException.Kind.REFUSED
                 || it.kind() == ClientException.Kind.CONFLICT));
@@ -33,7 +33,7 @@ final class ResponseFutures {
 
   /** Describes the failure, including its remedy. */
   static String describe(RuntimeException failure) {
-    if (failure instanceof StreamRefusal refusal) {
+    if (failure instanceof StreamRejectedException refusal) {
       return refusal.getMessage() + ". " + refusal.remedy();
     }
     return failure instanceof ClientException || failure instanceof IllegalStateException

@@ -8,6 +8,7 @@ import java.util.List;
 
 /**
  * Reads an application's state from a broker. Thread-safe; blocks.
+ *
  * @param owned the partitions as their owner last committed them; empty for a read-only query
  */
 record StoredState(StreamRequests broker, String application, String id, List<Take.Held> owned) {
@@ -16,10 +17,10 @@ record StoredState(StreamRequests broker, String application, String id, List<Ta
    * Signals that another instance has taken over a partition, so its rows may not match the cached
    * state.
    */
-  static final class Fenced extends RuntimeException {
+  static final class FencedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    Fenced() {
+    FencedException() {
       super(null, null, false, false);
     }
   }
@@ -39,7 +40,7 @@ record StoredState(StreamRequests broker, String application, String id, List<Ta
     List<ReadState.Page> pages =
         ResponseFutures.await(broker.state(new ReadState(application, id, owned, asked))).pages();
     if (pages.isEmpty()) {
-      throw new Fenced();
+      throw new FencedException();
     }
     return pages;
   }

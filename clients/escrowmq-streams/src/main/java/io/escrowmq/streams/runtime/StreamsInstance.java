@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.escrowmq.stream.coordinator.Layout;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.ReadState;
-import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.StreamRejectedException;
 import io.escrowmq.stream.coordinator.StreamRequests;
 import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.stream.coordinator.TaskRow;
@@ -122,7 +122,8 @@ public final class StreamsInstance {
   }
 
   /**
-   * Creates the instance. {@code brokerDiscovery} supplies a connection for each currently known broker name, and may block.
+   * Creates the instance. {@code brokerDiscovery} supplies a connection for each currently known
+   * broker name, and may block.
    */
   public StreamsInstance(
       CompiledTopology compiledTopology,
@@ -145,12 +146,12 @@ public final class StreamsInstance {
       return List.of(); // do not register an outdated topology with a new broker
     }
     Map<String, ContactedBroker> contacted = new TreeMap<>();
-    for (StreamRequests door : brokerDiscovery.get()) {
-      if (!brokers.containsValue(door)) {
+    for (StreamRequests requests : brokerDiscovery.get()) {
+      if (!brokers.containsValue(requests)) {
         Open.Answer answer =
             ResponseFutures.await(
-                door.open(new Open(compiledTopology.application(), Optional.empty())));
-        contacted.putIfAbsent(answer.broker(), new ContactedBroker(door, answer));
+                requests.open(new Open(compiledTopology.application(), Optional.empty())));
+        contacted.putIfAbsent(answer.broker(), new ContactedBroker(requests, answer));
       }
     }
     contacted.keySet().removeAll(brokers.keySet());
@@ -243,9 +244,10 @@ public final class StreamsInstance {
     return ResponseFutures.await(contactedBroker.requests().open(request)).layout().orElseThrow();
   }
 
-  private StreamRefusal missingState(String broker) {
-    return new StreamRefusal(
-        ("broker %s does not have the state of application %s that the other brokers expect" + " it to have")
+  private StreamRejectedException missingState(String broker) {
+    return new StreamRejectedException(
+        ("broker %s does not have the state of application %s that the other brokers expect"
+                + " it to have")
             .formatted(broker, compiledTopology.application()),
         "Restore the broker's store, or reset the application on all brokers: ./mq streams"
             + " reset "

@@ -6,7 +6,7 @@ import io.escrowmq.light.ClientException;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Layout;
 import io.escrowmq.stream.coordinator.Open;
-import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.StreamRejectedException;
 import io.escrowmq.stream.coordinator.StreamRequests;
 import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.stream.coordinator.TaskName;
@@ -122,9 +122,7 @@ final class TaskRunner {
     return runnerContext;
   }
 
-  /**
-   * Returns the last committed status of each task. Safe to call from any thread.
-   */
+  /** Returns the last committed status of each task. Safe to call from any thread. */
   List<StreamsInstance.TaskStatus> status() {
     return activeTasks.values().stream()
         .map(it -> it.status(runnerContext.home(), commits.lastDuration()))
@@ -161,7 +159,7 @@ final class TaskRunner {
         recovered();
       }
       return worked;
-    } catch (StoredState.Fenced e) {
+    } catch (StoredState.FencedException e) {
       onFenced();
       return true;
     } catch (RuntimeException e) {
@@ -173,7 +171,7 @@ final class TaskRunner {
               + (ResponseFutures.isRefusal(e) ? REFUSAL_BACKOFF_MS : RETRY_BACKOFF_MS);
       reportError(
           ResponseFutures.describe(e),
-          e instanceof ClientException || e instanceof StreamRefusal ? null : e);
+          e instanceof ClientException || e instanceof StreamRejectedException ? null : e);
       return false;
     }
   }
@@ -279,7 +277,7 @@ final class TaskRunner {
             runnerContext.take(
                 Take.Wish.SHARE, activeTasks.values().stream().map(ActiveTask::held).toList()));
     if (answer.replaced()) {
-      throw new StreamRefusal(
+      throw new StreamRejectedException(
           REPLACED, "Stop this instance, or restart it to make its topology the current one.");
     }
     for (TaskRow row : answer.tasks()) {

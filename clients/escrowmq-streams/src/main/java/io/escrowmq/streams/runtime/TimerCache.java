@@ -30,9 +30,7 @@ final class TimerCache {
     }
   }
 
-  /**
-   * Creates an empty cache. {@code none} is true if the store is known to have no timers.
-   */
+  /** Creates an empty cache. {@code none} is true if the store is known to have no timers. */
   TimerCache(boolean none) {
     complete = none;
   }

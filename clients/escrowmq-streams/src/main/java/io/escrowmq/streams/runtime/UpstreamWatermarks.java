@@ -40,7 +40,8 @@ final class UpstreamWatermarks {
   record Lowest(long ofAll, long ofOthers) {}
 
   /**
-   * Creates the watermarks from a response. {@code own} contains this task runner's tasks if the response is from their broker.
+   * Creates the watermarks from a response. {@code own} contains this task runner's tasks if the
+   * response is from their broker.
    */
   UpstreamWatermarks(
       ReadEvents.Answer answer, Set<TaskName> own, InstanceSettings instanceSettings) {

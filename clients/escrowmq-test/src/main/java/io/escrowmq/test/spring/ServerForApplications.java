@@ -18,6 +18,6 @@ public final class ServerForApplications implements ContextCustomizerFactory {
   public @Nullable ContextCustomizer createContextCustomizer(
       Class<?> test, List<ContextConfigurationAttributes> attributes) {
     EscrowTest wanted = TestContextAnnotationUtils.findMergedAnnotation(test, EscrowTest.class);
-    return wanted == null ? null : new ServerBean(List.of(wanted.settings()));
+    return wanted == null ? null : new TestServerContextCustomizer(List.of(wanted.settings()));
   }
 }

@@ -56,7 +56,9 @@ public final class StoredAuditLog implements AuditLog {
 
   /**
    * Creates an audit log on the given store.
-   * @param incarnation an id of this broker start, which other starts on the same store are unlikely to have; it keeps keys unique
+   *
+   * @param incarnation an id of this broker start, which other starts on the same store are
+   *     unlikely to have; it keeps keys unique
    */
   public StoredAuditLog(Storage storage, TimeSource time, int incarnation) {
     this.storage = storage;
@@ -106,7 +108,9 @@ public final class StoredAuditLog implements AuditLog {
   }
 
   /**
-   * Returns the current time, but no earlier than the time that the store's retention clock has reached. Otherwise a record written while the system clock is far behind would expire immediately.
+   * Returns the current time, but no earlier than the time that the store's retention clock has
+   * reached. Otherwise a record written while the system clock is far behind would expire
+   * immediately.
    */
   private long nowMs() {
     return Math.max(

@@ -17,9 +17,7 @@ final class PendingPull extends WaitingRequest<PullAnswer> {
   /** Mutable because the client may change its subscription while the pull waits. */
   volatile MessageFilter filter;
 
-  /**
-   * The offset at which the next read starts.
-   */
+  /** The offset at which the next read starts. */
   volatile long nextOffset;
 
   PendingPull(PullRequest request, MessageFilter filter, long deadlineNanos) {

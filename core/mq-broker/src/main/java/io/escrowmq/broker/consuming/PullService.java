@@ -99,7 +99,7 @@ public final class PullService implements ConsumeServices {
     return member.membership().type() == Heartbeat.ConsumeType.ACTIVELY;
   }
 
-  private boolean redirected(PendingPull pull) {
+  private boolean respondIfOffsetReset(PendingPull pull) {
     PullRequest request = pull.request;
     OptionalLong offset = pendingOffsetResets.take(request.consumerGroup(), request.queue());
     offset.ifPresent(to ->
@@ -120,9 +120,7 @@ public final class PullService implements ConsumeServices {
     return queues;
   }
 
-  /**
-   * Removes expired queue locks.
-   */
+  /** Removes expired queue locks. */
   public void expire() {
     locks.expire();
   }
@@ -137,7 +135,7 @@ public final class PullService implements ConsumeServices {
   @Override
   public CompletionStage<PullAnswer> pull(PullRequest request) {
     return BrokerExceptions.translateStage(() -> {
-      readContext.gate().checkOpen();
+      readContext.admissionControl().checkOpen();
       // Create the group first, because this also creates its retry topic, which may be the topic
       // being pulled.
       readContext.checks().ensure(request.consumerGroup());
@@ -149,7 +147,7 @@ public final class PullService implements ConsumeServices {
           Math.clamp(request.suspendMs(), 0, settings.timings().maxSuspend().toMillis());
       long deadline = readContext.time().nanos() + TimeUnit.MILLISECONDS.toNanos(suspendMs);
       PendingPull pull = new PendingPull(request, filter, deadline);
-      if (!redirected(pull)) {
+      if (!respondIfOffsetReset(pull)) {
         serve(pull);
       }
       return pull.answer();
@@ -158,7 +156,7 @@ public final class PullService implements ConsumeServices {
 
   @Override
   public Set<QueueId> lock(String consumerGroup, String clientId, Collection<QueueId> queues) {
-    readContext.gate().checkOpen();
+    readContext.admissionControl().checkOpen();
     TopicNames.checkGroup(consumerGroup);
     return locks.lock(consumerGroup, clientId, queues);
   }
@@ -233,10 +231,10 @@ public final class PullService implements ConsumeServices {
   }
 
   private void commitPiggybackedOffset(PullRequest request) {
-    boolean counts =
+    boolean offsetValid =
         handover().recordPull(request.consumerGroup(), request.clientId(), request.queue());
     long offset = request.commitOffset().orElse(-1);
-    if (counts && offset >= 0) {
+    if (offsetValid && offset >= 0) {
       readContext.offsets().commitAsync(request.consumerGroup(), request.queue(), offset);
     }
   }
@@ -247,7 +245,7 @@ public final class PullService implements ConsumeServices {
       return;
     }
     try {
-      if (redirected(pull)) {
+      if (respondIfOffsetReset(pull)) {
         return;
       }
       refreshFilter(pull);

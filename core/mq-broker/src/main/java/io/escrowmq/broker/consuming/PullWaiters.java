@@ -53,7 +53,7 @@ final class PullWaiters {
           list.add(pull);
           return list;
         });
-    pull.scheduleTimeout(readContext.background(), () -> unpark(pull, this::respondEmpty));
+    pull.scheduleTimeout(readContext.runtime(), () -> unpark(pull, this::respondEmpty));
     // An append between the last read and the registration above did not wake this pull.
     if (closed) {
       unpark(pull, this::respondEmpty);
@@ -70,7 +70,7 @@ final class PullWaiters {
     for (PendingPull pull : woken) {
       if (pull.claim()) {
         count.decrementAndGet();
-        readContext.background().workers().execute(() -> resume.accept(pull));
+        readContext.runtime().workers().execute(() -> resume.accept(pull));
       }
     }
   }
@@ -107,7 +107,7 @@ final class PullWaiters {
           pulls.remove(pull);
           return pulls.isEmpty() ? null : pulls;
         });
-    readContext.background().workers().execute(() -> then.accept(pull));
+    readContext.runtime().workers().execute(() -> then.accept(pull));
   }
 
   private void respondEmpty(PendingPull pull) {

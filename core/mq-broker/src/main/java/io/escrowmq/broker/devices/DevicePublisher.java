@@ -31,13 +31,13 @@ final class DevicePublisher {
   private final SendService.Dependencies dependencies;
   private final SendServices sendServices;
   private final PathRights permissions;
-  private final RetainedRows retained;
+  private final RetainedMessageStore retained;
 
   DevicePublisher(
       SendService.Dependencies dependencies,
       SendServices sendServices,
       PathRights permissions,
-      RetainedRows retained) {
+      RetainedMessageStore retained) {
     this.dependencies = dependencies;
     this.sendServices = sendServices;
     this.permissions = permissions;
@@ -77,7 +77,8 @@ final class DevicePublisher {
   }
 
   /**
-   * Removes the request's template for topic creation, because a device may not choose the configuration of an auto-created topic.
+   * Removes the request's template for topic creation, because a device may not choose the
+   * configuration of an auto-created topic.
    */
   private static SendRequest withoutTemplate(SendRequest request) {
     return request.toBuilder().newTopic("", 0).build();
@@ -116,13 +117,13 @@ final class DevicePublisher {
     }
     AdmittedMessage.MessageWrite write = admitted.toWrite();
     Message message = write.message();
-    boolean keeps = message.bodyLength() > 0;
+    boolean hasBody = message.bodyLength() > 0;
     WriteBatch.Builder batch = WriteBatch.builder().add(write.mutation());
     if (send.retain()) {
-      batch.addAll(keeps ? retained.put(path, message) : RetainedRows.delete(path));
+      batch.addAll(hasBody ? retained.put(path, message) : RetainedMessageStore.delete(path));
     }
     return dependencies
-        .inlet()
+        .messageWriter()
         .write(
             batch.addAll(send.rows()).build(),
             message.size(),
@@ -130,7 +131,7 @@ final class DevicePublisher {
               if (receipt.applied()) {
                 write.onStored(dependencies.counters(), dependencies.delivery());
                 if (send.retain()) {
-                  retained.written(path, keeps);
+                  retained.written(path, hasBody);
                 }
               }
               return receipt.applied();

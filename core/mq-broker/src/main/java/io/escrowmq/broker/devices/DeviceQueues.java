@@ -37,7 +37,7 @@ final class DeviceQueues implements DeviceLog {
   /** One watcher per protocol. */
   private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
 
-  private record Watcher(Predicate<String> topics, Consumer<QueueId> arrivals) {}
+  private record Watcher(Predicate<String> topics, Consumer<QueueId> listener) {}
 
   DeviceQueues(MessageLog log, TopicManager topicManager, BrokerSettings settings) {
     this.log = log;
@@ -46,7 +46,8 @@ final class DeviceQueues implements DeviceLog {
   }
 
   /**
-   * Whether the topic is a system topic. Such topics contain commands or data about other topics, and are hidden from devices.
+   * Whether the topic is a system topic. Such topics contain commands or data about other topics,
+   * and are hidden from devices.
    */
   static boolean isSystemTopic(TopicManager topicManager, String topic) {
     return topicManager.isSystemName(topic)
@@ -90,7 +91,8 @@ final class DeviceQueues implements DeviceLog {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "topic " + queue.topic() + " is not readable",
-          "Use an application topic, and add read permission (4) to its configuration if" + " that is missing.");
+          "Use an application topic, and add read permission (4) to its configuration if"
+              + " that is missing.");
     }
     return BrokerExceptions.translate(() -> {
       try (MessageBatch batch = log.read(queue, fromOffset, limits)) {
@@ -120,7 +122,7 @@ final class DeviceQueues implements DeviceLog {
   void appended(QueueId queue) {
     for (Watcher watcher : watchers) {
       if (watcher.topics().test(queue.topic())) {
-        watcher.arrivals().accept(queue);
+        watcher.listener().accept(queue);
       }
     }
   }

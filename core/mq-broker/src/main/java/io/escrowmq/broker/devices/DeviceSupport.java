@@ -35,7 +35,7 @@ public final class DeviceSupport {
   private final DevicePublisher sending;
   private final DeviceQueues queues;
   private final DeviceTables tables;
-  private final RetainedRows retained;
+  private final RetainedMessageStore retained;
   private final DeviceSessionAdmin admin;
 
   /**
@@ -51,17 +51,17 @@ public final class DeviceSupport {
       BrokerRuntime brokerRuntime,
       Authority authority,
       RetentionDependencies retentionDependencies) {
-    Storage storage = dependencies.inlet().storage();
-    this.retained = new RetainedRows(storage.tables(), brokerRuntime.workers());
+    Storage storage = dependencies.messageWriter().storage();
+    this.retained = new RetainedMessageStore(storage.tables(), brokerRuntime.workers());
     this.queues = new DeviceQueues(storage.log(), dependencies.topics(), settings);
-    this.tables = new DeviceTables(storage, retentionDependencies.ages());
+    this.tables = new DeviceTables(storage, retentionDependencies.retentionClock());
     this.admin = retentionDependencies.sessions();
     PathRights permissions = new PathRights(authority, settings.cluster());
     this.sending = new DevicePublisher(dependencies, sendServices, permissions, retained);
   }
 
   /** The components that device support shares with retention. */
-  public record RetentionDependencies(DeviceSessionAdmin sessions, RetentionClock ages) {}
+  public record RetentionDependencies(DeviceSessionAdmin sessions, RetentionClock retentionClock) {}
 
   /**
    * Returns the services for a device protocol, given a broker that performs no permission checks.

@@ -71,7 +71,8 @@ record DeviceTables(Storage storage, RetentionClock retentionClock) implements D
 
   private static String requireDeviceTable(String table) {
     if (!table.startsWith(PREFIX)) {
-      throw new IllegalArgumentException("the table " + table + " is not a device table: its name must begin with " + PREFIX);
+      throw new IllegalArgumentException(
+          "the table " + table + " is not a device table: its name must begin with " + PREFIX);
     }
     return table;
   }

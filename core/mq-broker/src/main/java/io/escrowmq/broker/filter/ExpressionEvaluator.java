@@ -25,17 +25,17 @@ import java.util.List;
  */
 record ExpressionEvaluator(PropertyValues values) {
 
-  TruthValue verdict(Condition condition) {
+  TruthValue evaluate(Condition condition) {
     return switch (condition) {
-      case BooleanLiteral booleanLiteral -> booleanLiteral.verdict();
-      case PropertyCondition propertyCondition -> flag(propertyCondition);
-      case Not not -> verdict(not.condition()).negated();
+      case BooleanLiteral booleanLiteral -> booleanLiteral.truthValue();
+      case PropertyCondition propertyCondition -> evaluateProperty(propertyCondition);
+      case Not not -> evaluate(not.condition()).negated();
       case And and -> evaluateJunction(and.conditions(), TruthValue.TRUE);
       case Or or -> evaluateJunction(or.conditions(), TruthValue.FALSE);
       case Equal equal -> equal(equal);
       case IsNull isNull -> isNull(isNull);
-      case Comparison comparison -> ordered(comparison);
-      case InList inList -> oneOf(inList);
+      case Comparison comparison -> evaluateComparison(comparison);
+      case InList inList -> evaluateInList(inList);
       case SubstringMatch substringMatch -> substringMatch(substringMatch);
     };
   }
@@ -48,11 +48,11 @@ record ExpressionEvaluator(PropertyValues values) {
       case DecimalValue decimalValue -> decimalValue;
       case Negation negation ->
           value(negation.of()) == TruthValue.FAILED ? TruthValue.FAILED : TruthValue.UNKNOWN;
-      case Condition condition -> verdict(condition);
+      case Condition condition -> evaluate(condition);
     };
   }
 
-  private TruthValue flag(PropertyCondition propertyCondition) {
+  private TruthValue evaluateProperty(PropertyCondition propertyCondition) {
     return values.of(propertyCondition.property()) == TruthValue.UNKNOWN
         ? TruthValue.UNKNOWN
         : TruthValue.FALSE;
@@ -65,7 +65,7 @@ record ExpressionEvaluator(PropertyValues values) {
   private TruthValue evaluateJunction(List<Condition> conditions, TruthValue ifAll) {
     TruthValue result = ifAll;
     for (Condition condition : conditions) {
-      TruthValue truthValue = verdict(condition);
+      TruthValue truthValue = evaluate(condition);
       if (truthValue == TruthValue.UNKNOWN) {
         result = TruthValue.UNKNOWN;
       } else if (truthValue != ifAll) {
@@ -126,7 +126,7 @@ record ExpressionEvaluator(PropertyValues values) {
         : TruthValue.of(filterValue == TruthValue.UNKNOWN);
   }
 
-  private TruthValue ordered(Comparison comparison) {
+  private TruthValue evaluateComparison(Comparison comparison) {
     FilterValue left = value(comparison.left());
     if (left instanceof TruthValue missing) {
       return missing;
@@ -138,10 +138,10 @@ record ExpressionEvaluator(PropertyValues values) {
     int sign = NumericComparison.compare(left, right);
     return sign == NumericComparison.FAILED
         ? TruthValue.FAILED
-        : TruthValue.of(comparison.order().holds(sign));
+        : TruthValue.of(comparison.operator().holds(sign));
   }
 
-  private TruthValue oneOf(InList inList) {
+  private TruthValue evaluateInList(InList inList) {
     return values.of(inList.property()) instanceof Text text
         ? TruthValue.of(inList.texts().contains(text.value()) != inList.negated())
         : TruthValue.UNKNOWN;
@@ -158,7 +158,7 @@ record ExpressionEvaluator(PropertyValues values) {
     }
     return filterValue instanceof Text text
         ? TruthValue.of(
-            substringMatch.place().holds(text.value(), substringMatch.text())
+            substringMatch.position().holds(text.value(), substringMatch.text())
                 != substringMatch.negated())
         : TruthValue.FALSE;
   }

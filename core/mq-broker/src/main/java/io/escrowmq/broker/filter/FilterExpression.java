@@ -41,12 +41,13 @@ sealed interface FilterExpression {
   record DecimalValue(double value, boolean signed) implements FilterExpression, FilterValue {}
 
   /**
-   * A unary minus applied to anything other than a number literal. Evaluates to unknown, unless the operand's evaluation fails.
+   * A unary minus applied to anything other than a number literal. Evaluates to unknown, unless the
+   * operand's evaluation fails.
    */
   record Negation(FilterExpression of) implements FilterExpression {}
 
   /** The literals TRUE, FALSE and NULL. */
-  record BooleanLiteral(TruthValue verdict) implements Condition {}
+  record BooleanLiteral(TruthValue truthValue) implements Condition {}
 
   /** A property used as a condition. A string never evaluates to true. */
   record PropertyCondition(Property property) implements Condition {}
@@ -62,14 +63,14 @@ sealed interface FilterExpression {
   record IsNull(FilterExpression of) implements Condition {}
 
   /** One of {@code < <= > >=}. */
-  record Comparison(FilterExpression left, ComparisonOperator order, FilterExpression right)
+  record Comparison(FilterExpression left, ComparisonOperator operator, FilterExpression right)
       implements Condition {}
 
   /** IN and NOT IN. */
   record InList(Property property, Set<String> texts, boolean negated) implements Condition {}
 
   /** CONTAINS, STARTSWITH, ENDSWITH, with or without NOT. */
-  record SubstringMatch(FilterExpression of, MatchPosition place, String text, boolean negated)
+  record SubstringMatch(FilterExpression of, MatchPosition position, String text, boolean negated)
       implements Condition {}
 
   /** A relational operator on numbers. */

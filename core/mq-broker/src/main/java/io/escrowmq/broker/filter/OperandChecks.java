@@ -32,7 +32,7 @@ final class OperandChecks {
   /** Rejects NULL as an operand of {@code =} or {@code <>}. */
   static void checkEqual(FilterExpression operand, int at) {
     if (operand instanceof BooleanLiteral booleanLiteral
-        && booleanLiteral.verdict() == TruthValue.UNKNOWN) {
+        && booleanLiteral.truthValue() == TruthValue.UNKNOWN) {
       throw new FilterSyntaxException(
           at, "NULL cannot be compared with = or <>", "Write IS NULL or IS NOT NULL.");
     }

@@ -20,12 +20,12 @@ record PropertyFilter(ParsedFilter parsedFilter) implements MessageFilter {
 
   @Override
   public boolean matches(Message message) {
-    return verdict(message.propertiesText()) == TruthValue.TRUE;
+    return evaluate(message.propertiesText()) == TruthValue.TRUE;
   }
 
   /** Evaluates the expression against message properties in their text form. */
-  TruthValue verdict(String propertiesText) {
+  TruthValue evaluate(String propertiesText) {
     PropertyValues values = new PropertyValues(parsedFilter.properties(), propertiesText);
-    return new ExpressionEvaluator(values).verdict(parsedFilter.condition());
+    return new ExpressionEvaluator(values).evaluate(parsedFilter.condition());
   }
 }

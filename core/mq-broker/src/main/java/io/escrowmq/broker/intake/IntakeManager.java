@@ -22,7 +22,7 @@ public final class IntakeManager implements AutoCloseable {
   }
 
   /** Registers and checks a table. {@link #start} starts moving its rows. */
-  public void add(String name, StoreIntake table, IntakeTopics topics) {
+  public void add(String name, StoreIntake table, IntakeTopicAllowlist topics) {
     IntakeMover mover = new IntakeMover(name, table, topics, dependencies);
     movers.add(mover);
     mover.check();

@@ -1,6 +1,6 @@
 package io.escrowmq.broker.intake;
 
-import io.escrowmq.broker.intake.IntakeMessages.PlannedRow;
+import io.escrowmq.broker.intake.IntakeRowConverter.PlannedRow;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
@@ -63,7 +63,7 @@ public final class IntakeMover implements Runnable {
 
   private final String name;
   private final StoreIntake table;
-  private final IntakeTopics topics;
+  private final IntakeTopicAllowlist topics;
   private final Dependencies dependencies;
   private final Metrics metrics = new Metrics();
   private final Map<Long, Postponed> postponed = new HashMap<>();
@@ -77,23 +77,23 @@ public final class IntakeMover implements Runnable {
   private OptionalLong source = OptionalLong.empty();
 
   private volatile boolean started;
-  private long busyNs;
-  private long countedNs;
+  private long lastActiveNs;
+  private long statisticsRefreshedNs;
 
   public IntakeMover(
-      String name, StoreIntake table, IntakeTopics topics, Dependencies dependencies) {
+      String name, StoreIntake table, IntakeTopicAllowlist topics, Dependencies dependencies) {
     this.name = name;
     this.table = table;
     this.topics = topics;
     this.dependencies = dependencies;
-    this.busyNs = dependencies.time().nanos();
-    this.countedNs = busyNs - STATISTICS_INTERVAL.toNanos();
+    this.lastActiveNs = dependencies.time().nanos();
+    this.statisticsRefreshedNs = lastActiveNs - STATISTICS_INTERVAL.toNanos();
   }
 
   /** The components that a mover uses. */
   public record Dependencies(
-      BrokerAdmissionControl gate,
-      IntakeMessages messages,
+      BrokerAdmissionControl admissionControl,
+      IntakeRowConverter messages,
       DelayedDelivery delivery,
       BrokerCounters counters,
       TimeSource time) {}
@@ -153,7 +153,8 @@ public final class IntakeMover implements Runnable {
     try {
       if (!ended.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
         LOG.warn(
-            "intake {} did not stop in time: it is waiting for a response from a store, and" + " will stop when the response arrives",
+            "intake {} did not stop in time: it is waiting for a response from a store, and"
+                + " will stop when the response arrives",
             name);
       }
     } catch (InterruptedException e) {
@@ -202,7 +203,7 @@ public final class IntakeMover implements Runnable {
       if (source.isEmpty()) {
         findSource();
       }
-      dependencies.gate().checkOpen();
+      dependencies.admissionControl().checkOpen();
       move();
       refreshStatistics();
       onSuccess();
@@ -225,14 +226,14 @@ public final class IntakeMover implements Runnable {
             .filter(this::isEligible)
             .toList();
     if (rows.isEmpty()) {
-      boolean idle = nowNs - busyNs >= IDLE_AFTER.toNanos();
+      boolean idle = nowNs - lastActiveNs >= IDLE_AFTER.toNanos();
       table.await(idle ? IDLE_POLL_INTERVAL : POLL_INTERVAL, idle);
       return;
     }
-    busyNs = nowNs;
-    List<PlannedRow> plannedRow = plan(rows);
-    if (!plannedRow.isEmpty()) {
-      write(plannedRow);
+    lastActiveNs = nowNs;
+    List<PlannedRow> plannedRows = plan(rows);
+    if (!plannedRows.isEmpty()) {
+      write(plannedRows);
     }
     // A commit for every one or two rows would cost more than the rows themselves, so let rows
     // accumulate unless there is a backlog.
@@ -253,63 +254,64 @@ public final class IntakeMover implements Runnable {
   }
 
   private List<PlannedRow> plan(List<IntakeRow> rows) {
-    List<PlannedRow> plannedRow = new ArrayList<>(rows.size());
+    List<PlannedRow> plannedRows = new ArrayList<>(rows.size());
     for (IntakeRow row : rows) {
       try {
         if (isEligible(row)) {
           dependencies.messages().topicsOf(row).forEach(topics::check);
-          plannedRow.add(dependencies.messages().plan(row, source.orElseThrow()));
+          plannedRows.add(dependencies.messages().plan(row, source.orElseThrow()));
         }
       } catch (BrokerException e) {
         if (e.code() == ErrorCode.INTERNAL) {
           postpone(row, e);
         } else if (e.code().kind() == ErrorCode.Kind.USER) {
           reject(row, e.describe());
-        } else if (plannedRow.isEmpty()) {
+        } else if (plannedRows.isEmpty()) {
           throw e;
         } else {
           // Write the rows planned so far; the remaining rows are read again by the next poll.
-          return plannedRow;
+          return plannedRows;
         }
       }
     }
-    return plannedRow;
+    return plannedRows;
   }
 
-  private void write(List<PlannedRow> plannedRow) {
+  private void write(List<PlannedRow> plannedRows) {
     try {
-      send(plannedRow);
+      send(plannedRows);
     } catch (BrokerException e) {
       boolean refused = e.code() == ErrorCode.INTERNAL || e.code().kind() == ErrorCode.Kind.USER;
       if (!refused) {
         throw e;
       }
-      if (plannedRow.size() > 1) {
+      if (plannedRows.size() > 1) {
         // One of the rows caused the failure. Write the rows individually, so that the bad row does
         // not block the others.
-        plannedRow.stream()
+        plannedRows.stream()
             .filter(one -> isEligible(one.row()))
             .forEach(one -> write(List.of(one)));
       } else if (e.getCause() instanceof StorageException.TooLarge) {
-        reject(plannedRow.getFirst().row(), e.describe());
+        reject(plannedRows.getFirst().row(), e.describe());
       } else {
-        postpone(plannedRow.getFirst().row(), e);
+        postpone(plannedRows.getFirst().row(), e);
       }
     }
   }
 
-  private void send(List<PlannedRow> plannedRow) {
+  private void send(List<PlannedRow> plannedRows) {
     WriteBatch.Builder batch = WriteBatch.builder().durability(Durability.DURABLE);
     long bytes = 0;
-    for (PlannedRow one : plannedRow) {
+    for (PlannedRow one : plannedRows) {
       batch.add(one.write().mutation());
       bytes += one.write().message().size();
     }
     long weight = bytes;
-    MovedRows rows = MovedRows.of(plannedRow.stream().map(PlannedRow::row).toList());
-    dependencies.gate().acquire(weight);
+    MovedRows rows = MovedRows.of(plannedRows.stream().map(PlannedRow::row).toList());
+    dependencies.admissionControl().acquire(weight);
     try {
-      var receipt = awaited(dependencies.gate().track(() -> table.move(batch.build(), rows)));
+      var receipt =
+          awaited(dependencies.admissionControl().track(() -> table.move(batch.build(), rows)));
       if (!receipt.applied()) {
         throw new BrokerException(
             ErrorCode.NOT_SERVING,
@@ -317,9 +319,9 @@ public final class IntakeMover implements Runnable {
             "The write will be retried.");
       }
     } finally {
-      dependencies.gate().release(weight);
+      dependencies.admissionControl().release(weight);
     }
-    plannedRow.forEach(this::sent);
+    plannedRows.forEach(this::sent);
   }
 
   private static <T> T awaited(CompletionStage<T> stage) {
@@ -372,8 +374,8 @@ public final class IntakeMover implements Runnable {
 
   private void refreshStatistics() {
     long nowNs = dependencies.time().nanos();
-    if (nowNs - countedNs >= STATISTICS_INTERVAL.toNanos()) {
-      countedNs = nowNs;
+    if (nowNs - statisticsRefreshedNs >= STATISTICS_INTERVAL.toNanos()) {
+      statisticsRefreshedNs = nowNs;
       metrics.figures = table.figures();
     }
   }

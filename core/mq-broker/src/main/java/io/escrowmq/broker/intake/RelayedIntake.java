@@ -23,7 +23,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Moves rows from an external database into the store exactly once. The batch that stores the messages also stores the ids of their rows, and the rows are deleted only afterwards. After a crash or an unknown outcome between these steps, the stored ids identify the rows that are already messages; those rows are deleted before any others are read. <p>Each batch has the precondition that the stored ids are unchanged since they were last read, so a batch with an unknown outcome cannot take effect after its rows have been moved again. <p>Store table {@code intake}: the key {@code moved/<source in hexadecimal>} holds the last batch, as the enqueue time of its newest row followed by the row ids, all int64. The key {@code store} holds a random name that is generated once.
+ * Moves rows from an external database into the store exactly once. The batch that stores the
+ * messages also stores the ids of their rows, and the rows are deleted only afterwards. After a
+ * crash or an unknown outcome between these steps, the stored ids identify the rows that are
+ * already messages; those rows are deleted before any others are read.
+ *
+ * <p>Each batch has the precondition that the stored ids are unchanged since they were last read,
+ * so a batch with an unknown outcome cannot take effect after its rows have been moved again.
+ *
+ * <p>Store table {@code intake}: the key {@code moved/<source in hexadecimal>} holds the last
+ * batch, as the enqueue time of its newest row followed by the row ids, all int64. The key {@code
+ * store} holds a random name that is generated once.
  */
 public final class RelayedIntake implements StoreIntake {
 

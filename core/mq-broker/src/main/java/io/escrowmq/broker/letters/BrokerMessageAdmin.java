@@ -20,7 +20,7 @@ public final class BrokerMessageAdmin implements MessageDesk {
 
   private final MessageTracer tracer;
   private final DelayedMessageLister delayed;
-  private final DeadLetterResender letters;
+  private final DeadLetterResender deadLetterResender;
 
   public BrokerMessageAdmin(
       ReadContext readContext,
@@ -32,9 +32,10 @@ public final class BrokerMessageAdmin implements MessageDesk {
     ResendMessageFactory resendMessageFactory =
         new ResendMessageFactory(
             readContext.log(), readContext.checks().topics(), sendRequestEncoder);
-    this.letters =
+    this.deadLetterResender =
         new DeadLetterResender(readContext, registry, messageWriter, audit, resendMessageFactory);
-    this.tracer = new MessageTracer(readContext, directory, registry.consumers(), letters);
+    this.tracer =
+        new MessageTracer(readContext, directory, registry.consumers(), deadLetterResender);
     this.delayed = new DelayedMessageLister(readContext.storage().escrow(), readContext.time());
   }
 
@@ -50,6 +51,6 @@ public final class BrokerMessageAdmin implements MessageDesk {
 
   @Override
   public DeadLetterDesk deadLetters() {
-    return letters;
+    return deadLetterResender;
   }
 }

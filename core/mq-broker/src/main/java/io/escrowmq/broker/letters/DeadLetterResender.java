@@ -45,24 +45,26 @@ record DeadLetterResender(
   private static final int MAX_CONFLICTS = 10;
 
   @Override
-  public Map<Long, Resend> resends(QueueId letters, List<Long> offsets) {
+  public Map<Long, Resend> resends(QueueId deadLetterQueue, List<Long> offsets) {
     return BrokerExceptions.translate(() -> {
       Map<Long, Resend> resends = new HashMap<>();
-      ResendRows.find(readContext.storage().tables(), letters, offsets)
+      ResendRows.find(readContext.storage().tables(), deadLetterQueue, offsets)
           .forEach((offset, row) -> resends.put(offset, ResendRows.decode(row)));
       return resends;
     });
   }
 
   @Override
-  public Open open(QueueId letters, long fromOffset, long endOffset) {
+  public Open open(QueueId deadLetterQueue, long fromOffset, long endOffset) {
     return BrokerExceptions.translate(() ->
         new UnresolvedDeadLetters(readContext.storage(), readContext.offsets())
-            .in(letters, fromOffset, endOffset));
+            .in(deadLetterQueue, fromOffset, endOffset));
   }
 
   /**
-   * Returns the group as the target if it reads its retry topic, and the original topic otherwise. Online members declare the retry topic in their subscriptions. If no member is online, a committed offset in the retry topic shows that the group reads it.
+   * Returns the group as the target if it reads its retry topic, and the original topic otherwise.
+   * Online members declare the retry topic in their subscriptions. If no member is online, a
+   * committed offset in the retry topic shows that the group reads it.
    */
   @Override
   public Target target(String consumerGroup) {
@@ -83,7 +85,7 @@ record DeadLetterResender(
 
   @Override
   public Outcome resend(Order order) {
-    readContext.gate().checkOpen();
+    readContext.admissionControl().checkOpen();
     if (order.letters().size() > MAX_LETTERS) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
@@ -98,15 +100,15 @@ record DeadLetterResender(
   }
 
   @Override
-  public void consumed(String consumerGroup, Letter letter, String operator) {
-    readContext.gate().checkOpen();
+  public void consumed(String consumerGroup, Letter deadLetter, String operator) {
+    readContext.admissionControl().checkOpen();
     requireGroup(consumerGroup);
-    QueueId queue = new QueueId(TopicNames.deadLetterOf(consumerGroup), letter.queue());
-    Resend how =
+    QueueId queue = new QueueId(TopicNames.deadLetterOf(consumerGroup), deadLetter.queue());
+    Resend resend =
         new Resend(readContext.time().nowMs(), Target.GROUP, operator, "consumed directly");
     WriteBatch batch =
         WriteBatch.of(
-            ResendRows.put(ResendRows.key(queue, letter.offset()), how),
+            ResendRows.put(ResendRows.key(queue, deadLetter.offset()), resend),
             audit.record("dead-letter.resend", consumerGroup, Map.of(), Map.of("messages", 1)));
     BrokerExceptions.translate(
         () -> BrokerExceptions.await(readContext.storage().write(batch)).applied());
@@ -143,7 +145,7 @@ record DeadLetterResender(
       while (!remaining.isEmpty()) {
         Batch batch =
             DecisionLoop.runBlocking(messageWriter::writeAndWait, this::next, (it, _) -> write(it));
-        sent += batch.letters.size();
+        sent += batch.deadLetters.size();
         alreadyResent += batch.alreadyResent;
         missing += batch.missing;
       }
@@ -152,31 +154,33 @@ record DeadLetterResender(
     private Batch next() {
       Batch batch = new Batch();
       while (!remaining.isEmpty() && batch.bytes < BATCH_BYTES) {
-        Letter letter = remaining.removeFirst();
-        batch.taken.add(letter);
-        QueueId queue = new QueueId(topic, letter.queue());
-        Bytes key = ResendRows.key(queue, letter.offset());
+        Letter deadLetter = remaining.removeFirst();
+        batch.taken.add(deadLetter);
+        QueueId queue = new QueueId(topic, deadLetter.queue());
+        Bytes key = ResendRows.key(queue, deadLetter.offset());
         Optional<TableRow> row = readContext.storage().tables().get(ResendRows.TABLE, key);
         Optional<Message> message =
-            UnresolvedDeadLetters.read(readContext.log(), queue, letter.offset());
+            UnresolvedDeadLetters.read(readContext.log(), queue, deadLetter.offset());
         if (message.isEmpty()) {
           batch.missing++;
         } else if (row.isPresent() && !order.again()) {
           batch.alreadyResent++;
         } else {
           long version = row.map(TableRow::version).orElse(Mutation.Require.ABSENT);
-          batch.add(letter, new Mutation.Require(ResendRows.TABLE, key, version), message.get());
+          batch.add(
+              deadLetter, new Mutation.Require(ResendRows.TABLE, key, version), message.get());
         }
       }
       return batch;
     }
 
     private Step<Batch> write(Batch batch) {
-      if (batch.letters.isEmpty()) {
+      if (batch.deadLetters.isEmpty()) {
         return new Step.Complete<>(batch);
       }
       Map<String, Object> details =
-          Map.of("messages", batch.letters.size(), "to", target.name().toLowerCase(Locale.ROOT));
+          Map.of(
+              "messages", batch.deadLetters.size(), "to", target.name().toLowerCase(Locale.ROOT));
       batch.mutations.add(
           audit.record("dead-letter.resend", order.consumerGroup(), Map.of(), details));
       return new Step.Write<>(
@@ -202,22 +206,22 @@ record DeadLetterResender(
     private final class Batch {
 
       private final List<Letter> taken = new ArrayList<>();
-      private final List<Letter> letters = new ArrayList<>();
+      private final List<Letter> deadLetters = new ArrayList<>();
       private final WriteBatch.Builder mutations = WriteBatch.builder();
       private long bytes;
       private int alreadyResent;
       private int missing;
 
-      private void add(Letter letter, Mutation.Require untouched, Message message) {
-        Message again = resendMessageFactory.of(message, target);
-        mutations.add(untouched);
-        mutations.add(new Mutation.Append(again.queueId(), again));
+      private void add(Letter deadLetter, Mutation.Require precondition, Message message) {
+        Message resent = resendMessageFactory.of(message, target);
+        mutations.add(precondition);
+        mutations.add(new Mutation.Append(resent.queueId(), resent));
         mutations.add(
             ResendRows.put(
-                untouched.key(),
+                precondition.key(),
                 new Resend(readContext.time().nowMs(), target, order.operator(), order.reason())));
-        letters.add(letter);
-        bytes += again.size();
+        deadLetters.add(deadLetter);
+        bytes += resent.size();
       }
     }
   }

@@ -4,7 +4,7 @@ import io.escrowmq.broker.members.ConsumerGroups;
 import io.escrowmq.broker.pop.PopDeliveryStatus;
 import io.escrowmq.broker.pop.ReadContext;
 import io.escrowmq.broker.runtime.IdGenerator;
-import io.escrowmq.broker.sending.DelayedMessages;
+import io.escrowmq.broker.sending.DelayedMessageWriter;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.GroupDirectory;
@@ -40,7 +40,7 @@ record MessageTracer(
     ReadContext readContext,
     GroupDirectory directory,
     ConsumerGroups members,
-    DeadLetterDesk letters) {
+    DeadLetterDesk deadLetterAdmin) {
 
   /**
    * Breaks ties within one millisecond: a dead letter sorts after the last retry, and a resent
@@ -67,26 +67,26 @@ record MessageTracer(
         .filter(group ->
             members.all(group).stream()
                 .noneMatch(it -> it.membership().model() == MessageModel.BROADCASTING))
-        .map(group -> course(group, message))
+        .map(group -> trace(group, message))
         .toList();
   }
 
   /** The copies of a message that a group failed to consume. */
   private record Copies(
-      List<Message> retries, List<Message> letters, Optional<HeldMessage> pendingRetry) {
+      List<Message> retries, List<Message> deadLetters, Optional<HeldMessage> pendingRetry) {
 
     Optional<Message> newest() {
-      return Stream.concat(retries.stream(), letters.stream()).max(OLDEST_FIRST);
+      return Stream.concat(retries.stream(), deadLetters.stream()).max(OLDEST_FIRST);
     }
 
     Stream<Message> all() {
       return Stream.concat(
-          Stream.concat(retries.stream(), letters.stream()),
+          Stream.concat(retries.stream(), deadLetters.stream()),
           pendingRetry.stream().map(HeldMessage::message));
     }
   }
 
-  private Course course(String group, Message message) {
+  private Course trace(String group, Message message) {
     List<Message> retries = copies(TopicNames.retryOf(group), message);
     Copies copies =
         new Copies(
@@ -108,10 +108,10 @@ record MessageTracer(
     if (TopicNames.isDeadLetter(last.topic())) {
       return State.DEAD;
     }
-    return isBehind(group, last) ? State.RETRYING : State.CONSUMED;
+    return isUnconsumed(group, last) ? State.RETRYING : State.CONSUMED;
   }
 
-  private boolean isBehind(String group, Message message) {
+  private boolean isUnconsumed(String group, Message message) {
     return readContext.offsets().find(group, message.queueId()).orElse(0) <= message.queueOffset();
   }
 
@@ -119,7 +119,7 @@ record MessageTracer(
     if (!isSubscribed(group, message)) {
       return new Course(group, State.NOT_SUBSCRIBED, 0, List.of());
     }
-    if (!isBehind(group, message)) {
+    if (!isUnconsumed(group, message)) {
       return new Course(group, State.CONSUMED, 0, List.of());
     }
     return PopDeliveryStatus.of(readContext, group, message.queueId(), message.queueOffset())
@@ -146,8 +146,9 @@ record MessageTracer(
     try {
       return readContext.filters().of(subscription).matches(message);
     } catch (BrokerException _) {
-      return true; // pulls with an invalid filter are rejected, so the message has not been filtered
-                   // out
+      return true; // pulls with an invalid filter are rejected, so the message has not been
+                   // filtered
+      // out
     }
   }
 
@@ -172,7 +173,7 @@ record MessageTracer(
   private Optional<HeldMessage> pendingRetry(String group, Message last) {
     String retry = TopicNames.retryOf(group);
     Escrow escrow = readContext.storage().escrow();
-    for (int copy = 0; copy < DelayedMessages.RECALLABLE_COPIES; copy++) {
+    for (int copy = 0; copy < DelayedMessageWriter.RECALLABLE_COPIES; copy++) {
       HoldId id = IdGenerator.ofRetry(retry, last.position(), copy);
       Optional<HeldMessage> held = escrow.get(id);
       if (held.filter(it -> it.message().uniqueKey().equals(last.uniqueKey())).isPresent()) {
@@ -201,27 +202,27 @@ record MessageTracer(
         .ifPresent(it ->
             steps.add(
                 new Step(Event.DUE, it.entry().wakeAtMs(), it.message().reconsumeTimes(), "")));
-    copies.letters().forEach(letter -> addDeadLetterSteps(letter, steps));
+    copies.deadLetters().forEach(deadLetter -> addDeadLetterSteps(deadLetter, steps));
     List<Step> sorted = new ArrayList<>(steps);
     sorted.sort(Comparator.comparingLong(Step::atMs).thenComparing(Step::event));
     return sorted;
   }
 
-  private void addDeadLetterSteps(Message letter, Set<Step> steps) {
+  private void addDeadLetterSteps(Message deadLetter, Set<Step> steps) {
     String why =
-        DeathReason.of(letter.propertiesText())
+        DeathReason.of(deadLetter.propertiesText())
             .map(reason ->
                 switch (reason) {
                   case ATTEMPTS_USED_UP -> "every attempt failed";
                   case GIVEN_UP -> "a consumer gave it up";
                 })
             .orElse("");
-    steps.add(new Step(Event.DEAD, letter.storeTimeMs(), letter.reconsumeTimes(), why));
-    letters
-        .resends(letter.queueId(), List.of(letter.queueOffset()))
+    steps.add(new Step(Event.DEAD, deadLetter.storeTimeMs(), deadLetter.reconsumeTimes(), why));
+    deadLetterAdmin
+        .resends(deadLetter.queueId(), List.of(deadLetter.queueOffset()))
         .values()
-        .forEach(
-            it -> steps.add(new Step(Event.RESENT, it.atMs(), letter.reconsumeTimes(), text(it))));
+        .forEach(it ->
+            steps.add(new Step(Event.RESENT, it.atMs(), deadLetter.reconsumeTimes(), text(it))));
   }
 
   private static String text(DeadLetterDesk.Resend resend) {

@@ -36,26 +36,26 @@ record ResendMessageFactory(
           DeathReason.PROPERTY);
 
   /** Returns the message to send to the target, with its attempt count reset to zero. */
-  Message of(Message letter, Target target) {
-    String text = letter.propertiesText();
+  Message of(Message deadLetter, Target target) {
+    String text = deadLetter.propertiesText();
     for (String name : DEAD_LETTER_PROPERTIES) {
       text = MessageProperties.remove(text, name);
     }
     QueueId queue =
         switch (target) {
-          case GROUP -> retryQueue(letter);
-          case TOPIC -> topicQueue(letter);
+          case GROUP -> retryQueue(deadLetter);
+          case TOPIC -> topicQueue(deadLetter);
         };
     if (target == Target.TOPIC) {
       text = MessageProperties.remove(text, MessageProperties.RETRY_TOPIC);
       text = MessageProperties.remove(text, MessageProperties.ORIGIN_MESSAGE_ID);
-    } else if (hasSeveralOrigins(letter)) {
+    } else if (hasSeveralOrigins(deadLetter)) {
       // The group consumed the message from another group's dead-letter topic, so keep its original
       // topic.
-      String first = MessageOrigin.of(letter).orElseThrow();
+      String first = MessageOrigin.of(deadLetter).orElseThrow();
       text = MessageProperties.set(text, MessageProperties.DEAD_LETTER_ORIGIN_TOPIC, first);
     }
-    return letter.toBuilder()
+    return deadLetter.toBuilder()
         .queue(queue)
         .storeHost(sendRequestEncoder.storeHost())
         .reconsumeTimes(0)
@@ -63,26 +63,26 @@ record ResendMessageFactory(
         .build();
   }
 
-  private static boolean hasSeveralOrigins(Message letter) {
-    String own = MessageProperties.remove(letter.propertiesText(), MessageOrigin.MADE_OF);
-    return MessageOrigin.all(letter.topic(), own).size() > 1;
+  private static boolean hasSeveralOrigins(Message deadLetter) {
+    String own = MessageProperties.remove(deadLetter.propertiesText(), MessageOrigin.MADE_OF);
+    return MessageOrigin.all(deadLetter.topic(), own).size() > 1;
   }
 
-  private QueueId retryQueue(Message letter) {
+  private QueueId retryQueue(Message deadLetter) {
     TopicConfig retry =
-        topicManager.require(TopicNames.retryOf(TopicNames.groupOf(letter.topic())));
-    return new QueueId(retry.name(), spread(letter, retry));
+        topicManager.require(TopicNames.retryOf(TopicNames.groupOf(deadLetter.topic())));
+    return new QueueId(retry.name(), spread(deadLetter, retry));
   }
 
   /** Selects the message's original queue if possible, so that related messages stay together. */
-  private QueueId topicQueue(Message letter) {
+  private QueueId topicQueue(Message deadLetter) {
     String name =
-        MessageOrigin.of(letter)
+        MessageOrigin.of(deadLetter)
             .orElseThrow(() ->
                 new BrokerException(
                     ErrorCode.ILLEGAL_OPERATION,
                     "dead letter %s of %s does not record its original topic"
-                        .formatted(letter.queueOffset(), letter.queueId()),
+                        .formatted(deadLetter.queueOffset(), deadLetter.queueId()),
                     "Send its content to the correct topic as a new message."));
     TopicConfig topic = topicManager.require(name);
     TopicManager.requireWritable(topic);
@@ -94,14 +94,14 @@ record ResendMessageFactory(
           "Send the content as a new message, so that it is validated.");
     }
     int queue =
-        letter
+        deadLetter
             .property(MessageProperties.DEAD_LETTER_ORIGIN_MESSAGE_ID)
             .flatMap(this::at)
             .filter(original -> original.topic().equals(name))
-            .filter(original -> original.uniqueKey().equals(letter.uniqueKey()))
+            .filter(original -> original.uniqueKey().equals(deadLetter.uniqueKey()))
             .map(Message::queue)
             .filter(number -> number < topic.writeQueues())
-            .orElseGet(() -> spread(letter, topic));
+            .orElseGet(() -> spread(deadLetter, topic));
     return new QueueId(name, queue);
   }
 
@@ -118,7 +118,7 @@ record ResendMessageFactory(
     }
   }
 
-  private static int spread(Message letter, TopicConfig topic) {
-    return (int) Math.floorMod(letter.queueOffset(), (long) Math.max(1, topic.writeQueues()));
+  private static int spread(Message deadLetter, TopicConfig topic) {
+    return (int) Math.floorMod(deadLetter.queueOffset(), (long) Math.max(1, topic.writeQueues()));
   }
 }

@@ -22,11 +22,11 @@ public record ResendRetention(Storage storage) {
    * Returns how many dead letters in the range were resent, or 0 if the queue is not a dead-letter
    * queue. Blocks.
    */
-  public static long countResent(Tables tables, QueueId letters, QueueBounds range) {
-    if (!TopicNames.isDeadLetter(letters.topic())) {
+  public static long countResent(Tables tables, QueueId deadLetterQueue, QueueBounds range) {
+    if (!TopicNames.isDeadLetter(deadLetterQueue.topic())) {
       return 0;
     }
-    return TableScan.all(tables, ResendRows.TABLE, ResendRows.prefix(letters)).stream()
+    return TableScan.all(tables, ResendRows.TABLE, ResendRows.prefix(deadLetterQueue)).stream()
         .mapToLong(row -> ResendRows.offsetOf(row.key()))
         .filter(offset -> offset >= range.min() && offset < range.max())
         .count();
@@ -43,14 +43,14 @@ public record ResendRetention(Storage storage) {
       if (next.isEmpty()) {
         return;
       }
-      QueueId letters = ResendRows.queueOf(next.getFirst().key());
-      deleteBefore(letters, storage.log().bounds(letters).min());
-      after = Optional.of(ResendRows.key(letters, Long.MAX_VALUE));
+      QueueId deadLetterQueue = ResendRows.queueOf(next.getFirst().key());
+      deleteBefore(deadLetterQueue, storage.log().bounds(deadLetterQueue).min());
+      after = Optional.of(ResendRows.key(deadLetterQueue, Long.MAX_VALUE));
     }
   }
 
-  private void deleteBefore(QueueId letters, long before) {
-    Bytes prefix = ResendRows.prefix(letters);
+  private void deleteBefore(QueueId deadLetterQueue, long before) {
+    Bytes prefix = ResendRows.prefix(deadLetterQueue);
     while (true) {
       List<Mutation> gone =
           storage.tables().scan(ResendRows.TABLE, prefix, Optional.empty(), PAGE_SIZE).stream()

@@ -41,7 +41,8 @@ final class ResendRows {
   private static final int HEADER_BYTES = 1 + Long.BYTES + 1;
 
   /**
-   * The maximum average gap between offsets that are read with one scan. Below this gap, reading the rows in between costs less than separate lookups.
+   * The maximum average gap between offsets that are read with one scan. Below this gap, reading
+   * the rows in between costs less than separate lookups.
    */
   private static final int MAX_AVERAGE_SCAN_GAP = 8;
 
@@ -49,16 +50,16 @@ final class ResendRows {
 
   private ResendRows() {}
 
-  static Bytes key(QueueId letters, long offset) {
-    return Bytes.utf8(prefixText(letters) + HexFormat.of().toHexDigits(offset));
+  static Bytes key(QueueId deadLetterQueue, long offset) {
+    return Bytes.utf8(prefixText(deadLetterQueue) + HexFormat.of().toHexDigits(offset));
   }
 
-  static Bytes prefix(QueueId letters) {
-    return Bytes.utf8(prefixText(letters));
+  static Bytes prefix(QueueId deadLetterQueue) {
+    return Bytes.utf8(prefixText(deadLetterQueue));
   }
 
-  private static String prefixText(QueueId letters) {
-    return TopicNames.groupOf(letters.topic()) + "@" + letters.queue() + "@";
+  private static String prefixText(QueueId deadLetterQueue) {
+    return TopicNames.groupOf(deadLetterQueue.topic()) + "@" + deadLetterQueue.queue() + "@";
   }
 
   static Mutation.Put put(Bytes key, Resend resend) {
@@ -96,18 +97,18 @@ final class ResendRows {
   }
 
   /** Returns the resend rows of the given dead letters, by offset. Reads the store. */
-  static Map<Long, TableRow> find(Tables tables, QueueId letters, List<Long> offsets) {
+  static Map<Long, TableRow> find(Tables tables, QueueId deadLetterQueue, List<Long> offsets) {
     if (offsets.isEmpty()) {
       return Map.of();
     }
     LongSummaryStatistics span = offsets.stream().mapToLong(it -> it).summaryStatistics();
     Map<Long, TableRow> found = new HashMap<>();
     if (span.getMax() - span.getMin() < (long) MAX_AVERAGE_SCAN_GAP * offsets.size()) {
-      forEach(tables, letters, span.getMin(), span.getMax() + 1, found::put);
+      forEach(tables, deadLetterQueue, span.getMin(), span.getMax() + 1, found::put);
       found.keySet().retainAll(Set.copyOf(offsets));
     } else {
       for (long offset : offsets) {
-        tables.get(TABLE, key(letters, offset)).ifPresent(row -> found.put(offset, row));
+        tables.get(TABLE, key(deadLetterQueue, offset)).ifPresent(row -> found.put(offset, row));
       }
     }
     return found;
@@ -118,9 +119,14 @@ final class ResendRows {
    * listener, in order. Reads the store.
    */
   static void forEach(
-      Tables tables, QueueId letters, long from, long end, BiConsumer<Long, TableRow> listener) {
-    Optional<Bytes> after = from == 0 ? Optional.empty() : Optional.of(key(letters, from - 1));
-    TableScan.pages(tables, TABLE, prefix(letters), after, PAGE_SIZE)
+      Tables tables,
+      QueueId deadLetterQueue,
+      long from,
+      long end,
+      BiConsumer<Long, TableRow> listener) {
+    Optional<Bytes> after =
+        from == 0 ? Optional.empty() : Optional.of(key(deadLetterQueue, from - 1));
+    TableScan.pages(tables, TABLE, prefix(deadLetterQueue), after, PAGE_SIZE)
         .flatMap(List::stream)
         .takeWhile(row -> offsetOf(row.key()) < end)
         .forEach(row -> listener.accept(offsetOf(row.key()), row));

@@ -26,10 +26,14 @@ record UnresolvedDeadLetters(Storage storage, OffsetTable offsets) {
 
   private static final int MAX_COPIES = 64;
 
-  Open in(QueueId letters, long fromOffset, long endOffset) {
+  Open in(QueueId deadLetterQueue, long fromOffset, long endOffset) {
     List<Long> sentAgain = new ArrayList<>();
     ResendRows.forEach(
-        storage.tables(), letters, fromOffset, endOffset, (offset, _) -> sentAgain.add(offset));
+        storage.tables(),
+        deadLetterQueue,
+        fromOffset,
+        endOffset,
+        (offset, _) -> sentAgain.add(offset));
     List<Long> first = new ArrayList<>();
     long count = 0;
     long at = fromOffset;
@@ -40,9 +44,9 @@ record UnresolvedDeadLetters(Storage storage, OffsetTable offsets) {
     }
     addAll(first, at, endOffset);
     count += Math.max(0, endOffset - at);
-    List<Long> settled = first.stream().filter(it -> isResolved(letters, it)).toList();
-    long firstOpen = first.stream().filter(it -> !settled.contains(it)).findFirst().orElse(at);
-    return new Open(count - settled.size(), firstOpen);
+    List<Long> resolved = first.stream().filter(it -> isResolved(deadLetterQueue, it)).toList();
+    long firstOpen = first.stream().filter(it -> !resolved.contains(it)).findFirst().orElse(at);
+    return new Open(count - resolved.size(), firstOpen);
   }
 
   private static void addAll(List<Long> first, long from, long end) {
@@ -55,21 +59,21 @@ record UnresolvedDeadLetters(Storage storage, OffsetTable offsets) {
    * Whether the message was sent to its original topic again after it became a dead letter, and was
    * then consumed.
    */
-  private boolean isResolved(QueueId letters, long offset) {
-    Optional<Message> letter = read(storage.log(), letters, offset);
+  private boolean isResolved(QueueId deadLetterQueue, long offset) {
+    Optional<Message> deadLetter = read(storage.log(), deadLetterQueue, offset);
     Optional<String> topic =
-        letter.flatMap(it ->
+        deadLetter.flatMap(it ->
             it.property(MessageProperties.RETRY_TOPIC)
                 .or(() -> it.property(MessageProperties.DEAD_LETTER_ORIGIN_TOPIC)));
-    Optional<String> id = letter.flatMap(Message::uniqueKey);
+    Optional<String> id = deadLetter.flatMap(Message::uniqueKey);
     if (topic.isEmpty() || id.isEmpty()) {
       return false;
     }
-    long diedAtMs = letter.get().storeTimeMs();
-    String group = TopicNames.groupOf(letters.topic());
-    return copies(storage.index(), topic.get(), id.get(), diedAtMs).stream()
+    long deadLetteredAtMs = deadLetter.get().storeTimeMs();
+    String group = TopicNames.groupOf(deadLetterQueue.topic());
+    return copies(storage.index(), topic.get(), id.get(), deadLetteredAtMs).stream()
         .anyMatch(copy ->
-            copy.storeTimeMs() > diedAtMs
+            copy.storeTimeMs() > deadLetteredAtMs
                 && offsets.find(group, copy.queueId()).orElse(0) > copy.queueOffset());
   }
 

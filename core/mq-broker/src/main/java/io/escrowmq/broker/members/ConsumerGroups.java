@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
 public final class ConsumerGroups {
 
   /**
-   * The minimum age of an established member. A newer member may still be waiting for its heartbeat response.
+   * The minimum age of an established member. A newer member may still be waiting for its heartbeat
+   * response.
    */
-  private static final long SETTLED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long MIN_ESTABLISHED_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** A member's registration in one group, and the time at which the member joined. */
   private record Member(
@@ -66,7 +67,7 @@ public final class ConsumerGroups {
     this.notifies = notifies;
     this.handover = new QueueHandovers(brokerRuntime);
     this.time = brokerRuntime.time();
-    this.rebalanceNotifier = new RebalanceNotifier(brokerRuntime, new Audience());
+    this.rebalanceNotifier = new RebalanceNotifier(brokerRuntime, new GroupNotifier());
   }
 
   /** Returns the component that coordinates the handover of queues between members. */
@@ -251,23 +252,23 @@ public final class ConsumerGroups {
     }
   }
 
-  private final class Audience implements RebalanceNotifier.Audience {
+  private final class GroupNotifier implements RebalanceNotifier.MemberNotifier {
 
     @Override
     public Set<ClientEndpoint> notifyEstablished(String group, ClientEndpoint changed) {
-      long latest = time.nanos() - SETTLED_NANOS;
-      Set<ClientEndpoint> settled = new HashSet<>();
+      long latest = time.nanos() - MIN_ESTABLISHED_AGE_NANOS;
+      Set<ClientEndpoint> established = new HashSet<>();
       synchronized (groups) {
         groups
             .getOrDefault(group, Map.of())
             .forEach((member, registration) -> {
               if (registration.sinceNanos() <= latest && !member.equals(changed)) {
-                settled.add(member);
+                established.add(member);
               }
             });
       }
-      settled.forEach(member -> tell(group, member));
-      return settled;
+      established.forEach(member -> notifyMember(group, member));
+      return established;
     }
 
     @Override
@@ -276,10 +277,12 @@ public final class ConsumerGroups {
       synchronized (groups) {
         members = List.copyOf(groups.getOrDefault(group, Map.of()).keySet());
       }
-      members.stream().filter(it -> !excluded.contains(it)).forEach(member -> tell(group, member));
+      members.stream()
+          .filter(it -> !excluded.contains(it))
+          .forEach(member -> notifyMember(group, member));
     }
 
-    private void tell(String group, ClientEndpoint member) {
+    private void notifyMember(String group, ClientEndpoint member) {
       // A client that misses this notification detects the change in its periodic rebalance, every
       // 20 s.
       boolean _ = member.connection().push(new ServerPush.MembersChanged(group));

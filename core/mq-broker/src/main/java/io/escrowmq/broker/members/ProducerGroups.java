@@ -35,7 +35,7 @@ public final class ProducerGroups implements CheckChannel {
   private final IdGenerator idGenerator;
   private final CheckBackRateLimiter rateLimiter;
   private final Authority authority;
-  private volatile Consumer<String> arrivals = _ -> {};
+  private volatile Consumer<String> joinListener = _ -> {};
 
   /**
    * @param checkBacksPerConnection the maximum number of check-backs per second to one client on
@@ -51,8 +51,8 @@ public final class ProducerGroups implements CheckChannel {
   }
 
   /** Sets the listener that receives the group name whenever a producer joins. */
-  public void onArrival(Consumer<String> listener) {
-    arrivals = listener;
+  public void setJoinListener(Consumer<String> listener) {
+    joinListener = listener;
   }
 
   public void join(ClientEndpoint member, String group) {
@@ -61,7 +61,7 @@ public final class ProducerGroups implements CheckChannel {
       added = groups.computeIfAbsent(group, _ -> new LinkedHashSet<>()).add(member);
     }
     if (added) {
-      arrivals.accept(group);
+      joinListener.accept(group);
     }
   }
 
@@ -114,7 +114,7 @@ public final class ProducerGroups implements CheckChannel {
   }
 
   @Override
-  public CompletionStage<CheckSendResult> ask(CheckRequest checkBack) {
+  public CompletionStage<CheckSendResult> sendCheckBack(CheckRequest checkBack) {
     ServerPush.CheckTransaction push =
         new ServerPush.CheckTransaction(
             checkBack.producerGroup(),
@@ -142,7 +142,8 @@ public final class ProducerGroups implements CheckChannel {
   }
 
   /**
-   * Orders the candidates: the original sender first, then the others round-robin, and last the client that did not respond to an earlier check-back.
+   * Orders the candidates: the original sender first, then the others round-robin, and last the
+   * client that did not respond to an earlier check-back.
    */
   private List<ClientEndpoint> candidates(CheckRequest checkBack) {
     List<ClientEndpoint> members;

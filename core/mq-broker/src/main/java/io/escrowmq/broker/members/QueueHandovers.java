@@ -181,9 +181,9 @@ public final class QueueHandovers implements QueueHandover {
       known.waitingQueries.add(offsetQuery);
     }
     long leftMs = Math.ceilDiv(leftNanos, TimeUnit.MILLISECONDS.toNanos(1));
-    Registration alarm =
+    Registration timer =
         brokerRuntime.scheduler().after(leftMs, () -> onTimeout(consumerGroup, offsetQuery));
-    return offsetQuery.answer().whenComplete((_, _) -> alarm.close());
+    return offsetQuery.answer().whenComplete((_, _) -> timer.close());
   }
 
   /** Completes all waiting queries, and stops later queries from waiting. */
@@ -216,7 +216,7 @@ public final class QueueHandovers implements QueueHandover {
     answer(List.of(offsetQuery));
   }
 
-  private static void answer(List<OffsetQuery> questions) {
-    questions.forEach(offsetQuery -> offsetQuery.answer().complete(null));
+  private static void answer(List<OffsetQuery> queries) {
+    queries.forEach(offsetQuery -> offsetQuery.answer().complete(null));
   }
 }

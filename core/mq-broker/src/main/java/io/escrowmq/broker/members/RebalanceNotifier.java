@@ -18,7 +18,8 @@ import java.util.concurrent.TimeUnit;
 public final class RebalanceNotifier {
 
   /**
-   * The time without changes after which a group is notified. It uses up part of {@link QueueHandovers#HANDOVER_TIMEOUT}, a new queue owner's wait for the previous owner.
+   * The time without changes after which a group is notified. It uses up part of {@link
+   * QueueHandovers#HANDOVER_TIMEOUT}, a new queue owner's wait for the previous owner.
    */
   public static final Duration QUIET_PERIOD = Duration.ofMillis(500);
 
@@ -26,11 +27,11 @@ public final class RebalanceNotifier {
   public static final Duration MAX_NOTIFICATION_DELAY = Duration.ofSeconds(3);
 
   private final BrokerRuntime brokerRuntime;
-  private final Audience audience;
+  private final MemberNotifier notifier;
   private final Map<String, Change> changes = new HashMap<>();
 
   /** Sends notifications to the members of a group. Neither method may block. */
-  interface Audience {
+  interface MemberNotifier {
 
     /** Notifies the established members other than the changed member, and returns them. */
     Set<ClientEndpoint> notifyEstablished(String group, ClientEndpoint changed);
@@ -75,9 +76,9 @@ public final class RebalanceNotifier {
     }
   }
 
-  RebalanceNotifier(BrokerRuntime brokerRuntime, Audience audience) {
+  RebalanceNotifier(BrokerRuntime brokerRuntime, MemberNotifier notifier) {
     this.brokerRuntime = brokerRuntime;
-    this.audience = audience;
+    this.notifier = notifier;
   }
 
   /**
@@ -99,7 +100,7 @@ public final class RebalanceNotifier {
       boolean first = quiet || change.alone;
       change.recordChange(now, alone);
       if (first) {
-        change.notified = audience.notifyEstablished(group, member);
+        change.notified = notifier.notifyEstablished(group, member);
       }
     }
     if (quiet) {
@@ -126,7 +127,7 @@ public final class RebalanceNotifier {
           changes.remove(group);
           return;
         }
-        audience.notifyMembers(group, known.markNotified(now));
+        notifier.notifyMembers(group, known.markNotified(now));
         leftNanos = QUIET_PERIOD.toNanos();
       }
     }

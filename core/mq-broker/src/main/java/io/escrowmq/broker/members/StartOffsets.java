@@ -29,16 +29,16 @@ public record StartOffsets(Storage storage, ReadChecks checks, OffsetTable offse
       return;
     }
     checks.requireMovableOffsets(consumer.group(), topic.name());
-    boolean fixed = false;
+    boolean stored = false;
     for (int queue = 0; queue < topic.readQueues(); queue++) {
       QueueId id = new QueueId(topic.name(), queue);
       QueueBounds bounds = storage.log().bounds(id);
       if (bounds.min() > 0 && offsets.find(consumer.group(), id).isEmpty()) {
         offsets.commitAsync(consumer.group(), id, bounds.max());
-        fixed = true;
+        stored = true;
       }
     }
-    if (fixed) {
+    if (stored) {
       offsets.flush();
     }
   }

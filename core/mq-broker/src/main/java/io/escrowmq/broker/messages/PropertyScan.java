@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 public final class PropertyScan {
 
   /**
-   * The property with the checkpoint of a popped message. The checkpoint identifies one delivery, and no longer applies when the message is sent again.
+   * The property with the checkpoint of a popped message. The checkpoint identifies one delivery,
+   * and no longer applies when the message is sent again.
    */
   static final String POP_CHECKPOINT = "POP_CK";
 

@@ -20,7 +20,7 @@ public record SendRequestEncoder(Supplier<BrokerIdentity> identity) {
   }
 
   /** Encodes the request as a non-transactional message. */
-  public Message plain(SendRequest request, QueueId queue, String propertiesText) {
+  public Message encodePlain(SendRequest request, QueueId queue, String propertiesText) {
     return builder(request, queue)
         .flag(request.flag())
         .body(request.body())
@@ -43,12 +43,12 @@ public record SendRequestEncoder(Supplier<BrokerIdentity> identity) {
   }
 
   /** Returns the request with a copy of its body, which stays valid after the call has returned. */
-  public static SendRequest owned(SendRequest request) {
+  public static SendRequest withCopiedBody(SendRequest request) {
     return request.toBuilder().contents(request.propertiesText(), copyOf(request.body())).build();
   }
 
   /** Returns the entry with a copy of its body, which stays valid after the call has returned. */
-  public static BatchSendRequest.Entry owned(BatchSendRequest.Entry entry) {
+  public static BatchSendRequest.Entry withCopiedBody(BatchSendRequest.Entry entry) {
     return new BatchSendRequest.Entry(entry.flag(), entry.propertiesText(), copyOf(entry.body()));
   }
 

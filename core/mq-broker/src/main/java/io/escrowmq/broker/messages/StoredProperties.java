@@ -23,6 +23,7 @@ public final class StoredProperties {
 
   /**
    * Returns the properties text to store.
+   *
    * @param uniqueKey the key to add if the message has none
    */
   public String of(String text, PropertyScan scan, String uniqueKey) {

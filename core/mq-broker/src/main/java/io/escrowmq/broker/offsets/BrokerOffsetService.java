@@ -59,7 +59,12 @@ public record BrokerOffsetService(
     if (queue.queue() >= queues && table.find(consumerGroup, queue).isEmpty()) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          "topic " + topic.name() + " has no queue " + queue.queue() + "; its queue count is " + queues,
+          "topic "
+              + topic.name()
+              + " has no queue "
+              + queue.queue()
+              + "; its queue count is "
+              + queues,
           "Fetch the route of the topic again.");
     }
   }

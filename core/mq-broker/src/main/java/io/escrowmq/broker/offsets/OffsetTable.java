@@ -85,14 +85,10 @@ public final class OffsetTable implements AutoCloseable {
   /** Receives every offset that is committed through this table. */
   public interface OffsetListener {
 
-    /**
-     * Called when the group's offset in the queue has changed. Must not block.
-     */
+    /** Called when the group's offset in the queue has changed. Must not block. */
     default void onOffsetChanged(String group, QueueId queue, long offset) {}
 
-    /**
-     * Called when all offsets of the group have been deleted. May block.
-     */
+    /** Called when all offsets of the group have been deleted. May block. */
     default void onOffsetsDeleted(String group) {}
   }
 
@@ -121,7 +117,7 @@ public final class OffsetTable implements AutoCloseable {
    * Resets a group's offsets for an operator, and returns when they are written together with the
    * audit record. If the store rejects the write, no offset changes.
    */
-  public void move(String group, Map<QueueId, Long> offsets) {
+  public void reset(String group, Map<QueueId, Long> offsets) {
     if (offsets.isEmpty()) {
       return;
     }
@@ -283,7 +279,8 @@ public final class OffsetTable implements AutoCloseable {
       flush();
     } catch (RuntimeException e) {
       LOG.warn(
-          "consumer offsets could not be written at shutdown: {}. Consumers may receive" + " their last messages again",
+          "consumer offsets could not be written at shutdown: {}. Consumers may receive"
+              + " their last messages again",
           e.getMessage());
     }
   }

@@ -171,7 +171,7 @@ public record BrokerGroupDirectory(
       requireOrdinary.accept(consumerGroup);
       target.forEach(
           (queue, offset) -> BrokerOffsetService.check(topics, consumerGroup, queue, offset));
-      BrokerExceptions.run(() -> offsets.move(consumerGroup, target));
+      BrokerExceptions.run(() -> offsets.reset(consumerGroup, target));
       resetListener.accept(consumerGroup, target);
     }
 
@@ -198,9 +198,7 @@ public record BrokerGroupDirectory(
     }
   }
 
-  /**
-   * The per-group bans on reading topics, which are stored alongside the groups.
-   */
+  /** The per-group bans on reading topics, which are stored alongside the groups. */
   private record StoredReadRules(GroupTable groups, TopicManager topicManager)
       implements ReadRules {
 

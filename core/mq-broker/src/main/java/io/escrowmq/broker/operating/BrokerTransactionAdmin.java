@@ -20,13 +20,14 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Lets operators query transactions and decide them manually. Changes are subject to the broker's admission control.
+ * Lets operators query transactions and decide them manually. Changes are subject to the broker's
+ * admission control.
  */
 public record BrokerTransactionAdmin(
     TransactionCoordinator coordinator,
     OperatorDecisions decisions,
     CheckRulesDesk rules,
-    BrokerAdmissionControl gate)
+    BrokerAdmissionControl admissionControl)
     implements TransactionDesk {
 
   @Override
@@ -118,7 +119,7 @@ public record BrokerTransactionAdmin(
 
   private <T> T checkedWrite(Supplier<T> call) {
     return checked(() -> {
-      gate.checkOpen();
+      admissionControl.checkOpen();
       return call.get();
     });
   }
@@ -126,6 +127,7 @@ public record BrokerTransactionAdmin(
   private static <T> T checked(Supplier<T> call) {
     return BrokerExceptions.translate(
         call,
-        "See docs/operating/transactions.md for handles, cursors, limits and manual" + " decisions.");
+        "See docs/operating/transactions.md for handles, cursors, limits and manual"
+            + " decisions.");
   }
 }

@@ -16,28 +16,28 @@ import java.util.function.Supplier;
  * admission control.
  */
 public record CheckRulesAdmin(
-    CheckRuleRegistry book, BrokerAdmissionControl gate, StoredAuditLog audit)
+    CheckRuleRegistry registry, BrokerAdmissionControl admissionControl, StoredAuditLog audit)
     implements CheckRulesDesk {
 
   @Override
   public List<Entry> all() {
-    return book.all();
+    return registry.all();
   }
 
   @Override
   public Rules of(String producerGroup, String topic) {
-    return book.of(producerGroup, topic).rules();
+    return registry.of(producerGroup, topic).rules();
   }
 
   @Override
   public void put(Scope scope, String name, Rules rules, String operator) {
     checked(() -> {
-      gate.checkOpen();
+      admissionControl.checkOpen();
       switch (scope) {
         case GROUP -> TopicNames.checkGroup(name);
         case TOPIC -> TopicNames.requireLegal("topic", name);
       }
-      book.put(scope, name, rules, operator, record("rules.set", scope, name));
+      registry.put(scope, name, rules, operator, record("rules.set", scope, name));
       return true;
     });
   }
@@ -45,8 +45,8 @@ public record CheckRulesAdmin(
   @Override
   public boolean remove(Scope scope, String name, String operator) {
     return checked(() -> {
-      gate.checkOpen();
-      return book.remove(scope, name, operator, record("rules.remove", scope, name));
+      admissionControl.checkOpen();
+      return registry.remove(scope, name, operator, record("rules.remove", scope, name));
     });
   }
 

@@ -227,7 +227,11 @@ public final class StoredAuthority implements Authority {
         if (value.size() > Tables.MAX_VALUE_BYTES) {
           throw new BrokerException(
               ErrorCode.INVALID_PARAMETER,
-              "the access control list of " + acl.user() + " is too large: it would take " + value.size() + " bytes",
+              "the access control list of "
+                  + acl.user()
+                  + " is too large: it would take "
+                  + value.size()
+                  + " bytes",
               "Use patterns (Topic:orders-*) instead of single names.");
         }
         Bytes key = AclCodec.key(acl.user());
@@ -260,7 +264,9 @@ public final class StoredAuthority implements Authority {
     if (settings.administrator().filter(admin -> admin.name().equals(name)).isPresent()) {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,
-          "user " + name + " is defined in the server's settings and cannot be changed or deleted at run time",
+          "user "
+              + name
+              + " is defined in the server's settings and cannot be changed or deleted at run time",
           "Change escrowmq.security.admin-user or its secret and restart the server.");
     }
   }
@@ -279,7 +285,9 @@ public final class StoredAuthority implements Authority {
           length == 0
               ? "the password of user " + user.name() + " is missing"
               : "the password of user " + user.name() + " is too long",
-          ("Use a password of 1 to %s characters. (mqadmin copyUser can read passwords only" + " from a server with escrowmq.security.secrets-readable=true, and only for a" + " super user.)")
+          ("Use a password of 1 to %s characters. (mqadmin copyUser can read passwords only"
+                  + " from a server with escrowmq.security.secrets-readable=true, and only for a"
+                  + " super user.)")
               .formatted(MAX_SECRET_LENGTH));
     }
   }

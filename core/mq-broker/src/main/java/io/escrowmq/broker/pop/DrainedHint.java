@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 record DrainedHint(long cursor, long untilMs) {
 
   /** Messages may be available. */
-  static final DrainedHint NOT = new DrainedHint(-1, 0);
+  static final DrainedHint NOT_DRAINED = new DrainedHint(-1, 0);
 
-  static DrainedHint of(@Nullable PopQueueState flight, long nowMs) {
-    return flight == null || flight.dueCount(nowMs) > 0
-        ? NOT
-        : new DrainedHint(flight.cursor(), flight.nextExpiry().orElse(Long.MAX_VALUE));
+  static DrainedHint of(@Nullable PopQueueState state, long nowMs) {
+    return state == null || state.dueCount(nowMs) > 0
+        ? NOT_DRAINED
+        : new DrainedHint(state.cursor(), state.nextExpiry().orElse(Long.MAX_VALUE));
   }
 
   /** Whether the queue is still drained, given the next offset that it will assign. */

@@ -20,9 +20,7 @@ final class PendingPop extends WaitingRequest<PopAnswer> {
   final MessageFilter filter;
   final Kind kind;
 
-  /**
-   * The topic's event count at the time the request was parked.
-   */
+  /** The topic's event count at the time the request was parked. */
   volatile long parkedAt;
 
   private volatile Progress progress = new Progress(new PopLease(0, 0, 0));
@@ -32,9 +30,7 @@ final class PendingPop extends WaitingRequest<PopAnswer> {
     POP,
     /** Returns messages without leasing them. */
     PEEK,
-    /**
-     * Reports only whether messages are available.
-     */
+    /** Reports only whether messages are available. */
     NOTICE
   }
 
@@ -43,7 +39,7 @@ final class PendingPop extends WaitingRequest<PopAnswer> {
     final PopLease lease;
     final List<Message> messages = new ArrayList<>();
     final List<MessageBatch> sources = new ArrayList<>();
-    long rest;
+    long remaining;
     boolean unfinished;
 
     Progress(PopLease lease) {
@@ -53,7 +49,7 @@ final class PendingPop extends WaitingRequest<PopAnswer> {
     void add(QueuePopResult queuePopResult) {
       messages.addAll(queuePopResult.messages());
       sources.addAll(queuePopResult.sources());
-      rest += queuePopResult.remaining();
+      remaining += queuePopResult.remaining();
       unfinished |= queuePopResult.unfinished();
     }
   }
@@ -73,7 +69,8 @@ final class PendingPop extends WaitingRequest<PopAnswer> {
 
   void end(Status status) {
     Progress found = progress;
-    PopAnswer made = new PopAnswer(status, found.messages, found.lease, found.rest, found.sources);
+    PopAnswer made =
+        new PopAnswer(status, found.messages, found.lease, found.remaining, found.sources);
     if (!end(made)) {
       made.close();
     }

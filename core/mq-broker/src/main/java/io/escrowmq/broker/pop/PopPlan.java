@@ -31,7 +31,8 @@ final class PopPlan {
   int redeliveries;
 
   /**
-   * Set when planning must stop, at the size limit or at a message that cannot be dead-lettered yet, so that later messages do not overtake earlier ones.
+   * Set when planning must stop, at the size limit or at a message that cannot be dead-lettered
+   * yet, so that later messages do not overtake earlier ones.
    */
   boolean stopped;
 

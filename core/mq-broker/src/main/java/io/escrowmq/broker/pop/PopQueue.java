@@ -38,7 +38,7 @@ final class PopQueue {
   private final QueueReader reader;
   private final GroupCommitExecutor executor;
   private final Round round;
-  private volatile DrainedHint drainedHint = DrainedHint.NOT;
+  private volatile DrainedHint drainedHint = DrainedHint.NOT_DRAINED;
 
   PopQueue(String group, QueueId queue, PopQueues.Dependencies dependencies) {
     this.group = group;
@@ -49,7 +49,7 @@ final class PopQueue {
     this.reader =
         new QueueReader(group, queue, readContext, dependencies.settings().limits().maxPullBytes());
     this.round = new Round(new PopStateWriter(group, queue, rows, readContext.storage()));
-    this.executor = new GroupCommitExecutor(readContext.background().workers(), round);
+    this.executor = new GroupCommitExecutor(readContext.runtime().workers(), round);
   }
 
   /**
@@ -58,7 +58,7 @@ final class PopQueue {
    */
   boolean isDrained() {
     DrainedHint known = drainedHint;
-    return !known.equals(DrainedHint.NOT)
+    return !known.equals(DrainedHint.NOT_DRAINED)
         && known.isValid(readContext.log().bounds(queue).max(), readContext.steadyMs());
   }
 
@@ -72,7 +72,7 @@ final class PopQueue {
 
   /** Called when the group's offset was changed from outside this class. */
   void onOffsetChanged(long offset) {
-    drainedHint = DrainedHint.NOT;
+    drainedHint = DrainedHint.NOT_DRAINED;
     CompletionStage<Boolean> _ = submit(it -> it.onOffsetChanged(offset));
   }
 
@@ -82,11 +82,11 @@ final class PopQueue {
     private final PopStateWriter writer;
     private RoundCounts counts = new RoundCounts();
     private @Nullable PopQueueState loadedState;
-    private boolean lazyPlanned;
+    private boolean lazyWriteScheduled;
     private boolean ordered;
     private boolean wakeWaiters;
     private long expiryCheckAtMs = NEVER;
-    private int counted;
+    private int reportedInFlight;
 
     private Round(PopStateWriter writer) {
       this.writer = writer;
@@ -123,7 +123,7 @@ final class PopQueue {
         counts.poppedBytes += popPlan.messages.stream().mapToLong(Message::size).sum();
         counts.redelivered += popPlan.redeliveries;
       }
-      return taken(state, popPlan, now);
+      return toResult(state, popPlan, now);
     }
 
     /** Returns the messages that a pop would deliver, without leasing them. */
@@ -133,7 +133,7 @@ final class PopQueue {
       if (queuePopRequest.ordered() && state.blocks(queuePopRequest.attemptId(), now)) {
         return QueuePopResult.EMPTY;
       }
-      return taken(state, reader.plan(state, queuePopRequest, now), now);
+      return toResult(state, reader.plan(state, queuePopRequest, now), now);
     }
 
     /**
@@ -146,23 +146,24 @@ final class PopQueue {
       if (queuePopRequest.ordered() && state.blocks(queuePopRequest.attemptId(), now)) {
         return QueuePopResult.EMPTY;
       }
-      long rest = state.dueCount(now);
-      if (rest == 0) {
-        rest =
+      long remaining = state.dueCount(now);
+      if (remaining == 0) {
+        remaining =
             queuePopRequest.filter().matchesAll()
-                ? unseen(state)
+                ? countUnread(state)
                 : countMatching(state, queuePopRequest, now);
       }
-      return new QueuePopResult(List.of(), List.of(), rest, false);
+      return new QueuePopResult(List.of(), List.of(), remaining, false);
     }
 
-    private long unseen(PopQueueState state) {
+    private long countUnread(PopQueueState state) {
       long end = readContext.log().bounds(queue).max();
       return Math.max(0, end - state.cursor());
     }
 
     /**
-     * Counts matching messages without advancing the cursor. An unfinished scan counts as one match, so that the consumer pops, which advances the cursor.
+     * Counts matching messages without advancing the cursor. An unfinished scan counts as one
+     * match, so that the consumer pops, which advances the cursor.
      */
     private long countMatching(PopQueueState state, QueuePopRequest queuePopRequest, long now) {
       PopPlan popPlan = reader.plan(state, queuePopRequest, now);
@@ -173,12 +174,12 @@ final class PopQueue {
       }
     }
 
-    private QueuePopResult taken(PopQueueState state, PopPlan popPlan, long now) {
-      long rest = popPlan.end - popPlan.cursor + state.dueCount(now);
+    private QueuePopResult toResult(PopQueueState state, PopPlan popPlan, long now) {
+      long remaining = popPlan.end - popPlan.cursor + state.dueCount(now);
       boolean unfinished =
           popPlan.messages.isEmpty() && (popPlan.unfinished || !popPlan.deadLetters.isEmpty());
       return new QueuePopResult(
-          List.copyOf(popPlan.messages), List.copyOf(popPlan.sources), rest, unfinished);
+          List.copyOf(popPlan.messages), List.copyOf(popPlan.sources), remaining, unfinished);
     }
 
     /** Acknowledges the deliveries, all of which must belong to this queue. */
@@ -203,11 +204,13 @@ final class PopQueue {
       return outcomes;
     }
 
-    Changed move(Delivery delivery, PopLease requested) {
+    Changed changeInvisible(Delivery delivery, PopLease requested) {
       counts.requiresDurability = true;
       PopQueueState state = loadedOrNull();
       PopLease lease =
-          requested.invisibleMs() > 0 ? requested : byPolicy(state, delivery, requested);
+          requested.invisibleMs() > 0
+              ? requested
+              : leaseFromRetryPolicy(state, delivery, requested);
       long visibleAtMs = lease.popTimeMs() + lease.invisibleMs();
       LeaseId id = new LeaseId(lease.popTimeMs(), lease.generation());
       Delivery.Outcome outcome =
@@ -231,7 +234,7 @@ final class PopQueue {
      * Takes the delay from the group's retry policy, for a consumer that returns a message without
      * specifying a time.
      */
-    private PopLease byPolicy(
+    private PopLease leaseFromRetryPolicy(
         @Nullable PopQueueState state, Delivery delivery, PopLease requested) {
       int attempts = state == null ? 0 : state.attemptOf(delivery.offset());
       long delayMs = readContext.checks().groups().retryPolicy(group).delayMs(attempts).orElse(0);
@@ -284,7 +287,12 @@ final class PopQueue {
       OptionalLong newest = readContext.offsets().findFlushed(group, queue);
       long to = newest.orElse(offset);
       if (to != state.committed()) {
-        LOG.info("the offset of group {} was reset from {} to {} in queue {}", group, state.committed(), to, queue);
+        LOG.info(
+            "the offset of group {} was reset from {} to {} in queue {}",
+            group,
+            state.committed(),
+            to,
+            queue);
         state.reset(to);
         writer.setWrittenOffset(to);
         writer.setWriteNow(true);
@@ -300,12 +308,12 @@ final class PopQueue {
     }
 
     private boolean writeLazily() {
-      lazyPlanned = false;
+      lazyWriteScheduled = false;
       writer.setWriteNow(loadedState != null && !dependencies.closed().getAsBoolean());
       return true;
     }
 
-    private boolean tick() {
+    private boolean processExpiredLeases() {
       expiryCheckAtMs = NEVER;
       PopQueueState state = dependencies.closed().getAsBoolean() ? null : loadedOrNull();
       if (state == null) {
@@ -400,7 +408,7 @@ final class PopQueue {
       if (writer.mustWrite(state)) {
         writer.write(state, counts.requiresDurability);
       } else if (writer.hasUnwrittenPosition(state)) {
-        planLazyWrite();
+        scheduleLazyWrite();
       }
     }
 
@@ -409,7 +417,7 @@ final class PopQueue {
       dependencies.counters().errors.increment();
       counts = new RoundCounts();
       loadedState = null;
-      drainedHint = DrainedHint.NOT;
+      drainedHint = DrainedHint.NOT_DRAINED;
       writer.clearPending();
     }
 
@@ -422,8 +430,8 @@ final class PopQueue {
       counts = new RoundCounts();
       PopQueueState state = loadedState;
       int size = state == null ? 0 : state.size();
-      dependencies.counters().inFlight.add(size - counted);
-      counted = size;
+      dependencies.counters().inFlight.add(size - reportedInFlight);
+      reportedInFlight = size;
       if (state != null && !dependencies.closed().getAsBoolean()) {
         scheduleExpiryCheck(state);
       }
@@ -438,18 +446,18 @@ final class PopQueue {
       if (next.isPresent() && next.getAsLong() < expiryCheckAtMs) {
         expiryCheckAtMs = next.getAsLong();
         long leftMs = Math.max(0, expiryCheckAtMs - readContext.steadyMs());
-        readContext.background().scheduler().after(leftMs, () -> executor.submit(this::tick));
+        readContext
+            .runtime()
+            .scheduler()
+            .after(leftMs, () -> executor.submit(this::processExpiredLeases));
       }
     }
 
-    private void planLazyWrite() {
-      if (!lazyPlanned) {
-        lazyPlanned = true;
+    private void scheduleLazyWrite() {
+      if (!lazyWriteScheduled) {
+        lazyWriteScheduled = true;
         long afterMs = dependencies.settings().timings().offsetFlush().toMillis();
-        readContext
-            .background()
-            .scheduler()
-            .after(afterMs, () -> executor.submit(this::writeLazily));
+        readContext.runtime().scheduler().after(afterMs, () -> executor.submit(this::writeLazily));
       }
     }
   }

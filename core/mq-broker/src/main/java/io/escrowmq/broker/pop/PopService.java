@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
 public final class PopService implements PopServices, PopLeases, OffsetTable.OffsetListener {
 
   /**
-   * A generation that is never assigned, because Apache RocketMQ clients interpret this number as a special marker.
+   * A generation that is never assigned, because Apache RocketMQ clients interpret this number as a
+   * special marker.
    */
   private static final int RESERVED_GENERATION = 999;
 
@@ -75,7 +76,7 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
     this.modes = modes;
     this.generations = new AtomicInteger(firstGeneration);
     this.waiters =
-        new PopWaiters(readContext.background(), settings.limits().maxWaitingPulls(), this::resume);
+        new PopWaiters(readContext.runtime(), settings.limits().maxWaitingPulls(), this::resume);
     this.queues =
         new PopQueues(
             new PopQueues.Dependencies(
@@ -203,7 +204,8 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
       String consumerGroup, Delivery delivery, long invisibleMs) {
     return guarded(() -> {
       if (invisibleMs < 0) {
-        throw invalid("the invisible time must not be negative: " + invisibleMs + " ms", "Use 0 or more.");
+        throw invalid(
+            "the invisible time must not be negative: " + invisibleMs + " ms", "Use 0 or more.");
       }
       if (!isKnownQueue(consumerGroup, delivery)) {
         return CompletableFuture.completedFuture(
@@ -214,7 +216,7 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
       PopLease lease = newLease(Math.min(invisibleMs, MAX_INVISIBLE_MS));
       return queues
           .of(consumerGroup, delivery.queue())
-          .submit(round -> round.move(delivery, lease));
+          .submit(round -> round.changeInvisible(delivery, lease));
     });
   }
 
@@ -309,9 +311,10 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
       int queueCount = stride.of(readQueues);
       // A retried ordered pop starts at the same queue, so that it finds the messages already
       // leased to it.
-      boolean named = request.ordered() && !request.attemptId().isEmpty();
-      int turn = named ? request.attemptId().hashCode() : roundRobinCounter.getAndIncrement();
-      int first = queueCount == 0 ? 0 : Math.floorMod(turn, queueCount);
+      boolean hasAttemptId = request.ordered() && !request.attemptId().isEmpty();
+      int rotation =
+          hasAttemptId ? request.attemptId().hashCode() : roundRobinCounter.getAndIncrement();
+      int first = queueCount == 0 ? 0 : Math.floorMod(rotation, queueCount);
       new QueueScan(pop, seen, queueCount, index -> stride.queue((first + index) % queueCount))
           .next();
     } else {
@@ -339,7 +342,7 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
 
     void next() {
       int room = maxMessages() - progress.messages.size();
-      boolean enough = pop.kind == Kind.NOTICE && progress.rest > 0;
+      boolean enough = pop.kind == Kind.NOTICE && progress.remaining > 0;
       PopQueue queue = room <= 0 || enough ? null : nextQueue();
       if (queue == null) {
         finish(pop, this);
@@ -406,10 +409,10 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
 
   private void finish(PendingPop pop, QueueScan queueScan) {
     Progress progress = queueScan.progress;
-    boolean found = pop.kind == Kind.NOTICE ? progress.rest > 0 : !progress.messages.isEmpty();
+    boolean found = pop.kind == Kind.NOTICE ? progress.remaining > 0 : !progress.messages.isEmpty();
     if (found) {
       pop.end(Status.FOUND);
-      if (progress.rest > 0) {
+      if (progress.remaining > 0) {
         wakeNext(pop, queueScan.lastQueue);
       }
       return;
@@ -417,12 +420,12 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
     if (pop.remainingNanos(readContext.time()) <= 0) {
       pop.end(Status.NOTHING_NEW);
     } else if (progress.unfinished) {
-      readContext.background().workers().execute(() -> resume(pop, PopRequest.ANY_QUEUE));
+      readContext.runtime().workers().execute(() -> resume(pop, PopRequest.ANY_QUEUE));
     } else {
       switch (waiters.park(pop, queueScan.seenEvents)) {
         case WAITS -> {}
         case NEWS ->
-            readContext.background().workers().execute(() -> resume(pop, PopRequest.ANY_QUEUE));
+            readContext.runtime().workers().execute(() -> resume(pop, PopRequest.ANY_QUEUE));
         case FULL -> pop.end(Status.TOO_MANY_WAITING);
       }
     }

@@ -25,7 +25,8 @@ final class PopStateWriter {
   private static final int MAX_CHANGES = 1_000;
 
   /**
-   * The size of pending dead letters at which a round accepts no more requests. The last request accepted can add another batch of dead letters on top.
+   * The size of pending dead letters at which a round accepts no more requests. The last request
+   * accepted can add another batch of dead letters on top.
    */
   private static final long MAX_DEAD_LETTER_BYTES = 2 * 1024 * 1024;
 

@@ -44,18 +44,18 @@ record QueueReader(String group, QueueId queue, ReadContext readContext, int max
     PopPlan popPlan = new PopPlan(state.cursor());
     boolean completed = false;
     try {
-      List<RedeliveryCandidate> redeliveryCandidate =
+      List<RedeliveryCandidate> candidates =
           queuePopRequest.ordered()
               ? state.inOrder(nowMs, queuePopRequest.max())
               : state.due(nowMs, queuePopRequest.max());
       readRedeliveries(
-          popPlan, redeliveryCandidate, readContext.maxRetries(group), queuePopRequest.ordered());
+          popPlan, candidates, readContext.maxRetries(group), queuePopRequest.ordered());
       int room =
           Math.min(queuePopRequest.max() - popPlan.messages.size(), MAX_IN_FLIGHT - state.size());
       // A retried ordered request receives the same messages as before, and no additional ones.
       boolean repeats = queuePopRequest.ordered() && state.hasUnexpiredLease(nowMs);
       // A new message must also not overtake a pending redelivery that has not been examined yet.
-      boolean overtakes = queuePopRequest.ordered() && redeliveryCandidate.size() < state.size();
+      boolean overtakes = queuePopRequest.ordered() && candidates.size() < state.size();
       if (room > 0 && !popPlan.stopped && !repeats && !overtakes) {
         readNew(popPlan, queuePopRequest.filter(), room);
         popPlan.unfinished = popPlan.messages.isEmpty() && popPlan.cursor < popPlan.end;
@@ -91,7 +91,8 @@ record QueueReader(String group, QueueId queue, ReadContext readContext, int max
   }
 
   /**
-   * Plans the dead letter for an in-flight message that its consumer has asked to dead-letter without further retries.
+   * Plans the dead letter for an in-flight message that its consumer has asked to dead-letter
+   * without further retries.
    */
   PopPlan givenUp(PopQueueState state, long offset) {
     int attempt = state.attemptOf(offset);
@@ -112,11 +113,8 @@ record QueueReader(String group, QueueId queue, ReadContext readContext, int max
   }
 
   private void readRedeliveries(
-      PopPlan popPlan,
-      List<RedeliveryCandidate> redeliveryCandidate,
-      int maxRetries,
-      boolean ordered) {
-    List<RedeliveryCandidate> sorted = new ArrayList<>(redeliveryCandidate);
+      PopPlan popPlan, List<RedeliveryCandidate> candidates, int maxRetries, boolean ordered) {
+    List<RedeliveryCandidate> sorted = new ArrayList<>(candidates);
     sorted.sort(Comparator.comparingLong(RedeliveryCandidate::offset));
     int bytes = 0;
     for (int from = 0; from < sorted.size() && !popPlan.stopped; ) {
@@ -180,7 +178,8 @@ record QueueReader(String group, QueueId queue, ReadContext readContext, int max
       return true;
     } catch (BrokerException e) {
       LOG.warn(
-          "message {} of {} cannot be moved to the dead-letter topic of group {}: {}. It" + " stays in its queue until the move succeeds",
+          "message {} of {} cannot be moved to the dead-letter topic of group {}: {}. It"
+              + " stays in its queue until the move succeeds",
           message.queueOffset(),
           queue,
           group,

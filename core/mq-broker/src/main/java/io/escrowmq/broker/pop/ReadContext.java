@@ -18,8 +18,8 @@ import java.util.Optional;
 /** The components and access checks that pull and POP requests share. Thread-safe; may block. */
 public record ReadContext(
     Storage storage,
-    BrokerRuntime background,
-    BrokerAdmissionControl gate,
+    BrokerRuntime runtime,
+    BrokerAdmissionControl admissionControl,
     ReadChecks checks,
     FilterCompiler filters,
     OffsetTable offsets,
@@ -31,7 +31,7 @@ public record ReadContext(
    * topic.
    */
   int readQueues(String group, String topic) {
-    gate.checkOpen();
+    admissionControl.checkOpen();
     checks.ensure(group);
     checks.requireConsumable(group, topic);
     checks.requireMovableOffsets(group, topic);
@@ -44,7 +44,7 @@ public record ReadContext(
    * read permissions.
    */
   int settleableQueues(String group, String topic) {
-    gate.checkOpen();
+    admissionControl.checkOpen();
     TopicConfig found = checks.groups().contains(group) ? checks.topics().find(topic) : null;
     return found == null ? 0 : Math.max(found.readQueues(), found.writeQueues());
   }
@@ -77,7 +77,7 @@ public record ReadContext(
   }
 
   public TimeSource time() {
-    return background.time();
+    return runtime.time();
   }
 
   /** Returns the time of the monotonic clock, which never goes backward. */

@@ -7,7 +7,10 @@ package io.escrowmq.broker.pop;
 final class RoundCounts {
 
   /**
-   * True if the round delivers ordered messages, or confirms an operation such as an acknowledgement to a client. Such a round is written with the store's configured durability. Other rounds contain only unordered deliveries, whose leases may be lost in a power failure; the messages are then delivered again.
+   * True if the round delivers ordered messages, or confirms an operation such as an
+   * acknowledgement to a client. Such a round is written with the store's configured durability.
+   * Other rounds contain only unordered deliveries, whose leases may be lost in a power failure;
+   * the messages are then delivered again.
    */
   boolean requiresDurability;
 

@@ -26,16 +26,16 @@ public record TopicRetention(
   /** Runs one retention pass. */
   public void run() {
     for (TopicConfig topic : topics.list()) {
-      Optional<Duration> kept = TopicAttributes.reserveTime(topic);
-      if (kept.isPresent()) {
-        trim(topic, clock.storedBefore(kept.get()));
+      Optional<Duration> retention = TopicAttributes.reserveTime(topic);
+      if (retention.isPresent()) {
+        trim(topic, clock.storedBefore(retention.get()));
       }
     }
   }
 
   private void trim(TopicConfig topic, long beforeMs) {
     WriteBatch.Builder batch = WriteBatch.builder();
-    Map<QueueId, QueueBounds> gone = new HashMap<>();
+    Map<QueueId, QueueBounds> deleted = new HashMap<>();
     for (int number = 0; number < Math.max(topic.readQueues(), topic.writeQueues()); number++) {
       QueueId queue = new QueueId(topic.name(), number);
       QueueBounds bounds = storage.log().bounds(queue);
@@ -45,12 +45,12 @@ public record TopicRetention(
               : storage.log().offsetAt(queue, Math.max(0, beforeMs));
       if (first > bounds.min()) {
         batch.add(new Mutation.Trim(queue, first));
-        gone.put(queue, new QueueBounds(bounds.min(), first));
+        deleted.put(queue, new QueueBounds(bounds.min(), first));
       }
     }
-    if (!gone.isEmpty()) {
+    if (!deleted.isEmpty()) {
       BrokerExceptions.await(storage.write(batch.build()));
-      readers.forgotten(gone);
+      readers.forgotten(deleted);
     }
   }
 }

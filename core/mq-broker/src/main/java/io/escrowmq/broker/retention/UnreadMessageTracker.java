@@ -88,7 +88,8 @@ public record UnreadMessageTracker(
   }
 
   /**
-   * Returns how far device sessions have read the queues. Scans the rows of all sessions, unless the set of queues is empty.
+   * Returns how far device sessions have read the queues. Scans the rows of all sessions, unless
+   * the set of queues is empty.
    */
   private Map<QueueId, Long> readByDevices(Set<QueueId> queues) {
     return queues.isEmpty() ? Map.of() : readByDevices.apply(queues);
@@ -110,18 +111,18 @@ public record UnreadMessageTracker(
                     .collect(Collectors.toSet()))
             .keySet();
     List<Unread> lost = new ArrayList<>();
-    messages.forEach((queue, gone) -> {
+    messages.forEach((queue, deleted) -> {
       String topic = queue.topic();
       Map<String, Map<QueueId, Long>> groups = readers.of(topic);
-      groups.forEach(
-          (group, offsets) -> lost.add(lost(group, queue, gone, offsets.getOrDefault(queue, 0L))));
+      groups.forEach((group, offsets) ->
+          lost.add(lost(group, queue, deleted, offsets.getOrDefault(queue, 0L))));
       if (groups.isEmpty()
           && !readers.isBroadcast(topic)
           && !isInternal(topic)
           && !ofDevices.contains(queue)) {
         String owner = TopicNames.isDeadLetter(topic) ? TopicNames.groupOf(topic) : "";
-        long handled = ResendRetention.countResent(storage.tables(), queue, gone);
-        lost.add(lost(owner, queue, gone, gone.min() + handled));
+        long handled = ResendRetention.countResent(storage.tables(), queue, deleted);
+        lost.add(lost(owner, queue, deleted, deleted.min() + handled));
       }
     });
     lost.removeIf(unread -> unread.messages() <= 0);
@@ -138,8 +139,8 @@ public record UnreadMessageTracker(
     return topics.isSystemName(topic) || topic.equals(TopicNames.TRACE);
   }
 
-  private Unread lost(String group, QueueId queue, QueueBounds gone, long readUntil) {
-    long messages = gone.max() - Math.max(gone.min(), readUntil);
+  private Unread lost(String group, QueueId queue, QueueBounds deleted, long readUntil) {
+    long messages = deleted.max() - Math.max(deleted.min(), readUntil);
     return new Unread(group, queue.topic(), messages, time.nowMs());
   }
 
@@ -232,6 +233,7 @@ public record UnreadMessageTracker(
 
   /**
    * The criteria by which unread messages are at risk of deletion.
+   *
    * @param tooLarge whether the store is approaching its maximum size
    * @param beforeMs messages stored before this time are approaching their maximum age
    */
@@ -241,7 +243,7 @@ public record UnreadMessageTracker(
       TopicConfig topic, Map<QueueId, Long> offsets, RiskThreshold riskThreshold) {
     long beforeMs =
         TopicAttributes.reserveTime(topic)
-            .map(kept -> Math.max(riskThreshold.beforeMs(), storedBefore(kept)))
+            .map(retention -> Math.max(riskThreshold.beforeMs(), storedBefore(retention)))
             .orElse(riskThreshold.beforeMs());
     long messages = 0;
     for (int number = 0; number < topic.readQueues(); number++) {
@@ -257,8 +259,8 @@ public record UnreadMessageTracker(
     return messages;
   }
 
-  private long storedBefore(Duration kept) {
-    return clock.storedBefore(kept.multipliedBy(AT_RISK_PERCENT).dividedBy(100));
+  private long storedBefore(Duration retention) {
+    return clock.storedBefore(retention.multipliedBy(AT_RISK_PERCENT).dividedBy(100));
   }
 
   private boolean isNearlyTooLarge() {
@@ -279,9 +281,9 @@ public record UnreadMessageTracker(
   @Override
   public Duration unseen() {
     return BrokerExceptions.translate(() -> {
-      Duration kept = settings.retention().store().maxAge();
-      long demandedMs = time.nowMs() - kept.toMillis();
-      return Duration.ofMillis(Math.max(0, demandedMs - clock.storedBefore(kept)));
+      Duration retention = settings.retention().store().maxAge();
+      long demandedMs = time.nowMs() - retention.toMillis();
+      return Duration.ofMillis(Math.max(0, demandedMs - clock.storedBefore(retention)));
     });
   }
 }

@@ -1,5 +1,7 @@
 /**
- * Retention of unread messages: reports to the retention task how far consumers have read, and records the messages that were deleted unread. Start at {@link io.escrowmq.broker.retention.UnreadMessageTracker}.
+ * Retention of unread messages: reports to the retention task how far consumers have read, and
+ * records the messages that were deleted unread. Start at {@link
+ * io.escrowmq.broker.retention.UnreadMessageTracker}.
  */
 @NullMarked
 package io.escrowmq.broker.retention;

@@ -6,7 +6,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
 /**
- * A histogram of the time from a message's arrival until it is stored durably enough to be acknowledged to its sender.
+ * A histogram of the time from a message's arrival until it is stored durably enough to be
+ * acknowledged to its sender.
  */
 public final class AckLatencyHistogram extends DurationHistogram {
   private final TimeSource time;

@@ -32,7 +32,8 @@ public final class BrokerAdmissionControl {
       throw new BrokerException(
           ErrorCode.NOT_SERVING,
           "the broker is shutting down",
-          "Retry the request: clients fail over to another broker, or wait for this one to" + " restart.");
+          "Retry the request: clients fail over to another broker, or wait for this one to"
+              + " restart.");
     }
     if (!mayServe.getAsBoolean()) {
       throw new BrokerException(

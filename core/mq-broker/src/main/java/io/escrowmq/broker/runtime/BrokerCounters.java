@@ -16,9 +16,7 @@ public final class BrokerCounters {
   public final LongAdder releasedDelayed = new LongAdder();
   public final LongAdder recalled = new LongAdder();
 
-  /**
-   * Duplicate sends that were detected and not stored again.
-   */
+  /** Duplicate sends that were detected and not stored again. */
   public final LongAdder repeated = new LongAdder();
 
   public final LongAdder retried = new LongAdder();
@@ -29,14 +27,14 @@ public final class BrokerCounters {
 
   final LongAdder overloaded = new LongAdder();
   public final LongAdder backgroundErrors = new LongAdder();
-  public final FlowMeters flow;
+  public final TrafficMeters flow;
 
   /** The time from the start of each transaction to its decision. */
   public final DurationHistogram decisionTimes =
       new DurationHistogram("transaction-decision-ms", DECISION_BOUNDS_MS);
 
   public BrokerCounters(TimeSource time) {
-    this.flow = new FlowMeters(time);
+    this.flow = new TrafficMeters(time);
   }
 
   /** Records that messages for a topic were accepted and stored or held. */

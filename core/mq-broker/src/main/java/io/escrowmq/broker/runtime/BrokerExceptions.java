@@ -61,7 +61,9 @@ public final class BrokerExceptions {
   }
 
   /**
-   * Runs a blocking service call, and reports an {@link IllegalArgumentException} as an invalid parameter.
+   * Runs a blocking service call, and reports an {@link IllegalArgumentException} as an invalid
+   * parameter.
+   *
    * @param remedy the hint to the client about where to find the valid values
    */
   public static <T> T translate(Supplier<T> call, String remedy) {
@@ -112,7 +114,8 @@ public final class BrokerExceptions {
       Thread.currentThread().interrupt();
       throw new BrokerException(
           ErrorCode.NOT_SERVING,
-          "the broker stopped before the store responded; the write may or may not have" + " been applied",
+          "the broker stopped before the store responded; the write may or may not have"
+              + " been applied",
           "Check the outcome with the broker that is serving now, or retry the write.");
     }
   }

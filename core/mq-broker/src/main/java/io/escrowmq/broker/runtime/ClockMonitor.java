@@ -27,7 +27,8 @@ public final class ClockMonitor implements AutoCloseable {
   private static final long POLL_INTERVAL_MS = 1_000;
 
   /**
-   * The smallest backward step that is reported. Smaller steps do not justify a scan of all pending holds.
+   * The smallest backward step that is reported. Smaller steps do not justify a scan of all pending
+   * holds.
    */
   private static final long MIN_STEP_MS = 1_000;
 
@@ -36,7 +37,8 @@ public final class ClockMonitor implements AutoCloseable {
   private static final Duration DISTRUST_PERIOD = Duration.ofMinutes(15);
 
   /**
-   * The table to which a row is written at each start, in order to obtain the store's current time from the write receipt.
+   * The table to which a row is written at each start, in order to obtain the store's current time
+   * from the write receipt.
    */
   private static final String TABLE = "clock";
 

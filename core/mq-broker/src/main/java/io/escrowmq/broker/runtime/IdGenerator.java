@@ -15,13 +15,12 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class IdGenerator {
 
   /**
-   * Set in the copy number of a retry's hold id, so that a recall handle, whose copy numbers are small, never matches a retry.
+   * Set in the copy number of a retry's hold id, so that a recall handle, whose copy numbers are
+   * small, never matches a retry.
    */
   private static final int RETRY_MARK = 1 << 30;
 
-  /**
-   * Set in the same way for a message that was sent with an idempotency key.
-   */
+  /** Set in the same way for a message that was sent with an idempotency key. */
   private static final int KEY_MARK = 1 << 29;
 
   private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;

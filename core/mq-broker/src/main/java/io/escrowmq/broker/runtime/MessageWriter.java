@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * after it.
  */
 public record MessageWriter(
-    Storage storage, BrokerAdmissionControl gate, AckLatencyHistogram times) {
+    Storage storage, BrokerAdmissionControl admissionControl, AckLatencyHistogram ackLatency) {
 
   /**
    * Writes the batch. Does not block.
@@ -23,29 +23,27 @@ public record MessageWriter(
    */
   public <T> CompletableFuture<T> write(
       WriteBatch batch, long bytes, Function<WriteReceipt, T> then) {
-    gate.acquire(bytes);
-    long arrived = times.arrived();
+    admissionControl.acquire(bytes);
+    long arrived = ackLatency.arrived();
     CompletableFuture<T> answer = new CompletableFuture<>();
     try {
       storage
           .write(batch)
           .whenComplete((receipt, failure) -> {
-            gate.release(bytes);
+            admissionControl.release(bytes);
             if (failure == null) {
-              times.acknowledged(arrived);
+              ackLatency.acknowledged(arrived);
             }
-            settle(answer, receipt, failure, then);
+            complete(answer, receipt, failure, then);
           });
     } catch (RuntimeException e) {
-      gate.release(bytes);
+      admissionControl.release(bytes);
       throw e;
     }
     return answer;
   }
 
-  /**
-   * Writes a batch of appends and table rows, and blocks until the write completes.
-   */
+  /** Writes a batch of appends and table rows, and blocks until the write completes. */
   public WriteReceipt writeAndWait(WriteBatch batch) {
     long bytes = 0;
     for (Mutation mutation : batch.mutations()) {
@@ -60,7 +58,7 @@ public record MessageWriter(
     return BrokerExceptions.await(write(batch, bytes, receipt -> receipt));
   }
 
-  private static <T> void settle(
+  private static <T> void complete(
       CompletableFuture<T> answer,
       WriteReceipt receipt,
       @Nullable Throwable failure,

@@ -68,17 +68,17 @@ public record BrokerSagaAdmin(
     Optional<Bytes> after = query.cursor().map(Bytes::utf8);
     int left = query.saga().isEmpty() && query.key().isEmpty() ? query.limit() : MAX_SCANNED;
     for (SagaStatus status : statusesFrom(query)) {
-      for (SagaTables.TimedEntry line : tables().listed(status, after, left)) {
+      for (SagaTables.TimedEntry entry : tables().listed(status, after, left)) {
         // Skip a saga whose status has changed since the list was read; it is listed under its new
         // status.
         tables()
-            .saga(line.id())
+            .saga(entry.id())
             .map(SagaInstance::entry)
             .filter(it -> it.status() == status && matches(it, query))
             .ifPresent(found::add);
         left--;
         if (left == 0 || found.size() == query.limit()) {
-          return new Page(found, Optional.of(line.key().asUtf8()));
+          return new Page(found, Optional.of(entry.key().asUtf8()));
         }
       }
       after = Optional.empty();
@@ -111,7 +111,7 @@ public record BrokerSagaAdmin(
         ? BrokerExceptions.translate(() ->
             tables()
                 .saga(id)
-                .map(it -> it.details(tables(), dependencies.background().time().nowMs())))
+                .map(it -> it.details(tables(), dependencies.runtime().time().nowMs())))
         : Optional.empty();
   }
 

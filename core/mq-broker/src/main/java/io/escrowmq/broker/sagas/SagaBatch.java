@@ -45,7 +45,8 @@ final class SagaBatch implements PayloadStore {
   private static final int MAX_SAGAS = 256;
 
   /**
-   * The time used for all transitions of the batch, so that a timer that was found to be due is still due after a backward clock step.
+   * The time used for all transitions of the batch, so that a timer that was found to be due is
+   * still due after a backward clock step.
    */
   final long nowMs;
 
@@ -76,7 +77,7 @@ final class SagaBatch implements PayloadStore {
 
   SagaBatch(SagaEngine.Dependencies dependencies, SagaCache cache, SagaMetrics metrics) {
     this.dependencies = dependencies;
-    this.nowMs = dependencies.background().time().nowMs();
+    this.nowMs = dependencies.runtime().time().nowMs();
     this.cache = cache;
     this.metrics = metrics;
     this.offset = metrics.progress.offset();
@@ -153,14 +154,14 @@ final class SagaBatch implements PayloadStore {
   }
 
   /** Deletes all rows of a saga that has ended. */
-  void delete(SagaStatus status, SagaTables.TimedEntry line) {
+  void delete(SagaStatus status, SagaTables.TimedEntry entry) {
     cache
-        .take(line.id())
+        .take(entry.id())
         .map(PayloadStore::keysOf)
         .orElse(List.of())
         .forEach(key -> add(new Mutation.Delete(SagaTables.PAYLOADS, Bytes.utf8(key))));
-    add(new Mutation.Delete(SagaTables.SAGAS, Bytes.utf8(line.id())));
-    add(new Mutation.Delete(SagaTables.LIST, line.key()));
+    add(new Mutation.Delete(SagaTables.SAGAS, Bytes.utf8(entry.id())));
+    add(new Mutation.Delete(SagaTables.LIST, entry.key()));
     counts.merge(status, -1L, Long::sum);
   }
 
@@ -192,7 +193,7 @@ final class SagaBatch implements PayloadStore {
     WriteBatch batch = new WriteBatch(mutations, Optional.of(Durability.DURABLE));
     var _ =
         BrokerExceptions.await(
-            dependencies.gate().track(() -> dependencies.storage().write(batch)));
+            dependencies.admissionControl().track(() -> dependencies.storage().write(batch)));
     metrics.progress = progress;
     afterCommit.forEach(Runnable::run);
   }

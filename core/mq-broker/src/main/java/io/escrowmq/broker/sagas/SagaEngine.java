@@ -7,10 +7,10 @@ import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.ClockMonitor;
 import io.escrowmq.broker.topics.TopicManager;
-import io.escrowmq.saga.coordinator.EventReader;
 import io.escrowmq.saga.coordinator.SagaDigests;
-import io.escrowmq.saga.coordinator.SagaEvent;
+import io.escrowmq.saga.coordinator.SagaInputMessage;
 import io.escrowmq.saga.coordinator.SagaInstance;
+import io.escrowmq.saga.coordinator.SagaMessageParser;
 import io.escrowmq.saga.coordinator.SagaStateMachine;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -76,7 +76,8 @@ public final class SagaEngine implements AutoCloseable {
   private final AtomicBoolean polling = new AtomicBoolean();
 
   /**
-   * The store's secret, from which saga ids are derived. Null until the in-memory state is known to match the store, and again after a failure.
+   * The store's secret, from which saga ids are derived. Null until the in-memory state is known to
+   * match the store, and again after a failure.
    */
   private @Nullable String secret;
 
@@ -86,8 +87,8 @@ public final class SagaEngine implements AutoCloseable {
   /** The components that the engine uses. */
   public record Dependencies(
       Storage storage,
-      BrokerRuntime background,
-      BrokerAdmissionControl gate,
+      BrokerRuntime runtime,
+      BrokerAdmissionControl admissionControl,
       SagaMessageEncoder messageEncoder,
       StoredAuditLog audit,
       BrokerCounters counters,
@@ -146,7 +147,7 @@ public final class SagaEngine implements AutoCloseable {
   private void schedulePoll() {
     var _ =
         dependencies
-            .background()
+            .runtime()
             .scheduler()
             .after(
                 POLL_INTERVAL_MS,
@@ -162,7 +163,7 @@ public final class SagaEngine implements AutoCloseable {
 
   private void wake() {
     if (!closed && wakes.getAndIncrement() == 0) {
-      dependencies.background().workers().execute(this::run);
+      dependencies.runtime().workers().execute(this::run);
     }
   }
 
@@ -182,9 +183,8 @@ public final class SagaEngine implements AutoCloseable {
       }
       if (failing) {
         failing = false;
-        wakes
-            .incrementAndGet(); // for events that arrived during the failure and did not wake the
-                                // engine
+        wakes.incrementAndGet(); // for events that arrived during the failure and did not wake the
+        // engine
         LOG.info("saga processing has resumed");
       }
     } catch (RuntimeException e) {
@@ -205,7 +205,7 @@ public final class SagaEngine implements AutoCloseable {
     lock();
     boolean known = false;
     try {
-      dependencies.gate().checkOpen();
+      dependencies.admissionControl().checkOpen();
       if (secret == null) {
         load();
       }
@@ -299,47 +299,48 @@ public final class SagaEngine implements AutoCloseable {
     batch.afterCommit(() -> {
       metrics.setAside.add(to - from);
       LOG.error(
-          "retention has deleted {} saga starts or step replies before they were read." + " Commands that lack a reply will be sent again, but the deleted starts are lost",
+          "retention has deleted {} saga starts or step replies before they were read."
+              + " Commands that lack a reply will be sent again, but the deleted starts are lost",
           to - from);
     });
   }
 
   private void processEvent(SagaBatch batch, Message message) {
-    SagaEvent sagaEvent;
+    SagaInputMessage sagaInputMessage;
     try {
-      sagaEvent = EventReader.read(message.body(), message.systemFlag());
+      sagaInputMessage = SagaMessageParser.read(message.body(), message.systemFlag());
     } catch (IllegalArgumentException e) {
-      setAside(batch, message, String.valueOf(e.getMessage()));
+      skipEvent(batch, message, String.valueOf(e.getMessage()));
       return;
     }
-    switch (sagaEvent) {
-      case SagaEvent.Start start -> begin(batch, message, start);
-      case SagaEvent.Answer answer ->
+    switch (sagaInputMessage) {
+      case SagaInputMessage.Start start -> begin(batch, message, start);
+      case SagaInputMessage.Answer answer ->
           batch
               .saga(answer.token().sagaId())
               .filter(answer.token()::isOf)
               .ifPresentOrElse(
                   it -> batch.add(batch.stateMachine(it).answer(answer)),
-                  () -> setAside(batch, message, "its token matches no saga of this broker"));
+                  () -> skipEvent(batch, message, "its token matches no saga of this broker"));
     }
   }
 
-  private void begin(SagaBatch batch, Message message, SagaEvent.Start start) {
-    String ofStore = Objects.requireNonNull(secret);
-    String id = SagaDigests.sagaId(ofStore, start.saga(), start.key());
+  private void begin(SagaBatch batch, Message message, SagaInputMessage.Start start) {
+    String storeSecret = Objects.requireNonNull(secret);
+    String id = SagaDigests.sagaId(storeSecret, start.saga(), start.key());
     // Deterministic, so that services recognize their steps if a restored store processes the start
     // again.
-    String own =
+    String sagaSecret =
         SagaDigests.of(
-            ofStore, id, message.uniqueKey().orElse(""), Long.toString(message.bornTimeMs()));
+            storeSecret, id, message.uniqueKey().orElse(""), Long.toString(message.bornTimeMs()));
     batch.add(
         batch
             .saga(id)
             .map(it -> batch.stateMachine(it).startAgain(start))
-            .orElseGet(() -> SagaStateMachine.start(start, id, own, batch.nowMs)));
+            .orElseGet(() -> SagaStateMachine.start(start, id, sagaSecret, batch.nowMs)));
   }
 
-  private void setAside(SagaBatch batch, Message message, String reason) {
+  private void skipEvent(SagaBatch batch, Message message, String reason) {
     long offset = message.queueOffset();
     batch.afterCommit(() -> {
       metrics.setAside.increment();
@@ -392,7 +393,7 @@ public final class SagaEngine implements AutoCloseable {
               List<SagaTables.TimedEntry> old = tables.listed(status, after, MAX_ROWS_PER_SCAN);
               old.stream()
                   .takeWhile(_ -> !batch.isFull())
-                  .forEach(line -> batch.delete(status, line));
+                  .forEach(entry -> batch.delete(status, entry));
               return !old.isEmpty();
             });
       }
@@ -411,7 +412,7 @@ public final class SagaEngine implements AutoCloseable {
   }
 
   private long nowMs() {
-    return dependencies.background().time().nowMs();
+    return dependencies.runtime().time().nowMs();
   }
 
   @Override

@@ -31,7 +31,8 @@ final class SagaMetrics {
   private final LongAdder undone = new LongAdder();
 
   /**
-   * A lower bound on the start time of running sagas, from which the search for the oldest one begins. A scan from the beginning of the list would have to skip all deleted rows.
+   * A lower bound on the start time of running sagas, from which the search for the oldest one
+   * begins. A scan from the beginning of the list would have to skip all deleted rows.
    */
   private final AtomicLong runningFromMs = new AtomicLong();
 

@@ -4,7 +4,7 @@ import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.saga.coordinator.PayloadStore;
 import io.escrowmq.saga.coordinator.SagaInstance;
-import io.escrowmq.saga.coordinator.SagaRow;
+import io.escrowmq.saga.coordinator.SagaRowCodec;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
 import io.escrowmq.spi.storage.Bytes;
@@ -56,12 +56,12 @@ record SagaTables(Tables tables) implements PayloadStore {
   }
 
   Optional<SagaInstance> saga(String id) {
-    return tables.get(SAGAS, Bytes.utf8(id)).map(row -> SagaRow.read(row.value().toArray()));
+    return tables.get(SAGAS, Bytes.utf8(id)).map(row -> SagaRowCodec.read(row.value().toArray()));
   }
 
   static Mutation.Put put(SagaInstance sagaInstance) {
     return new Mutation.Put(
-        SAGAS, Bytes.utf8(sagaInstance.id()), Bytes.wrap(SagaRow.write(sagaInstance)));
+        SAGAS, Bytes.utf8(sagaInstance.id()), Bytes.wrap(SagaRowCodec.write(sagaInstance)));
   }
 
   @Override
@@ -106,7 +106,7 @@ record SagaTables(Tables tables) implements PayloadStore {
   /** Returns the timers from the given time on, in time order. */
   List<TimedEntry> timers(long fromMs, int limit) {
     return tables.scan(TIMERS, Bytes.EMPTY, Optional.of(timerKey(fromMs, "")), limit).stream()
-        .map(row -> dated(row, 0, false))
+        .map(row -> toTimedEntry(row, 0, false))
         .toList();
   }
 
@@ -127,7 +127,7 @@ record SagaTables(Tables tables) implements PayloadStore {
   List<TimedEntry> listed(SagaStatus status, Optional<Bytes> after, int limit) {
     String prefix = prefix(status);
     return tables.scan(LIST, Bytes.utf8(prefix), after, limit).stream()
-        .map(row -> dated(row, prefix.length(), !status.isOpen()))
+        .map(row -> toTimedEntry(row, prefix.length(), !status.isOpen()))
         .toList();
   }
 
@@ -135,7 +135,7 @@ record SagaTables(Tables tables) implements PayloadStore {
     return status.name() + "/";
   }
 
-  private static TimedEntry dated(TableRow row, int from, boolean countedDown) {
+  private static TimedEntry toTimedEntry(TableRow row, int from, boolean countedDown) {
     String key = row.key().asUtf8();
     long time = HexFormat.fromHexDigitsToLong(key, from, from + TIME_DIGITS);
     return new TimedEntry(

@@ -37,7 +37,7 @@ public record AdmittedMessage(
 
   /** Encodes the message as a non-transactional message. Each call copies the body. */
   public Message encode() {
-    return encoder.plain(request, queue, propertiesText);
+    return encoder.encodePlain(request, queue, propertiesText);
   }
 
   /** Encodes the message and returns the append, or the hold if the message is delayed. */

@@ -45,7 +45,7 @@ public final class DelayedDelivery implements AutoCloseable {
   private static final long MAX_BACK_OFF_MS = 10_000;
   private static final HoldId GREATEST_ID = new HoldId(-1, -1);
   private static final QueueId ANY_QUEUE = new QueueId("any", 0);
-  private static final Registration NO_ALARM = () -> {};
+  private static final Registration NO_TIMER = () -> {};
 
   private record Due(long atMs, HoldId id) {}
 
@@ -61,8 +61,8 @@ public final class DelayedDelivery implements AutoCloseable {
   private long backOffMs;
   private boolean running;
   private boolean closed;
-  private long alarmAtMs = Long.MAX_VALUE;
-  private Registration alarm = NO_ALARM;
+  private long timerAtMs = Long.MAX_VALUE;
+  private Registration timer = NO_TIMER;
 
   public DelayedDelivery(
       Storage storage, BrokerRuntime brokerRuntime, BrokerCounters brokerCounters) {
@@ -88,7 +88,7 @@ public final class DelayedDelivery implements AutoCloseable {
       if (loaded.size() > MAX_LOADED) {
         horizonMs = Math.min(horizonMs, loaded.removeLast().atMs());
       }
-      if (!running && wakeAtMs < alarmAtMs) {
+      if (!running && wakeAtMs < timerAtMs) {
         armAt(wakeAtMs);
       }
     }
@@ -98,7 +98,7 @@ public final class DelayedDelivery implements AutoCloseable {
   public void close() {
     synchronized (lock) {
       closed = true;
-      alarm.close();
+      timer.close();
     }
   }
 
@@ -108,13 +108,13 @@ public final class DelayedDelivery implements AutoCloseable {
     }
     // Cap the sleep, because the clock may be set back in the meantime.
     long delayMs = Math.clamp(atMs - brokerRuntime.time().nowMs(), 0, HORIZON_MS / 2);
-    alarmAtMs = atMs;
-    alarmAfter(delayMs);
+    timerAtMs = atMs;
+    startTimer(delayMs);
   }
 
-  private void alarmAfter(long delayMs) {
-    alarm.close();
-    alarm = brokerRuntime.scheduler().after(delayMs, this::wake);
+  private void startTimer(long delayMs) {
+    timer.close();
+    timer = brokerRuntime.scheduler().after(delayMs, this::wake);
   }
 
   private void wake() {
@@ -167,8 +167,8 @@ public final class DelayedDelivery implements AutoCloseable {
       if (failed) {
         backOffMs = Math.clamp(backOffMs * 2, FIRST_BACK_OFF_MS, MAX_BACK_OFF_MS);
         if (!closed) {
-          alarmAtMs = nowMs + backOffMs;
-          alarmAfter(backOffMs);
+          timerAtMs = nowMs + backOffMs;
+          startTimer(backOffMs);
         }
         return;
       }
@@ -188,15 +188,15 @@ public final class DelayedDelivery implements AutoCloseable {
     long fromMs;
     long toMs = nowMs + HORIZON_MS;
     synchronized (lock) {
-      boolean putBack = horizonMs - nowMs > HORIZON_MS;
-      if (putBack) {
+      boolean clockSetBack = horizonMs - nowMs > HORIZON_MS;
+      if (clockSetBack) {
         // The loaded times predate a backward clock step; the store has the corrected times.
         loaded.clear();
       }
       if (loaded.size() >= RELOAD_THRESHOLD) {
         return;
       }
-      boolean sweep = putBack || nowMs - sweptAtMs >= SWEEP_MS;
+      boolean sweep = clockSetBack || nowMs - sweptAtMs >= SWEEP_MS;
       if (!sweep && horizonMs - nowMs > HORIZON_MS / 2) {
         return;
       }

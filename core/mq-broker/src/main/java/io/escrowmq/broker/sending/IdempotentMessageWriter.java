@@ -40,14 +40,14 @@ public final class IdempotentMessageWriter {
   private final Storage storage;
   private final BrokerRuntime brokerRuntime;
   private final MessageWriter messageWriter;
-  private final DelayedMessages delayed;
+  private final DelayedMessageWriter delayed;
   private final BrokerCounters brokerCounters;
 
   public IdempotentMessageWriter(
       MessageAdmission admission,
       BrokerRuntime brokerRuntime,
       MessageWriter messageWriter,
-      DelayedMessages delayed,
+      DelayedMessageWriter delayed,
       BrokerCounters brokerCounters) {
     this.admission = admission;
     this.storage = messageWriter.storage();
@@ -60,12 +60,12 @@ public final class IdempotentMessageWriter {
   /** Admits a message and stores it, unless a message with the same key is already stored. */
   CompletionStage<SentOnce> send(SendRequest request, SendKey key) {
     return admission.withTopic(
-        request, SendOrigin.KEYED, (valid, topic) -> place(valid, topic, key));
+        request, SendOrigin.KEYED, (valid, topic) -> store(valid, topic, key));
   }
 
-  private CompletionStage<SentOnce> place(SendRequest request, TopicConfig topic, SendKey key) {
-    boolean later = new PropertyScan(request.propertiesText()).hasDelay();
-    HoldId id = IdGenerator.ofKey(key, later);
+  private CompletionStage<SentOnce> store(SendRequest request, TopicConfig topic, SendKey key) {
+    boolean hasDelay = new PropertyScan(request.propertiesText()).hasDelay();
+    HoldId id = IdGenerator.ofKey(key, hasDelay);
     QueueId queue = admission.queueFor(request, topic);
     AdmittedMessage admitted =
         admission.admit(request, topic, queue, SendOrigin.KEYED, () -> IdGenerator.uniqueKeyOf(id));
@@ -73,7 +73,7 @@ public final class IdempotentMessageWriter {
     // Hold the message even if its delivery time has passed, so that a retry looks for it under the
     // same id.
     CompletionStage<SentOnce> storing =
-        later
+        hasDelay
             ? hold(id, message, Math.max(brokerRuntime.time().nowMs(), admitted.deliverAtMs()))
             : append(id, message);
     return storing.thenApply(sent -> counted(message, sent));
@@ -98,7 +98,7 @@ public final class IdempotentMessageWriter {
     return messageWriter
         .write(WriteBatch.of(hold, new Mutation.Release(id)), message.size(), receipt -> receipt)
         .thenCompose(receipt ->
-            DelayedMessages.isFresh(receipt.outcome(0))
+            DelayedMessageWriter.isFresh(receipt.outcome(0))
                 ? stored(
                     receipt(
                         message, receipt.outcome(1).queueOffset(), receipt.outcome(1).position()))
@@ -110,7 +110,9 @@ public final class IdempotentMessageWriter {
     return delayed
         .holdOnce(id, message, deliverAtMs)
         .thenCompose(held ->
-            DelayedMessages.isFresh(held) ? stored(waiting(message, id)) : compare(id, message));
+            DelayedMessageWriter.isFresh(held)
+                ? stored(heldReceipt(message, id))
+                : compare(id, message));
   }
 
   private static CompletionStage<SentOnce> stored(SendReceipt receipt) {
@@ -118,14 +120,14 @@ public final class IdempotentMessageWriter {
   }
 
   /** Determines whether an id that is already taken belongs to this same message. */
-  private CompletionStage<SentOnce> compare(HoldId id, Message again) {
+  private CompletionStage<SentOnce> compare(HoldId id, Message resent) {
     return CompletableFuture.supplyAsync(
         () -> {
           Optional<Message> held = storage.escrow().get(id).map(HeldMessage::message);
           return held.isPresent()
-              ? answer(held.get(), again, waiting(held.get(), id))
-              : visible(id, again)
-                  .map(it -> answer(it, again, receiptOf(it)))
+              ? compareContents(held.get(), resent, heldReceipt(held.get(), id))
+              : visible(id, resent)
+                  .map(it -> compareContents(it, resent, receiptOf(it)))
                   .orElseGet(SentOnce.Deleted::new);
         },
         brokerRuntime.workers());
@@ -135,15 +137,15 @@ public final class IdempotentMessageWriter {
    * Compares the content that the application supplied, except for the delivery time, which may
    * have been relative.
    */
-  private static SentOnce answer(Message first, Message again, SendReceipt receipt) {
+  private static SentOnce compareContents(Message first, Message resent, SendReceipt receipt) {
     return PlainMessage.of(first)
             .withDeliverAtMs(0)
-            .equals(PlainMessage.of(again).withDeliverAtMs(0))
+            .equals(PlainMessage.of(resent).withDeliverAtMs(0))
         ? new SentOnce.Stored(receipt, true)
         : new SentOnce.OtherMessage(receipt.uniqueKey());
   }
 
-  private Optional<Message> visible(HoldId id, Message again) {
+  private Optional<Message> visible(HoldId id, Message resent) {
     long position = storage.escrow().status(id).position();
     if (position >= 0) {
       return storage.log().at(position);
@@ -152,9 +154,9 @@ public final class IdempotentMessageWriter {
     // positions.
     MessageIndex.Query query =
         new MessageIndex.Query(
-            again.topic(),
+            resent.topic(),
             MessageIndex.Field.UNIQUE_ID,
-            again.uniqueKey().orElse(""),
+            resent.uniqueKey().orElse(""),
             0,
             Long.MAX_VALUE,
             1,
@@ -163,9 +165,10 @@ public final class IdempotentMessageWriter {
   }
 
   /**
-   * Returns the receipt of a held message. A held message has no position yet, so the receipt carries a placeholder derived from the hold id, which keeps message ids distinct.
+   * Returns the receipt of a held message. A held message has no position yet, so the receipt
+   * carries a placeholder derived from the hold id, which keeps message ids distinct.
    */
-  private static SendReceipt waiting(Message message, HoldId id) {
+  private static SendReceipt heldReceipt(Message message, HoldId id) {
     return receipt(message, 0, id.low() >>> 1);
   }
 

@@ -73,7 +73,7 @@ public final class MessageAdmission {
       return then.apply(request, topic);
     }
     PropertyScan _ = checkRequest(request, origin);
-    SendRequest owned = SendRequestEncoder.owned(request);
+    SendRequest owned = SendRequestEncoder.withCopiedBody(request);
     return withNewTopic(owned, made -> then.apply(owned, made));
   }
 
@@ -103,7 +103,9 @@ public final class MessageAdmission {
   }
 
   /**
-   * Returns the message's queue, or rejects the message if the topic does not accept it. If the request leaves the choice to the broker, messages with the same ordering key go to the same queue: the queue that official producers choose for a string key.
+   * Returns the message's queue, or rejects the message if the topic does not accept it. If the
+   * request leaves the choice to the broker, messages with the same ordering key go to the same
+   * queue: the queue that official producers choose for a string key.
    */
   public QueueId queueFor(SendRequest request, TopicConfig topic) {
     TopicManager.requireWritable(topic);
@@ -115,11 +117,11 @@ public final class MessageAdmission {
               .map(key -> queueOfKey(key, topic))
               .orElseGet(() -> idGenerator.nextRoundRobin(topic.writeQueues())));
     }
-    int most = Math.max(topic.readQueues(), topic.writeQueues());
-    if (queue >= most) {
+    int queueCount = Math.max(topic.readQueues(), topic.writeQueues());
+    if (queue >= queueCount) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          "topic " + topic.name() + " has no queue " + queue + ", only 0 to " + (most - 1),
+          "topic " + topic.name() + " has no queue " + queue + ", only 0 to " + (queueCount - 1),
           "Fetch the route of the topic again.");
     }
     return new QueueId(topic.name(), queue);
@@ -174,7 +176,8 @@ public final class MessageAdmission {
   }
 
   /**
-   * Applies the rules that do not depend on the topic's configuration, so that an invalid request does not auto-create a topic.
+   * Applies the rules that do not depend on the topic's configuration, so that an invalid request
+   * does not auto-create a topic.
    */
   private PropertyScan checkRequest(SendRequest request, SendOrigin origin) {
     origin.checkTopic(request.topic());
@@ -186,9 +189,7 @@ public final class MessageAdmission {
     return scan;
   }
 
-  /**
-   * Rejects a topic whose message type excludes plain messages, if type checking is enabled.
-   */
+  /** Rejects a topic whose message type excludes plain messages, if type checking is enabled. */
   public void checkTakesPlainMessages(TopicConfig topic) {
     checkKind(topic, PLAIN, SendOrigin.CLIENT);
   }

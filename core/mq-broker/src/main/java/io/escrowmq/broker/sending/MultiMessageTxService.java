@@ -64,7 +64,7 @@ final class MultiMessageTxService implements JointServices {
   }
 
   private CompletionStage<Added> add(AddRequest request, AdmittedMessage admitted) {
-    SendRequest message = SendRequestEncoder.owned(admitted.request());
+    SendRequest message = SendRequestEncoder.withCopiedBody(admitted.request());
     QueueId queue = admitted.queue();
     TxHandle txHandle = MultiMessageCoordinator.handle(request.transactionId());
     MultiMessageEntry held;

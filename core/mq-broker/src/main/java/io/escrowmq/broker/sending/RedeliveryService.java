@@ -65,9 +65,9 @@ public final class RedeliveryService {
   /** The components that redelivery uses. */
   public record Dependencies(
       TopicManager topics,
-      MessageWriter inlet,
+      MessageWriter messageWriter,
       SendRequestEncoder encoder,
-      DelayedMessages delayed,
+      DelayedMessageWriter delayed,
       SendBackDeduplicator sendBacks,
       BrokerCounters counters) {}
 
@@ -86,14 +86,15 @@ public final class RedeliveryService {
         });
     return BrokerExceptions.unwrapped(
         original.thenCompose(found -> {
-          Message meant =
+          Message requested =
               found
                   .filter(message -> !TopicNames.isRepartitionTopic(message.topic()))
                   .filter(message -> isRequestedMessage(request, message))
                   .orElseThrow(() -> notFound(request));
           return dependencies
               .sendBacks()
-              .once(request.consumerGroup(), request.position(), () -> sendBack(request, meant));
+              .once(
+                  request.consumerGroup(), request.position(), () -> sendBack(request, requested));
         }));
   }
 
@@ -113,7 +114,7 @@ public final class RedeliveryService {
    * attempt.
    */
   public CompletionStage<SendReceipt> deadLetter(SendRequest request) {
-    SendRequest owned = SendRequestEncoder.owned(request);
+    SendRequest owned = SendRequestEncoder.withCopiedBody(request);
     String topic = TopicNames.deadLetterOf(TopicNames.groupOf(request.topic()));
     return BrokerExceptions.unwrapped(
         dependencies
@@ -122,7 +123,7 @@ public final class RedeliveryService {
             .thenCompose(_ -> {
               QueueId queue = new QueueId(topic, ONLY_QUEUE);
               String text = asDeadLetter(owned.propertiesText(), DeathReason.ATTEMPTS_USED_UP);
-              return appendDeadLetter(dependencies.encoder().plain(owned, queue, text));
+              return appendDeadLetter(dependencies.encoder().encodePlain(owned, queue, text));
             }));
   }
 
@@ -137,8 +138,8 @@ public final class RedeliveryService {
     String topic = TopicNames.deadLetterOf(group);
     TopicConfig _ = BrokerExceptions.await(dependencies.topics().ensureGroupTopic(topic));
     DeathReason reason = reason(last, groups.maxRetries(group));
-    Message letter = copyTo(last, topic, asDeadLetter(withOrigin(last), reason));
-    return new Mutation.Append(letter.queueId(), letter);
+    Message deadLetter = copyTo(last, topic, asDeadLetter(withOrigin(last), reason));
+    return new Mutation.Append(deadLetter.queueId(), deadLetter);
   }
 
   private CompletionStage<Void> sendBack(SendBackRequest request, Message original) {
@@ -225,7 +226,7 @@ public final class RedeliveryService {
 
   private CompletionStage<SendReceipt> appendDeadLetter(Message message) {
     return dependencies
-        .inlet()
+        .messageWriter()
         .write(
             WriteBatch.of(new Mutation.Append(message.queueId(), message)),
             message.size(),

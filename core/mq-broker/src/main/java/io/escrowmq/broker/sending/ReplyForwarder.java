@@ -61,7 +61,7 @@ public final class ReplyForwarder {
     long nowMs = time.nowMs();
     Message message =
         sendRequestEncoder
-            .plain(request, queue, MessageProperties.set(text, PUSH_TIME, "" + nowMs))
+            .encodePlain(request, queue, MessageProperties.set(text, PUSH_TIME, "" + nowMs))
             .stamped(0, 0, nowMs);
     if (!connection.push(new ServerPush.Reply(request.producerGroup(), message))) {
       throw notOnline(requester, "cannot accept replies at the moment");

@@ -1,8 +1,8 @@
 package io.escrowmq.broker.sending;
 
 import io.escrowmq.broker.topics.TopicManager;
-import io.escrowmq.saga.coordinator.EventReader;
-import io.escrowmq.saga.coordinator.SagaEvent;
+import io.escrowmq.saga.coordinator.SagaInputMessage;
+import io.escrowmq.saga.coordinator.SagaMessageParser;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.SendRequest;
@@ -12,7 +12,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Validates messages for the saga engine at send time, so that the sender gets the error before committing its own transaction. Never blocks.
+ * Validates messages for the saga engine at send time, so that the sender gets the error before
+ * committing its own transaction. Never blocks.
  */
 public final class SagaChecks {
   private SagaChecks() {}
@@ -22,7 +23,7 @@ public final class SagaChecks {
    * one of them does not accept messages.
    */
   public static List<TopicConfig> targets(SendRequest request, TopicManager topicManager) {
-    return read(request.body(), request.systemFlag()) instanceof SagaEvent.Start start
+    return read(request.body(), request.systemFlag()) instanceof SagaInputMessage.Start start
         ? start.topics().stream().map(topicManager::requireOpenForSend).toList()
         : List.of();
   }
@@ -31,9 +32,9 @@ public final class SagaChecks {
    * Parses a message body. Throws a {@link BrokerException} if the body is neither a saga start nor
    * a step reply.
    */
-  public static SagaEvent read(ByteBuffer body, int systemFlag) {
+  public static SagaInputMessage read(ByteBuffer body, int systemFlag) {
     try {
-      return EventReader.read(body, systemFlag);
+      return SagaMessageParser.read(body, systemFlag);
     } catch (IllegalArgumentException e) {
       throw new BrokerException(
           ErrorCode.MESSAGE_ILLEGAL,

@@ -25,7 +25,7 @@ public final class SendBackDeduplicator {
 
   private record Message(String group, long position) {}
 
-  private record RecentSendBack(CompletableFuture<Void> answer, long atNanos) {}
+  private record RecentSendBack(CompletableFuture<Void> result, long atNanos) {}
 
   private final TimeSource time;
   private final Map<Message, RecentSendBack> recentSendBack = new LinkedHashMap<>();
@@ -39,33 +39,33 @@ public final class SendBackDeduplicator {
    * is not remembered.
    */
   public CompletionStage<Void> once(
-      String group, long position, Supplier<CompletionStage<Void>> giveBack) {
+      String group, long position, Supplier<CompletionStage<Void>> sendBack) {
     Message message = new Message(group, position);
     RecentSendBack mine = new RecentSendBack(new CompletableFuture<>(), time.nanos());
     synchronized (recentSendBack) {
       evictOld(mine.atNanos());
       RecentSendBack first = recentSendBack.putIfAbsent(message, mine);
       if (first != null) {
-        return first.answer();
+        return first.result();
       }
     }
     CompletionStage<Void> begun;
     try {
-      begun = giveBack.get();
+      begun = sendBack.get();
     } catch (RuntimeException e) {
       begun = CompletableFuture.failedFuture(e);
     }
     begun.whenComplete((_, failure) -> {
       if (failure == null) {
-        mine.answer().complete(null);
+        mine.result().complete(null);
       } else {
         synchronized (recentSendBack) {
           recentSendBack.remove(message, mine);
         }
-        mine.answer().completeExceptionally(failure);
+        mine.result().completeExceptionally(failure);
       }
     });
-    return mine.answer();
+    return mine.result();
   }
 
   /**

@@ -48,9 +48,7 @@ public final class SendDeduplicator {
   /** The completion of each message's newest attempt. */
   private final Map<String, CompletableFuture<Void>> newest = new ConcurrentHashMap<>();
 
-  /**
-   * The remembered later attempts, oldest first. Guarded by its own monitor.
-   */
+  /** The remembered later attempts, oldest first. Guarded by its own monitor. */
   private final Queue<SendAttempt> remembered = new ArrayDeque<>();
 
   private record SendAttempt(String uniqueKey, CompletableFuture<Void> end) {}
@@ -87,7 +85,7 @@ public final class SendDeduplicator {
       return first;
     }
     remember(new SendAttempt(uniqueKey, end));
-    SendRequest owned = SendRequestEncoder.owned(request);
+    SendRequest owned = SendRequestEncoder.withCopiedBody(request);
     return BrokerExceptions.unwrapped(
         (earlier == null ? CompletableFuture.<Void>completedFuture(null) : earlier)
             .thenCompose(_ -> writeBarrier())

@@ -27,20 +27,20 @@ public enum SendOrigin {
   /** An output record of a stream application. */
   STREAM,
   /**
-   * A message of the saga engine. The message is never rejected, because a running saga must not stall. Its topic was checked when the saga started.
+   * A message of the saga engine. The message is never rejected, because a running saga must not
+   * stall. Its topic was checked when the saga started.
    */
   SAGA;
 
-  /**
-   * Rejects a retry or dead-letter topic, unless this origin may send to such topics.
-   */
+  /** Rejects a retry or dead-letter topic, unless this origin may send to such topics. */
   void checkTopic(String topic) {
     if (this == CLIENT || !MessageOrigin.holdsFailed(topic)) {
       return;
     }
     throw switch (this) {
-      case BATCH -> illegalBatch("a batch cannot be sent to the retry or dead-letter topic " + topic);
-      case KEYED -> unfit("a message for the retry or dead-letter topic " + topic);
+      case BATCH ->
+          illegalBatch("a batch cannot be sent to the retry or dead-letter topic " + topic);
+      case KEYED -> keyNotAllowed("a message for the retry or dead-letter topic " + topic);
       case TRANSACTION ->
           new BrokerException(
               ErrorCode.INVALID_PARAMETER,
@@ -66,11 +66,12 @@ public enum SendOrigin {
   public BrokerException unsupportedKind() {
     return switch (this) {
       case BATCH -> illegalBatch("a message in a batch can be neither delayed nor transactional");
-      case KEYED -> unfit("a half message");
+      case KEYED -> keyNotAllowed("a half message");
       case TRANSACTION ->
           new BrokerException(
               ErrorCode.INVALID_PARAMETER,
-              "a message with TRAN_MSG=true is a transaction of its own and cannot be added" + " to a multi-message transaction",
+              "a message with TRAN_MSG=true is a transaction of its own and cannot be added"
+                  + " to a multi-message transaction",
               "Add the message without that property.");
       case DEVICE ->
           illegal(
@@ -89,7 +90,7 @@ public enum SendOrigin {
     return illegal(what, "Split the batch, or send its messages one by one.");
   }
 
-  private static BrokerException unfit(String what) {
+  private static BrokerException keyNotAllowed(String what) {
     return new BrokerException(
         ErrorCode.INVALID_PARAMETER,
         what + " cannot have an idempotency key",

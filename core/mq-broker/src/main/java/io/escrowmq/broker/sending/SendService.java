@@ -54,7 +54,8 @@ public final class SendService implements SendServices {
   private static final int MAX_UNIQUE_KEY_LENGTH = 64;
 
   /**
-   * The number in a send key that is built from a unique key. It distinguishes such keys from the idempotency keys that applications choose, whose numbers start at 0.
+   * The number in a send key that is built from a unique key. It distinguishes such keys from the
+   * idempotency keys that applications choose, whose numbers start at 0.
    */
   private static final int UNIQUE_KEY_NUMBER = -1;
 
@@ -69,19 +70,20 @@ public final class SendService implements SendServices {
     this.admission = dependencies.admission();
     this.settings = settings;
     this.joint =
-        new MultiMessageTxService(joint, admission, dependencies.gate(), dependencies.counters());
+        new MultiMessageTxService(
+            joint, admission, dependencies.admissionControl(), dependencies.counters());
   }
 
   /** The components of the send path. */
   public record Dependencies(
-      BrokerAdmissionControl gate,
+      BrokerAdmissionControl admissionControl,
       TopicManager topics,
       GroupTable groups,
-      MessageWriter inlet,
+      MessageWriter messageWriter,
       MessageAdmission admission,
       IdGenerator ids,
       DelayedDelivery delivery,
-      DelayedMessages delayed,
+      DelayedMessageWriter delayed,
       IdempotentMessageWriter keyed,
       SendDeduplicator deduplicator,
       TransactionService transactions,
@@ -133,7 +135,7 @@ public final class SendService implements SendServices {
 
   @Override
   public CompletionStage<SentOnce> sendOnce(SendRequest request, SendKey key) {
-    return dependencies.gate().serve(() -> dependencies.keyed().send(request, key));
+    return dependencies.admissionControl().serve(() -> dependencies.keyed().send(request, key));
   }
 
   @Override
@@ -143,7 +145,7 @@ public final class SendService implements SendServices {
 
   private CompletionStage<SendReceipt> sendRepeatable(SendRequest request, boolean repeated) {
     return BrokerExceptions.translateStage(() -> {
-      dependencies.gate().checkOpen();
+      dependencies.admissionControl().checkOpen();
       admission.checkSize(request);
       PropertyScan scan = PropertyScan.sentBy(request.producerGroup(), request.propertiesText());
       String key = scan.uniqueKey;
@@ -165,7 +167,7 @@ public final class SendService implements SendServices {
                 .thenApply(SentOnce::receiptOrRefusal));
       }
       return dependencies
-          .gate()
+          .admissionControl()
           .track(() -> dependencies.deduplicator().send(request, key, repeated, this::send));
     });
   }
@@ -173,7 +175,7 @@ public final class SendService implements SendServices {
   @Override
   public CompletionStage<SendReceipt> sendBatch(BatchSendRequest request) {
     return BrokerExceptions.translateStage(() -> {
-      dependencies.gate().checkOpen();
+      dependencies.admissionControl().checkOpen();
       SendRequest envelope = request.envelope();
       checkBatch(request);
       TopicConfig topic = dependencies.topics().find(envelope.topic());
@@ -182,20 +184,21 @@ public final class SendService implements SendServices {
       }
       BatchSendRequest owned =
           new BatchSendRequest(
-              envelope, request.entries().stream().map(SendRequestEncoder::owned).toList());
+              envelope,
+              request.entries().stream().map(SendRequestEncoder::withCopiedBody).toList());
       return admission.withNewTopic(envelope, made -> appendBatch(owned, made));
     });
   }
 
   @Override
   public CompletionStage<Void> sendBack(SendBackRequest request) {
-    return dependencies.gate().serve(() -> dependencies.redelivery().sendBack(request));
+    return dependencies.admissionControl().serve(() -> dependencies.redelivery().sendBack(request));
   }
 
   @Override
   public CompletionStage<SendReceipt> reply(SendRequest request) {
     return BrokerExceptions.translateStage(() -> {
-      dependencies.gate().checkOpen();
+      dependencies.admissionControl().checkOpen();
       admission.checkSize(request);
       return dependencies.replies().forward(request);
     });
@@ -204,7 +207,7 @@ public final class SendService implements SendServices {
   @Override
   public CompletionStage<String> recall(String topic, String recallHandle) {
     return dependencies
-        .gate()
+        .admissionControl()
         .serve(() -> {
           RecallHandle handle = RecallHandle.decode(recallHandle);
           if (!handle.topic().equals(topic)) {
@@ -257,7 +260,7 @@ public final class SendService implements SendServices {
     int size = message.size();
     Mutation append = new Mutation.Append(queue, message);
     return dependencies
-        .inlet()
+        .messageWriter()
         .write(
             record.isPresent() ? WriteBatch.of(append, record.get()) : WriteBatch.of(append),
             size,
@@ -320,7 +323,7 @@ public final class SendService implements SendServices {
   private CompletionStage<SendReceipt> writeBatch(
       QueueId queue, WriteBatch batch, long bytes, String firstKey) {
     return dependencies
-        .inlet()
+        .messageWriter()
         .write(
             batch,
             bytes,
@@ -344,14 +347,18 @@ public final class SendService implements SendServices {
     int count = request.entries().size();
     if (count == 0 || count > WriteBatch.MAX_MUTATIONS) {
       throw illegalBatch(
-          "the batch has " + count + " messages; the allowed range is 1 to " + WriteBatch.MAX_MUTATIONS);
+          "the batch has "
+              + count
+              + " messages; the allowed range is 1 to "
+              + WriteBatch.MAX_MUTATIONS);
     }
     long bytes = 0;
     for (BatchSendRequest.Entry entry : request.entries()) {
       bytes += entry.body().remaining() + (long) entry.propertiesText().length();
       if (MessageProperties.find(entry.propertiesText(), PropertyNames.IDEMPOTENCY_KEY)
           .isPresent()) {
-        throw illegalBatch("a message in a batch cannot have the property " + PropertyNames.IDEMPOTENCY_KEY);
+        throw illegalBatch(
+            "a message in a batch cannot have the property " + PropertyNames.IDEMPOTENCY_KEY);
       }
     }
     if (bytes > settings.limits().maxMessageBytes()) {

@@ -34,14 +34,14 @@ public final class TransactionService implements TransactionServices {
   private final TransactionCoordinator coordinator;
   private final BrokerAdmissionControl brokerAdmissionControl;
   private final ExternalChecks checks;
-  private final AckLatencyHistogram times;
+  private final AckLatencyHistogram ackLatency;
 
   public TransactionService(
       TransactionCoordinator coordinator,
       BrokerAdmissionControl brokerAdmissionControl,
       ExternalChecks checks,
-      AckLatencyHistogram times) {
-    this.times = times;
+      AckLatencyHistogram ackLatency) {
+    this.ackLatency = ackLatency;
     this.checks = checks;
     this.coordinator = coordinator;
     this.brokerAdmissionControl = brokerAdmissionControl;
@@ -72,7 +72,7 @@ public final class TransactionService implements TransactionServices {
             half.deliverAtMs(),
             txHandle -> committed.withPreparedTransactionOffset(txHandle.a()));
     brokerAdmissionControl.acquire(bytes);
-    long arrived = times.arrived();
+    long arrived = ackLatency.arrived();
     return coordinator
         .prepare(held)
         .handle((outcome, failure) -> {
@@ -80,7 +80,7 @@ public final class TransactionService implements TransactionServices {
           if (failure != null) {
             throw BrokerExceptions.of(failure);
           }
-          times.acknowledged(arrived);
+          ackLatency.acknowledged(arrived);
           return receipt(half, outcome);
         });
   }

@@ -20,7 +20,8 @@ public record SecuritySettings(
     Duration auditRetention) {
 
   /**
-   * The default audit retention: more than a year, so that the log reaches back to the last annual review.
+   * The default audit retention: more than a year, so that the log reaches back to the last annual
+   * review.
    */
   public static final Duration AUDIT_RETENTION = Duration.ofDays(400);
 

@@ -8,14 +8,17 @@ import java.util.function.Supplier;
 
 /**
  * The transaction settings.
+ *
  * @param checks when check-backs are sent for undecided transactions
- * @param questionsPerConnection the maximum number of check-backs per second to one client on one connection
+ * @param checkBacksPerConnection the maximum number of check-backs per second to one client on one
+ *     connection
  * @param fourEyes whether a manual decision requires two operators
- * @param external creates the external checks, by producer group, that replace check-backs over the producers' connections; each broker creates and closes its own instances
+ * @param external creates the external checks, by producer group, that replace check-backs over the
+ *     producers' connections; each broker creates and closes its own instances
  */
 public record TransactionRules(
     CheckPolicy checks,
-    int questionsPerConnection,
+    int checkBacksPerConnection,
     FourEyes fourEyes,
     Supplier<Map<String, ExternalCheck>> external) {
 
@@ -31,6 +34,6 @@ public record TransactionRules(
   }
 
   public TransactionRules withChecks(CheckPolicy changed) {
-    return new TransactionRules(changed, questionsPerConnection, fourEyes, external);
+    return new TransactionRules(changed, checkBacksPerConnection, fourEyes, external);
   }
 }

@@ -16,7 +16,7 @@ import io.escrowmq.stream.coordinator.ApplicationRow;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.StateSize;
-import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.StreamRejectedException;
 import io.escrowmq.stream.coordinator.TaskAssignment;
 import io.escrowmq.stream.coordinator.TaskName;
 import java.util.ArrayList;
@@ -63,14 +63,15 @@ final class ApplicationRegistry {
    * serving or the application was reset.
    */
   ApplicationState require(String name, String id) {
-    dependencies.readContext().gate().checkOpen();
+    dependencies.readContext().admissionControl().checkOpen();
     ApplicationState application = known.get(name);
     if (application == null
         || application.row().resetting()
         || !application.row().layout().id().equals(id)) {
       throw new BrokerException(
           ErrorCode.GROUP_NOT_FOUND,
-          ("broker %s does not know this instance's version of application %s: the" + " application was reset")
+          ("broker %s does not know this instance's version of application %s: the"
+                  + " application was reset")
               .formatted(dependencies.broker(), name),
           "Restart the instance.");
     }
@@ -116,16 +117,17 @@ final class ApplicationRegistry {
   private void checkNew(String name) {
     int limit = dependencies.settings().streams().applications();
     if (known.size() >= limit) {
-      throw new StreamRefusal(
+      throw new StreamRejectedException(
           "this broker has " + limit + " stream applications, which is its limit",
           "Reset one that is no longer needed, or raise escrowmq.streams.max-applications.");
     }
     if (!dependencies.groups().members(name).isEmpty()
         || !dependencies.readContext().offsets().all(name).isEmpty()) {
-      throw new StreamRefusal(
+      throw new StreamRejectedException(
           "the consumer group "
               + name
-              + " is in use; a stream application needs the consumer group of the same name" + " for itself",
+              + " is in use; a stream application needs the consumer group of the same name"
+              + " for itself",
           "Give the application another name, or delete the group with its offsets.");
     }
   }
@@ -138,7 +140,7 @@ final class ApplicationRegistry {
       boolean ownRetries =
           topic.equals(TopicNames.retryOf(row.name())) && !plan.outputs().contains(topic);
       if (MessageOrigin.holdsFailed(topic) && !ownRetries) {
-        throw new StreamRefusal(
+        throw new StreamRejectedException(
             "a stream can neither read nor write the retry or dead-letter topic " + topic,
             "Use an application topic.");
       }
@@ -164,7 +166,7 @@ final class ApplicationRegistry {
       long _ = refresh(application);
       List<String> members = application.withAssignment(TaskAssignment::members);
       if (!members.isEmpty()) {
-        throw new StreamRefusal(
+        throw new StreamRejectedException(
             "application %s is still running: %s"
                 .formatted(application.name(), String.join(", ", members)),
             "Stop its instances first.");

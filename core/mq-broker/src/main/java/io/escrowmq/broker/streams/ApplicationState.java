@@ -34,9 +34,10 @@ final class ApplicationState {
   final ReentrantLock changeLock = new ReentrantLock();
 
   /**
-   * True once a commit has misreported a row's size. From then on, the reported size of every changed row is verified.
+   * True once a commit has misreported a row's size. From then on, the reported size of every
+   * changed row is verified.
    */
-  volatile boolean distrusted;
+  volatile boolean verifyAllSizes;
 
   private final TaskAssignment taskAssignment;
   private final Map<TaskName, TaskRow> rows = new ConcurrentHashMap<>();
@@ -69,7 +70,7 @@ final class ApplicationState {
   void stored(ApplicationRow next) {
     row = next;
     version = next.plan().version();
-    assign(TaskAssignment::touch);
+    assign(TaskAssignment::incrementRevision);
   }
 
   void stored(TaskRow task) {

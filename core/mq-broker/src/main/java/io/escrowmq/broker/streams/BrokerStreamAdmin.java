@@ -14,7 +14,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.stream.coordinator.ApplicationRow;
-import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.StreamRejectedException;
 import io.escrowmq.stream.coordinator.TaskAssignment;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
@@ -45,7 +45,7 @@ record BrokerStreamAdmin(
     String refusal = application.refusal(dependencies.steadyMs());
     try {
       long _ = applicationRegistry.refresh(application);
-    } catch (StreamRefusal e) {
+    } catch (StreamRejectedException e) {
       refusal = e.getMessage() + ". " + e.remedy();
     }
     List<StreamApplication.Task> tasks = new ArrayList<>();
@@ -108,7 +108,7 @@ record BrokerStreamAdmin(
   @Override
   public List<TaskName> resume(String application, String task, boolean skip) {
     return StreamEngine.serve(() -> {
-      dependencies.readContext().gate().checkOpen();
+      dependencies.readContext().admissionControl().checkOpen();
       return applicationRegistry
           .find(application)
           .map(it -> resume(it, task, skip))
@@ -129,7 +129,7 @@ record BrokerStreamAdmin(
       return resumed.stream().sorted().toList();
     } finally {
       application.changeLock.unlock();
-      application.assign(TaskAssignment::touch);
+      application.assign(TaskAssignment::incrementRevision);
       fetchWaiters.wake(application.name());
     }
   }
@@ -161,7 +161,7 @@ record BrokerStreamAdmin(
   @Override
   public boolean reset(String application) {
     return StreamEngine.serve(() -> {
-      dependencies.readContext().gate().checkOpen();
+      dependencies.readContext().admissionControl().checkOpen();
       Optional<ApplicationState> found = applicationRegistry.find(application);
       found.ifPresent(applicationRegistry::reset);
       return found.isPresent();

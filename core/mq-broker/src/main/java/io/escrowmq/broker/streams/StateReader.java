@@ -6,7 +6,7 @@ import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.stream.coordinator.Layout;
 import io.escrowmq.stream.coordinator.ReadState;
 import io.escrowmq.stream.coordinator.StreamLimits;
-import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.StreamRejectedException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -39,7 +39,7 @@ final class StateReader {
         || ranges.stream()
             .anyMatch(it ->
                 Math.max(it.prefix().length, it.after().length) > StreamLimits.ROW_KEY_BYTES)) {
-      throw new StreamRefusal(
+      throw new StreamRejectedException(
           "a request may read at most %s ranges of %s partitions, with keys of up to %s bytes"
               .formatted(ReadState.MAX_RANGES, Layout.PARTITIONS, StreamLimits.ROW_KEY_BYTES),
           "Send a smaller request.");

@@ -10,7 +10,7 @@ import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.CommitRules;
 import io.escrowmq.stream.coordinator.StateSize;
-import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.StreamRejectedException;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
 import io.escrowmq.tx.DecisionLoop;
@@ -25,7 +25,8 @@ import java.util.function.Supplier;
 /** Applies a stream commit as one batch. Thread-safe; blocks. */
 record StreamCommitter(StreamEngine.Dependencies dependencies) {
   /**
-   * The maximum number of attempts of a commit. An attempt fails if the task rows changed between the read and the write.
+   * The maximum number of attempts of a commit. An attempt fails if the task rows changed between
+   * the read and the write.
    */
   private static final int MAX_ATTEMPTS = 3;
 
@@ -40,10 +41,10 @@ record StreamCommitter(StreamEngine.Dependencies dependencies) {
     Supplier<StreamTables.TaskRows> read =
         () -> dependencies.tables().tasks(application.name(), names);
     return DecisionLoop.runBlocking(
-        dependencies.inlet()::writeAndWait,
+        dependencies.messageWriter()::writeAndWait,
         read,
         (stored, _) -> {
-          Commit.Verdict verdict = CommitRules.judge(commit, stored.rows());
+          Commit.Verdict verdict = CommitRules.verdictFor(commit, stored.rows());
           if (verdict != Commit.Verdict.APPLIED) {
             stored.rows().values().forEach(application::stored);
             return new Step.Complete<>(verdict);
@@ -54,10 +55,11 @@ record StreamCommitter(StreamEngine.Dependencies dependencies) {
           // The mismatch is an error, unless a duplicate of this request was applied in the
           // meantime.
           if (stored.equals(read.get())) {
-            application.distrusted = true;
-            throw new StreamRefusal(
+            application.verifyAllSizes = true;
+            throw new StreamRejectedException(
                 "a commit reports a wrong previous size for a state row",
-                "Restart the instance. If the store was changed manually, reset the" + " application.");
+                "Restart the instance. If the store was changed manually, reset the"
+                    + " application.");
           }
           return RETRY;
         });
@@ -71,7 +73,7 @@ record StreamCommitter(StreamEngine.Dependencies dependencies) {
     List<Commit.Change> changes = new ArrayList<>();
     commit.tasks().forEach(task -> changes.addAll(task.changes()));
     List<Commit.Change> sample =
-        application.distrusted || changes.isEmpty()
+        application.verifyAllSizes || changes.isEmpty()
             ? changes
             : List.of(
                 changes.get(
@@ -124,8 +126,8 @@ record StreamCommitter(StreamEngine.Dependencies dependencies) {
     commit.outputs().forEach(output -> batch.add(commitOutputEncoder.append(output)));
     commit
         .letters()
-        .forEach(letter ->
-            batch.add(StreamDeadLetters.append(dependencies, application.row(), letter, from)));
+        .forEach(deadLetter ->
+            batch.add(StreamDeadLetters.append(dependencies, application.row(), deadLetter, from)));
     WriteBatch whole =
         new WriteBatch(batch, Optional.empty(), false, batch.size() > WriteBatch.MAX_MUTATIONS);
     return new Step.Write<>(

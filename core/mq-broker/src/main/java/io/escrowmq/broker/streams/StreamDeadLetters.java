@@ -13,7 +13,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.stream.coordinator.ApplicationRow;
 import io.escrowmq.stream.coordinator.Commit;
-import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.StreamRejectedException;
 import io.escrowmq.stream.coordinator.TaskName;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
@@ -33,7 +33,8 @@ final class StreamDeadLetters {
   private static final int MAX_TEXT_LENGTH = 2_000;
 
   /**
-   * The maximum size of the original properties. Leaves room for the longest cause and for the message's origin.
+   * The maximum size of the original properties. Leaves room for the longest cause and for the
+   * message's origin.
    */
   private static final int MAX_KEPT_BYTES =
       MessageFormat.MAX_PROPERTIES_BYTES - 4 * MAX_TEXT_LENGTH;
@@ -44,19 +45,19 @@ final class StreamDeadLetters {
   static Mutation append(
       StreamEngine.Dependencies dependencies,
       ApplicationRow application,
-      Commit.Letter letter,
+      Commit.Letter deadLetter,
       InetSocketAddress from) {
     Message failed =
-        letter.route().isEmpty()
-            ? original(dependencies, application, letter)
-            : fromRepartitionedEvent(application, letter, from);
+        deadLetter.route().isEmpty()
+            ? original(dependencies, application, deadLetter)
+            : fromRepartitionedEvent(application, deadLetter, from);
     String text =
-        MessageProperties.set(truncatedProperties(failed), CAUSE, checked(letter.cause()));
+        MessageProperties.set(truncatedProperties(failed), CAUSE, checked(deadLetter.cause()));
     if (MessageProperties.find(text, MessageProperties.UNIQUE_KEY).isEmpty()) {
       text =
           MessageProperties.set(text, MessageProperties.UNIQUE_KEY, dependencies.ids().uniqueKey());
     }
-    if (letter.route().isEmpty() && !MessageOrigin.isRetry(failed.topic())) {
+    if (deadLetter.route().isEmpty() && !MessageOrigin.isRetry(failed.topic())) {
       text = MessageProperties.remove(text, ROUTE); // ignore a value set by the producer
     }
     Message annotated =
@@ -66,11 +67,12 @@ final class StreamDeadLetters {
             .stamped(failed.queueOffset(), failed.position(), 0);
     Mutation.Append dead =
         dependencies.readContext().redelivery().deadLetterOf(application.name(), annotated);
-    return letter.route().isEmpty() ? dead : withAllInputsAsOrigin(dead, application);
+    return deadLetter.route().isEmpty() ? dead : withAllInputsAsOrigin(dead, application);
   }
 
   /**
-   * Records all inputs as origins of the dead letter. Joins and state may have put data from any input into the event, so a user who is denied any input may not read the dead letter.
+   * Records all inputs as origins of the dead letter. Joins and state may have put data from any
+   * input into the event, so a user who is denied any input may not read the dead letter.
    */
   private static Mutation withAllInputsAsOrigin(Mutation.Append dead, ApplicationRow application) {
     String inputs =
@@ -104,35 +106,38 @@ final class StreamDeadLetters {
   }
 
   private static Message original(
-      StreamEngine.Dependencies dependencies, ApplicationRow application, Commit.Letter letter) {
-    TaskName source = letter.source();
+      StreamEngine.Dependencies dependencies,
+      ApplicationRow application,
+      Commit.Letter deadLetter) {
+    TaskName source = deadLetter.source();
     if (application.plan().inputs().contains(source.topic())) {
       QueueId queue = new QueueId(source.topic(), source.number());
       try (MessageBatch batch =
-          dependencies.readContext().log().read(queue, letter.offset(), new ReadLimits(1, 1))) {
+          dependencies.readContext().log().read(queue, deadLetter.offset(), new ReadLimits(1, 1))) {
         if (!batch.messages().isEmpty()) {
           return batch.messages().getFirst().copy();
         }
       }
     }
-    throw new StreamRefusal(
-        ("message %s of %s cannot be moved to the dead-letter topic: the message no longer" + " exists")
-            .formatted(letter.offset(), source),
+    throw new StreamRejectedException(
+        ("message %s of %s cannot be moved to the dead-letter topic: the message no longer"
+                + " exists")
+            .formatted(deadLetter.offset(), source),
         "The task will be parked when it detects the gap.");
   }
 
   /** Attributes the event to the topic that caused it, because permissions depend on the topic. */
   private static Message fromRepartitionedEvent(
-      ApplicationRow application, Commit.Letter letter, InetSocketAddress from) {
+      ApplicationRow application, Commit.Letter deadLetter, InetSocketAddress from) {
     List<String> inputs = application.plan().inputs();
-    String origin = letter.source().topic();
+    String origin = deadLetter.source().topic();
     String topic =
         inputs.contains(origin) && !MessageOrigin.isRetry(origin) ? origin : inputs.getFirst();
     return new MessageBuilder()
         .queue(new QueueId(topic, 0))
         .bornHost(from)
-        .body(letter.body())
-        .propertiesText(MessageProperties.append("", ROUTE, checked(letter.route())))
+        .body(deadLetter.body())
+        .propertiesText(MessageProperties.append("", ROUTE, checked(deadLetter.route())))
         .build();
   }
 
@@ -146,8 +151,10 @@ final class StreamDeadLetters {
     if (text.length() > MAX_TEXT_LENGTH
         || text.indexOf('\u0001') >= 0
         || text.indexOf('\u0002') >= 0) {
-      throw new StreamRefusal(
-          "a key, route or failure cause has more than " + MAX_TEXT_LENGTH + " characters, or contains U+0001 or U+0002",
+      throw new StreamRejectedException(
+          "a key, route or failure cause has more than "
+              + MAX_TEXT_LENGTH
+              + " characters, or contains U+0001 or U+0002",
           "Use a release of escrowmq-streams that is compatible with the server.");
     }
     return text;

@@ -28,7 +28,7 @@ import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.ReadState;
 import io.escrowmq.stream.coordinator.StreamLimits;
-import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.StreamRejectedException;
 import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.stream.coordinator.TaskAssignment;
 import io.escrowmq.stream.coordinator.TaskName;
@@ -46,7 +46,8 @@ import java.util.stream.Collectors;
 /** Serves the instances of stream applications. Has no thread of its own. Thread-safe. */
 public final class StreamEngine implements StreamServices {
   /**
-   * The maximum number of attempts to take over tasks. A former owner has at most one commit in flight, which may be applied between the read and the write.
+   * The maximum number of attempts to take over tasks. A former owner has at most one commit in
+   * flight, which may be applied between the read and the write.
    */
   private static final int MAX_ATTEMPTS = 5;
 
@@ -59,7 +60,7 @@ public final class StreamEngine implements StreamServices {
   /** The broker components that streams use. */
   public record Dependencies(
       ReadContext readContext,
-      MessageWriter inlet,
+      MessageWriter messageWriter,
       MessageAdmission admission,
       GroupServices groups,
       SendRequestEncoder encoder,
@@ -115,7 +116,10 @@ public final class StreamEngine implements StreamServices {
     if (applicationRegistry.find(group).isPresent()) {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,
-          "group " + group + " is a stream application; its offsets are part of its state and cannot be" + " changed separately",
+          "group "
+              + group
+              + " is a stream application; its offsets are part of its state and cannot be"
+              + " changed separately",
           "To reset both positions and state: ./mq streams reset " + group);
     }
   }
@@ -147,7 +151,7 @@ public final class StreamEngine implements StreamServices {
     return BrokerExceptions.translate(() -> {
       try {
         return call.get();
-      } catch (StreamRefusal e) {
+      } catch (StreamRejectedException e) {
         throw new BrokerException(ErrorCode.ILLEGAL_OPERATION, "" + e.getMessage(), e.remedy(), e);
       }
     });
@@ -161,7 +165,7 @@ public final class StreamEngine implements StreamServices {
   @Override
   public Open.Answer open(Open request) {
     return serve(() -> {
-      dependencies.readContext().gate().checkOpen();
+      dependencies.readContext().admissionControl().checkOpen();
       request.definition().ifPresent(it -> applicationRegistry.define(request.application(), it));
       Optional<ApplicationRow> row =
           applicationRegistry.find(request.application()).map(ApplicationState::row);
@@ -323,7 +327,7 @@ public final class StreamEngine implements StreamServices {
 
   private TaskRow initialRow(ApplicationState application, TaskName name) {
     if (application.task(name).isPresent()) {
-      throw new StreamRefusal(
+      throw new StreamRejectedException(
           "the row of task %s of application %s is missing from the store"
               .formatted(name, application.name()),
           "Restore the store from a backup, or reset the application: ./mq streams reset "

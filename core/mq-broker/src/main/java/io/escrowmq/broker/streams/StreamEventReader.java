@@ -13,7 +13,7 @@ import io.escrowmq.stream.coordinator.PackedEvents;
 import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.StreamLimits;
-import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.StreamRejectedException;
 import io.escrowmq.stream.coordinator.TaskAssignment;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
@@ -27,7 +27,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads events for an instance. Event time is correct only because the reads happen in this order: the events, the clock, the tasks' progress, and the queues' end offsets. An instance that has read a queue up to that end offset has therefore received every event that the tasks had sent at their reported progress. Thread-safe; blocks.
+ * Reads events for an instance. Event time is correct only because the reads happen in this order:
+ * the events, the clock, the tasks' progress, and the queues' end offsets. An instance that has
+ * read a queue up to that end offset has therefore received every event that the tasks had sent at
+ * their reported progress. Thread-safe; blocks.
  */
 record StreamEventReader(
     StreamEngine.Dependencies dependencies,
@@ -37,7 +40,8 @@ record StreamEventReader(
   private static final int EVENT_BYTES = 32;
 
   /**
-   * The number of messages per read, small enough that they are still in the CPU cache when they are encoded.
+   * The number of messages per read, small enough that they are still in the CPU cache when they
+   * are encoded.
    */
   private static final int READ_BATCH_SIZE = 1_024;
 
@@ -58,7 +62,7 @@ record StreamEventReader(
           waiter.await(request.waitMs());
         }
       }
-      dependencies.readContext().gate().checkOpen();
+      dependencies.readContext().admissionControl().checkOpen();
     }
     return answer(application, request, queues);
   }
@@ -78,7 +82,7 @@ record StreamEventReader(
   /** Resolves the cursors to queues, and rejects those that the application may not read. */
   private List<QueueId> queues(ApplicationState application, List<ReadEvents.Cursor> cursors) {
     if (cursors.size() > MAX_CURSORS) {
-      throw new StreamRefusal(
+      throw new StreamRejectedException(
           "a request may read at most " + MAX_CURSORS + " queues", "Request fewer queues.");
     }
     Optional.ofNullable(dependencies.readContext().checks().groups().stored(application.name()))
@@ -103,8 +107,9 @@ record StreamEventReader(
   private String topic(ApplicationRow row, ReadEvents.Cursor cursor) {
     String name = cursor.name();
     if (!(cursor.handedOver() ? row.plan().handOvers() : row.plan().inputs()).contains(name)) {
-      throw new StreamRefusal(
-          "the most recently started topology of application %s does not read %s".formatted(row.name(), name),
+      throw new StreamRejectedException(
+          "the most recently started topology of application %s does not read %s"
+              .formatted(row.name(), name),
           "Stop the instances that run a different topology.");
     }
     if (cursor.handedOver()) {

@@ -44,7 +44,8 @@ public record ReadChecks(
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "group " + group + " may not read topic " + topic,
-          "An operator forbade the group to read this topic; allow it again with the" + " remoting request UPDATE_AND_GET_GROUP_FORBIDDEN (353).");
+          "An operator forbade the group to read this topic; allow it again with the"
+              + " remoting request UPDATE_AND_GET_GROUP_FORBIDDEN (353).");
     }
   }
 

@@ -27,7 +27,7 @@ public record StoredTopics(BrokerSettings settings, Tables tables) {
     Optional<TableRow> row = tables.get(TopicCodec.TABLE, TopicCodec.key(topic));
     return row.isPresent()
         ? row.map(TopicCodec::decode)
-        : new RouteNames(settings, this::knowsGroup).route(topic);
+        : new VirtualTopicRoutes(settings, this::knowsGroup).route(topic);
   }
 
   /** Returns all configured topics in name order. */

@@ -27,7 +27,8 @@ public final class TopicAttributes {
   private static final String TRANSACTION = "TRANSACTION";
 
   /**
-   * The known message types. The newer ones are stored and reported, so that newer tools work, but they are not enforced.
+   * The known message types. The newer ones are stored and reported, so that newer tools work, but
+   * they are not enforced.
    */
   private static final List<String> TYPES =
       List.of("UNSPECIFIED", NORMAL, FIFO, DELAY, TRANSACTION, "MIXED", "PRIORITY", "LITE");

@@ -38,10 +38,11 @@ import org.slf4j.LoggerFactory;
 public final class TopicManager implements TopicServices {
 
   private static final Logger LOG = LoggerFactory.getLogger(TopicManager.class);
-  private static final int INTERNAL_QUEUES = RouteNames.INTERNAL_QUEUES;
+  private static final int INTERNAL_QUEUES = VirtualTopicRoutes.INTERNAL_QUEUES;
 
   /**
-   * The transaction audit topic. Only the transaction coordinator writes to it, and it has no row in the topics table.
+   * The transaction audit topic. Only the transaction coordinator writes to it, and it has no row
+   * in the topics table.
    */
   private static final TopicConfig AUDIT =
       new TopicConfig(AuditTrail.QUEUE.topic(), 1, 1, TopicConfig.READ, 0, false, Map.of());
@@ -63,7 +64,7 @@ public final class TopicManager implements TopicServices {
   private final Storage storage;
   private final BrokerSettings settings;
   private final Predicate<String> knownGroup;
-  private final RouteNames names;
+  private final VirtualTopicRoutes names;
   private final StoredAuditLog audit;
 
   /**
@@ -72,7 +73,7 @@ public final class TopicManager implements TopicServices {
   private final Object changeLock = new Object();
 
   private final TopicCache topics = new TopicCache();
-  private final Map<String, TopicCreation> creations = new ConcurrentHashMap<>();
+  private final Map<String, PendingTopicCreation> creations = new ConcurrentHashMap<>();
 
   /**
    * Loads all topics. Blocks.
@@ -89,7 +90,7 @@ public final class TopicManager implements TopicServices {
     this.storage = storage;
     this.settings = settings;
     this.knownGroup = knownGroup;
-    this.names = new RouteNames(settings, knownGroup);
+    this.names = new VirtualTopicRoutes(settings, knownGroup);
     this.audit = audit;
     TableScan.all(storage.tables(), TopicCodec.TABLE)
         .forEach(row -> topics.put(TopicCodec.decode(row)));
@@ -139,7 +140,7 @@ public final class TopicManager implements TopicServices {
     }
     checkQueues(topic.name(), "read", topic.readQueues());
     checkQueues(topic.name(), "write", topic.writeQueues());
-    if ((topic.permission() & ~RouteNames.TEMPLATE_PERMISSION) != 0) {
+    if ((topic.permission() & ~VirtualTopicRoutes.TEMPLATE_PERMISSION) != 0) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
           "permission " + topic.permission() + " has unknown bits",
@@ -256,10 +257,10 @@ public final class TopicManager implements TopicServices {
     if (topic.equals(TopicNames.TRACE) || topic.equals(settings.name())) {
       return create(TopicConfig.of(topic, INTERNAL_QUEUES));
     }
-    TopicConfig like = templateFor(topic, template);
-    int maxQueues = Math.max(1, like.writeQueues());
+    TopicConfig templateConfig = templateFor(topic, template);
+    int maxQueues = Math.max(1, templateConfig.writeQueues());
     int queues = requestedQueues > 0 ? Math.min(requestedQueues, maxQueues) : maxQueues;
-    int permission = like.permission() & ~TopicConfig.INHERIT;
+    int permission = templateConfig.permission() & ~TopicConfig.INHERIT;
     return create(new TopicConfig(topic, queues, queues, permission, 0, false, Map.of()));
   }
 
@@ -314,8 +315,8 @@ public final class TopicManager implements TopicServices {
   }
 
   private CompletionStage<TopicConfig> create(TopicConfig topic) {
-    TopicCreation mine = new TopicCreation(topic);
-    TopicCreation running = creations.putIfAbsent(topic.name(), mine);
+    PendingTopicCreation mine = new PendingTopicCreation(topic);
+    PendingTopicCreation running = creations.putIfAbsent(topic.name(), mine);
     if (running != null) {
       return running.join();
     }
@@ -338,7 +339,7 @@ public final class TopicManager implements TopicServices {
     return first;
   }
 
-  private void publish(TopicConfig topic, TopicCreation creation) {
+  private void publish(TopicConfig topic, PendingTopicCreation creation) {
     topics.put(topic);
     creations.remove(topic.name(), creation);
     LOG.info("topic {} created with {} queues", topic.name(), topic.writeQueues());
@@ -351,12 +352,12 @@ public final class TopicManager implements TopicServices {
           "the topic " + topic + " belongs to the system; clients may not send to it",
           "Send to an application topic.");
     }
-    Optional<TopicConfig> like =
+    Optional<TopicConfig> templateConfig =
         template.isEmpty() || template.equals(TopicNames.TEMPLATE)
             ? names.route(TopicNames.TEMPLATE)
             : Optional.ofNullable(topics.find(template))
                 .filter(found -> (found.permission() & TopicConfig.INHERIT) != 0);
-    return like.orElseThrow(() ->
+    return templateConfig.orElseThrow(() ->
         new BrokerException(
             ErrorCode.TOPIC_NOT_FOUND,
             "topic " + topic + " does not exist and auto-creation is off",

@@ -51,7 +51,7 @@ final class FilterFuzzTest {
       Assertions.assertFalse(expected.remedy().isEmpty());
       return;
     }
-    Assertions.assertNotNull(filter.verdict(properties));
-    Assertions.assertNotNull(filter.verdict("a\u00015\u0002b\u0001x\u0002" + properties));
+    Assertions.assertNotNull(filter.evaluate(properties));
+    Assertions.assertNotNull(filter.evaluate("a\u00015\u0002b\u0001x\u0002" + properties));
   }
 }

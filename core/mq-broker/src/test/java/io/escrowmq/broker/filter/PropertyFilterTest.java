@@ -245,13 +245,13 @@ final class PropertyFilterTest {
   @Test
   void theLastOfRepeatedPropertiesCounts() {
     PropertyFilter filter = PropertyFilter.of("a = 2");
-    assertThat(filter.verdict("a\u00011\u0002b\u0001x\u0002a\u00012")).isEqualTo(TRUE);
-    assertThat(filter.verdict("a\u00012\u0002a\u00011\u0002")).isEqualTo(FALSE);
-    assertThat(filter.verdict("a\u00012\u0002a\u0001\u0002")).isEqualTo(TRUE);
-    assertThat(filter.verdict("aa\u00012\u0002")).isEqualTo(UNKNOWN);
-    assertThat(filter.verdict("a\u0002\u0001\u0002\u0001")).isEqualTo(UNKNOWN);
-    assertThat(filter.verdict("broken")).isEqualTo(UNKNOWN);
-    assertThat(filter.verdict("")).isEqualTo(UNKNOWN);
+    assertThat(filter.evaluate("a\u00011\u0002b\u0001x\u0002a\u00012")).isEqualTo(TRUE);
+    assertThat(filter.evaluate("a\u00012\u0002a\u00011\u0002")).isEqualTo(FALSE);
+    assertThat(filter.evaluate("a\u00012\u0002a\u0001\u0002")).isEqualTo(TRUE);
+    assertThat(filter.evaluate("aa\u00012\u0002")).isEqualTo(UNKNOWN);
+    assertThat(filter.evaluate("a\u0002\u0001\u0002\u0001")).isEqualTo(UNKNOWN);
+    assertThat(filter.evaluate("broken")).isEqualTo(UNKNOWN);
+    assertThat(filter.evaluate("")).isEqualTo(UNKNOWN);
   }
 
   private static String word(TruthValue value) {

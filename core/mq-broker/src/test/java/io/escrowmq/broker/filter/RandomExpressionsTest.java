@@ -22,7 +22,7 @@ final class RandomExpressionsTest {
       for (int i = 0; i < 3; i++) {
         Map<String, String> message = expressions.message();
         TruthValue expected = expression.verdict(message);
-        assertThat(filter.verdict(MessageProperties.format(message)))
+        assertThat(filter.evaluate(MessageProperties.format(message)))
             .as("seed %s: %s about %s", seed, expression.text(), message)
             .isEqualTo(expected);
         seen.merge(expected, 1, Integer::sum);

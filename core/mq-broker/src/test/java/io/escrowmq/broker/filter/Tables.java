@@ -11,7 +11,7 @@ final class Tables {
 
   /** What the expression says about a message with these names and values. */
   static TruthValue verdict(String expression, String... namesAndValues) {
-    return PropertyFilter.of(expression).verdict(properties(namesAndValues));
+    return PropertyFilter.of(expression).evaluate(properties(namesAndValues));
   }
 
   /** Names and values in the text form. */

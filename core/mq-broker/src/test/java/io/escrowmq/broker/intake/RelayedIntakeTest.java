@@ -101,11 +101,11 @@ class RelayedIntakeTest {
   @Test
   void aNewRowWithAnOldIdHasAKeyOfItsOwn() {
     long nowMs = 1_800_000_000_123L;
-    assertThat(IntakeMessages.uniqueKey(7, row(5, nowMs)))
+    assertThat(IntakeRowConverter.uniqueKey(7, row(5, nowMs)))
         .isEqualTo("00000000000000071A3185C507B00005");
-    assertThat(IntakeMessages.uniqueKey(7, row(5, nowMs + 1)))
+    assertThat(IntakeRowConverter.uniqueKey(7, row(5, nowMs + 1)))
         .isEqualTo("00000000000000071A3185C507C00005");
-    assertThat(IntakeMessages.uniqueKey(7, row(5 + (1L << 40), nowMs))).endsWith("507B00005");
+    assertThat(IntakeRowConverter.uniqueKey(7, row(5 + (1L << 40), nowMs))).endsWith("507B00005");
   }
 
   private static IntakeRow row(long id, long enqueuedAtMs) {

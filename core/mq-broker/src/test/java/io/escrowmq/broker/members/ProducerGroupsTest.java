@@ -127,7 +127,7 @@ final class ProducerGroupsTest {
 
   private CheckSendResult ask(String group, String sender, Optional<String> avoid) {
     return groups
-        .ask(
+        .sendCheckBack(
             new CheckRequest(
                 new TxHandle(1, 2),
                 group,

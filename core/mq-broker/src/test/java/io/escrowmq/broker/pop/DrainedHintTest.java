@@ -31,9 +31,9 @@ final class DrainedHintTest {
   @Test
   void doesNotHoldWhileAMessageIsBackOrNothingIsKnown() {
     flight.lease(lease(NOW));
-    assertThat(DrainedHint.of(flight, NOW)).isEqualTo(DrainedHint.NOT);
-    assertThat(DrainedHint.of(null, NOW)).isEqualTo(DrainedHint.NOT);
-    assertThat(DrainedHint.NOT.isValid(0, 0)).isFalse();
+    assertThat(DrainedHint.of(flight, NOW)).isEqualTo(DrainedHint.NOT_DRAINED);
+    assertThat(DrainedHint.of(null, NOW)).isEqualTo(DrainedHint.NOT_DRAINED);
+    assertThat(DrainedHint.NOT_DRAINED.isValid(0, 0)).isFalse();
   }
 
   private static MessageLease lease(long endsAtMs) {

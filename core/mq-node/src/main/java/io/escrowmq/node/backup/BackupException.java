@@ -1,6 +1,6 @@
 package io.escrowmq.node.backup;
 
-import io.escrowmq.node.ServiceUnit;
+import io.escrowmq.node.SystemdRemedies;
 import io.escrowmq.spi.storage.OwnCommand;
 import io.escrowmq.spi.storage.StorageException;
 import java.nio.file.AccessDeniedException;
@@ -60,11 +60,11 @@ public final class BackupException extends RuntimeException {
       case StorageException storage ->
           new BackupException(Reason.FAILED, text, storage.remedy(), storage);
       case AccessDeniedException _ -> accessDenied(folder, e);
-      case FileSystemException file when text.contains(ServiceUnit.READ_ONLY) ->
+      case FileSystemException file when text.contains(SystemdRemedies.READ_ONLY) ->
           new BackupException(
               Reason.NOT_ALLOWED,
               "the server may not write to " + folder + " (" + file + ")",
-              ServiceUnit.writeAccessRemedy(folder.toAbsolutePath().getParent()),
+              SystemdRemedies.writeAccessRemedy(folder.toAbsolutePath().getParent()),
               file);
       default ->
           FileTree.isNoSpace(e)
@@ -72,7 +72,8 @@ public final class BackupException extends RuntimeException {
               : new BackupException(
                   Reason.FAILED,
                   "writing the backup " + folder + " failed: " + e,
-                  "Check the disks that hold the store and the backups; see the server's" + " log for details.",
+                  "Check the disks that hold the store and the backups; see the server's"
+                      + " log for details.",
                   e);
     };
   }
@@ -81,7 +82,8 @@ public final class BackupException extends RuntimeException {
     return new BackupException(
         Reason.FULL,
         text,
-        "Free disk space, delete old backups, or set escrowmq.backup.dir to a directory on" + " a larger disk.",
+        "Free disk space, delete old backups, or set escrowmq.backup.dir to a directory on"
+            + " a larger disk.",
         e);
   }
 
@@ -89,7 +91,8 @@ public final class BackupException extends RuntimeException {
     return new BackupException(
         Reason.NOT_ALLOWED,
         "the server may not write to " + folder + " (" + e + ")",
-        "Give the server's account write permission there, or set escrowmq.backup.dir to" + " another directory.",
+        "Give the server's account write permission there, or set escrowmq.backup.dir to"
+            + " another directory.",
         e);
   }
 

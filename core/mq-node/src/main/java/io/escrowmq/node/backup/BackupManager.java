@@ -89,10 +89,10 @@ public final class BackupManager implements AutoCloseable {
       throw new BackupException(
           Reason.EXISTS, folder + " already exists", "Choose a different name.");
     }
-    StoreBackup.Source source =
-        new StoreBackup.Source(
+    StoreBackup.BackupSource backupSource =
+        new StoreBackup.BackupSource(
             server.settings().storageType(), server.settings().storage().directory(), snapshots);
-    BackupJob run = new BackupJob(source, folder, context, verify);
+    BackupJob run = new BackupJob(backupSource, folder, context, verify);
     last = run;
     BackupState begun = run.state();
     run.start();
@@ -167,8 +167,12 @@ public final class BackupManager implements AutoCloseable {
     if (name.isEmpty()) {
       throw new BackupException(
           Reason.NOT_ALLOWED,
-          "a backup must be written to its own folder directly inside " + directory + ", not to " + to,
-          "Specify only the folder's name (letters, digits, '.', '_' and '-'), or set" + " escrowmq.backup.dir to another directory.");
+          "a backup must be written to its own folder directly inside "
+              + directory
+              + ", not to "
+              + to,
+          "Specify only the folder's name (letters, digits, '.', '_' and '-'), or set"
+              + " escrowmq.backup.dir to another directory.");
     }
     return directory.resolve(name.get());
   }

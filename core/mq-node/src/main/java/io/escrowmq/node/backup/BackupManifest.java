@@ -89,7 +89,13 @@ record BackupManifest(String engine, Instant takenAt, List<BackupFile> files) {
     if (first.startsWith(FORMAT) && !first.equals(FORMAT + VERSION)) {
       throw new BackupException(
           BackupException.Reason.DAMAGED,
-          folder + " has the format '" + first + "', but this server reads only '" + FORMAT + VERSION + "'",
+          folder
+              + " has the format '"
+              + first
+              + "', but this server reads only '"
+              + FORMAT
+              + VERSION
+              + "'",
           "Restore it with the newer server that made it.");
     }
     if (lines.equals(List.of(FORMAT + VERSION, UNFINISHED))) {

@@ -42,19 +42,20 @@ final class StoreBackup {
    */
   private static final String SCRATCH = "scratch";
 
-  private final Source source;
+  private final BackupSource backupSource;
   private final Path folder;
   private final StorageContext context;
   private final BackupProgress progress;
 
   /** An open store. */
-  record Source(String engine, Path directory, Snapshots snapshots) {}
+  record BackupSource(String engine, Path directory, Snapshots snapshots) {}
 
   /**
    * Creates a backup without starting it. The folder must not exist; a missing parent is created.
    */
-  StoreBackup(Source source, Path folder, StorageContext context, BackupProgress progress) {
-    this.source = source;
+  StoreBackup(
+      BackupSource backupSource, Path folder, StorageContext context, BackupProgress progress) {
+    this.backupSource = backupSource;
     this.folder = folder;
     this.context = context;
     this.progress = progress;
@@ -113,13 +114,13 @@ final class StoreBackup {
     Instant takenAt = Instant.ofEpochMilli(context.time().nowMs());
     progress.progress(BackupStep.SNAPSHOT, 0, 1);
     List<BackupFile> files =
-        switch (source.snapshots()) {
-          case Snapshots.OfFiles store -> ofFiles(store, source.directory());
+        switch (backupSource.snapshots()) {
+          case Snapshots.OfFiles store -> ofFiles(store, backupSource.directory());
           case Snapshots.OfReads database -> ofReads(database);
         };
     String engine =
-        source.snapshots() instanceof Snapshots.OfFiles
-            ? source.engine()
+        backupSource.snapshots() instanceof Snapshots.OfFiles
+            ? backupSource.engine()
             : NodeSettings.DEFAULT_STORAGE_TYPE;
     return new BackupManifest(engine, takenAt, files);
   }
@@ -129,7 +130,7 @@ final class StoreBackup {
     Path stage = directory.resolve(STAGE);
     try {
       Set<Path> finished = store.write(stage);
-      return place(stage, finished);
+      return transferFiles(stage, finished);
     } finally {
       clean(directory);
     }
@@ -157,7 +158,7 @@ final class StoreBackup {
     progress.progress(BackupStep.MESSAGES, step == CopyStep.MESSAGES ? done : total, total);
   }
 
-  private List<BackupFile> place(Path stage, Set<Path> finished) throws IOException {
+  private List<BackupFile> transferFiles(Path stage, Set<Path> finished) throws IOException {
     List<Path> staged = FileTree.files(stage);
     long total = 0;
     for (Path file : staged) {

@@ -56,7 +56,8 @@ public final class NamedBroker implements BrokerServices {
   }
 
   /**
-   * Returns the admin operations for one broker name. Statistics cover the whole broker; group data covers only this name's queues.
+   * Returns the admin operations for one broker name. Statistics cover the whole broker; group data
+   * covers only this name's queues.
    */
   private static Operations operations(
       Operations whole, QueueNumberMapping queueNumberMapping, OffsetResetCoalescer resets) {

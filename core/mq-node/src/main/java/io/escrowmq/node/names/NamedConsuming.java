@@ -11,9 +11,7 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/**
- * The consume services of one broker name, restricted to that name's share of the queues.
- */
+/** The consume services of one broker name, restricted to that name's share of the queues. */
 record NamedConsuming(BrokerServices broker, QueueNumberMapping queueNumberMapping)
     implements ConsumeServices {
 

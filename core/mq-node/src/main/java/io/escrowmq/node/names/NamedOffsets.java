@@ -13,7 +13,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The offset and lookup services of one broker name. A lookup by position finds a message under any name. A lookup by key or id finds a message only under the name that has its queue, because tools query every name and show all results.
+ * The offset and lookup services of one broker name. A lookup by position finds a message under any
+ * name. A lookup by key or id finds a message only under the name that has its queue, because tools
+ * query every name and show all results.
  */
 record NamedOffsets(BrokerServices broker, QueueNumberMapping queueNumberMapping)
     implements OffsetServices {
@@ -79,7 +81,8 @@ record NamedOffsets(BrokerServices broker, QueueNumberMapping queueNumberMapping
   }
 
   /**
-   * Gives a message the queue number that it has under the broker name that owns its queue, for display.
+   * Gives a message the queue number that it has under the broker name that owns its queue, for
+   * display.
    */
   private Message withExternalQueue(Message message) {
     if (queueNumberMapping.has(message.queueId())) {

@@ -11,9 +11,7 @@ import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/**
- * The POP services of one broker name, restricted to that name's share of the queues.
- */
+/** The POP services of one broker name, restricted to that name's share of the queues. */
 record NamedPopping(PopServices delegate, QueueNumberMapping queueNumberMapping)
     implements PopServices {
 

@@ -16,9 +16,7 @@ import io.escrowmq.spi.storage.MessageProperties;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * The send services of one broker name, restricted to that name's share of the queues.
- */
+/** The send services of one broker name, restricted to that name's share of the queues. */
 final class NamedSending implements SendServices {
 
   private final BrokerServices broker;

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The topic services of one broker name, which show only that name's share of each topic's queues. Each broker name is also a routable topic.
+ * The topic services of one broker name, which show only that name's share of each topic's queues.
+ * Each broker name is also a routable topic.
  */
 record NamedTopics(BrokerServices broker, QueueNumberMapping queueNumberMapping, List<String> names)
     implements TopicServices {

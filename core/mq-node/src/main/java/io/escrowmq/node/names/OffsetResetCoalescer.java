@@ -12,7 +12,12 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 
 /**
- * Sends each group member one offset reset notification, regardless of the number of broker names. Tools reset a group under one name after another. A client takes ten seconds per notification, and each further notification meanwhile blocks a thread that the client needs for responses. The client therefore stalls once it has as many notifications as processors (seen in the push client 5.5.0, {@code MQClientInstance.resetOffset}). To avoid that, resets are collected until every name has reported or a short timeout expires. Thread-safe.
+ * Sends each group member one offset reset notification, regardless of the number of broker names.
+ * Tools reset a group under one name after another. A client takes ten seconds per notification,
+ * and each further notification meanwhile blocks a thread that the client needs for responses. The
+ * client therefore stalls once it has as many notifications as processors (seen in the push client
+ * 5.5.0, {@code MQClientInstance.resetOffset}). To avoid that, resets are collected until every
+ * name has reported or a short timeout expires. Thread-safe.
  */
 final class OffsetResetCoalescer {
 

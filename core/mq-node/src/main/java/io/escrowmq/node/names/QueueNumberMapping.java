@@ -22,7 +22,8 @@ import java.util.stream.Collectors;
 record QueueNumberMapping(int index, int count, Supplier<InetSocketAddress> address) {
 
   /**
-   * The number added to a queue number of another broker name when a message of that queue has to be shown under this name. No topic has this many queues.
+   * The number added to a queue number of another broker name when a message of that queue has to
+   * be shown under this name. No topic has this many queues.
    */
   static final int FOREIGN_QUEUE_BASE = 1 << 24;
 

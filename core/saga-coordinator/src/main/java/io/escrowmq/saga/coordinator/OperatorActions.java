@@ -35,7 +35,7 @@ public record OperatorActions(
     if (refusal.isPresent()) {
       return new ActionResult(refusal.get(), Optional.empty());
     }
-    String by = "%s by %s: %s".formatted(describe(action), operator, reason);
+    String description = "%s by %s: %s".formatted(describe(action), operator, reason);
     if (action.kind().decides() && confirmationWindow.isPresent() && proposal().isEmpty()) {
       SagaDetails.Proposal proposal =
           new SagaDetails.Proposal(
@@ -45,11 +45,11 @@ public record OperatorActions(
               stateMachine.nowMs,
               stateMachine.nowMs + confirmationWindow.get().toMillis());
       stateMachine.sagaInstance.proposal = proposal;
-      stateMachine.note(SagaDetails.Event.PROPOSED, action.step(), by);
+      stateMachine.note(SagaDetails.Event.PROPOSED, action.step(), description);
       return new ActionResult(
           new SagaDesk.Verdict.Proposed(proposal), Optional.of(stateMachine.finish()));
     }
-    stateMachine.note(SagaDetails.Event.BY_HAND, action.step(), by);
+    stateMachine.note(SagaDetails.Event.BY_HAND, action.step(), description);
     apply(action, reason);
     SagaStateMachine.Effects effects = stateMachine.finish();
     return new ActionResult(
@@ -63,7 +63,8 @@ public record OperatorActions(
    */
   public static SagaWish validated(SagaWish action) {
     if (action.kind().answers() == action.step().isEmpty()) {
-      throw new IllegalArgumentException("a manual answer must name its step, and other actions must not");
+      throw new IllegalArgumentException(
+          "a manual answer must name its step, and other actions must not");
     }
     boolean done = action.kind() == SagaWish.Kind.DONE;
     if (done == action.answer().isEmpty() || action.answer().length() > MAX_ANSWER_LENGTH) {
@@ -73,7 +74,7 @@ public record OperatorActions(
               + " characters of JSON, which may be null; other actions must not have an answer");
     }
     return done
-        ? new SagaWish(action.kind(), action.step(), EventReader.manualReply(action.answer()))
+        ? new SagaWish(action.kind(), action.step(), SagaMessageParser.manualReply(action.answer()))
         : action;
   }
 
@@ -99,14 +100,17 @@ public record OperatorActions(
           stateMachine.sagaInstance.pendingSteps().getFirst().hasTimeLimit()
               ? Optional.empty()
               : refused(
-                  "the saga is already turning back, is waiting for the final reply of its" + " pivot, or can no longer turn back",
+                  "the saga is already turning back, is waiting for the final reply of its"
+                      + " pivot, or can no longer turn back",
                   "Retry the saga, or answer for its step manually.");
       case DONE, REFUSED, UNDONE, CONFIRMED ->
           step(action).isPresent()
               ? Optional.empty()
               : refused(
-                  "the saga is not waiting for that answer; the states of its steps are: " + states(),
-                  "Use 'done' for a step in the state doing or settling, 'refused' for" + " settling, 'undone' for undoing, and 'confirmed' for confirming.");
+                  "the saga is not waiting for that answer; the states of its steps are: "
+                      + states(),
+                  "Use 'done' for a step in the state doing or settling, 'refused' for"
+                      + " settling, 'undone' for undoing, and 'confirmed' for confirming.");
     };
   }
 

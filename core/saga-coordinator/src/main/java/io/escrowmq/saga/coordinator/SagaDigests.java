@@ -14,14 +14,16 @@ public final class SagaDigests {
   private SagaDigests() {}
 
   /**
-   * Returns the id of the saga with this name and key. A store has at most one such saga at a time, and the id differs between stores.
+   * Returns the id of the saga with this name and key. A store has at most one such saga at a time,
+   * and the id differs between stores.
    */
   public static String sagaId(String storeSecret, String saga, String key) {
     return of(storeSecret, "saga", saga, key);
   }
 
   /**
-   * Returns the first 16 bytes of the strings' SHA-256 digest in hexadecimal. If one of the strings is secret, the result cannot be computed without it.
+   * Returns the first 16 bytes of the strings' SHA-256 digest in hexadecimal. If one of the strings
+   * is secret, the result cannot be computed without it.
    */
   public static String of(String... texts) {
     MessageDigest digest;

@@ -50,9 +50,7 @@ public final class SagaInstance {
   record Origin(
       String id, String name, String key, String secret, String digest, long startedAtMs) {}
 
-  /**
-   * The phase of a saga. The names are stored, and must not change.
-   */
+  /** The phase of a saga. The names are stored, and must not change. */
   enum Phase {
     DOING,
     CONFIRMING,

@@ -24,27 +24,28 @@ final class SagaJson {
   /** The members that are returned as JSON text. */
   private static final Set<String> PAYLOADS = Set.of("input", "command", "done");
 
-  private static final int DEEPEST = 200;
+  private static final int MAX_NESTING_DEPTH = 200;
   private static final JsonFactory JSON =
       JsonFactory.builder()
-          .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(DEEPEST).build())
+          .streamReadConstraints(
+              StreamReadConstraints.builder().maxNestingDepth(MAX_NESTING_DEPTH).build())
           .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
           .build();
 
   private SagaJson() {}
 
   /** Parses an object. Its payloads and the elements of {@code steps} are read as strings. */
-  static JsonObject object(String what, String json) {
+  static JsonObject object(String subject, String json) {
     char[] source = json.toCharArray();
     return JsonObject.strict(
-        what,
-        read(what, source, parser -> members(what, parser, source)),
+        subject,
+        read(subject, source, parser -> members(subject, parser, source)),
         (_, message) -> new IllegalArgumentException(message));
   }
 
-  private static Map<String, Object> members(String what, JsonParser parser, char[] source) {
+  private static Map<String, Object> members(String subject, JsonParser parser, char[] source) {
     if (parser.currentToken() != JsonToken.START_OBJECT) {
-      throw new IllegalArgumentException(what + " is not a JSON object");
+      throw new IllegalArgumentException(subject + " is not a JSON object");
     }
     Map<String, Object> members = new LinkedHashMap<>();
     while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
@@ -52,14 +53,15 @@ final class SagaJson {
       parser.nextToken();
       if (members.put(name, value(name, parser, source)) != null) {
         String shown = quote(name.substring(0, Math.min(name.length(), 40)));
-        throw new IllegalArgumentException(what + " has " + shown + " twice");
+        throw new IllegalArgumentException(subject + " has " + shown + " twice");
       }
     }
     return members;
   }
 
   /**
-   * Reads a member's value. A value of a type that no member accepts, including null, is returned as its JSON token.
+   * Reads a member's value. A value of a type that no member accepts, including null, is returned
+   * as its JSON token.
    */
   private static Object value(String name, JsonParser parser, char[] source) {
     JsonToken token = parser.currentToken();
@@ -83,24 +85,25 @@ final class SagaJson {
   }
 
   /** Parses one value of any kind, and returns it without surrounding whitespace. */
-  static String single(String what, String json) {
+  static String single(String subject, String json) {
     char[] source = json.toCharArray();
-    return read(what, source, parser -> raw(parser, source).strip());
+    return read(subject, source, parser -> raw(parser, source).strip());
   }
 
-  private static <T> T read(String what, char[] source, Function<JsonParser, T> reader) {
+  private static <T> T read(String subject, char[] source, Function<JsonParser, T> reader) {
     try (JsonParser parser =
         JSON.createParser(ObjectReadContext.empty(), source, 0, source.length)) {
       if (parser.nextToken() == null) {
-        throw new IllegalArgumentException(what + " is empty");
+        throw new IllegalArgumentException(subject + " is empty");
       }
       T value = reader.apply(parser);
       if (parser.nextToken() != null) {
-        throw new IllegalArgumentException(what + " has more content after the end of its JSON");
+        throw new IllegalArgumentException(subject + " has more content after the end of its JSON");
       }
       return value;
     } catch (JacksonException e) {
-      throw new IllegalArgumentException(what + " is not valid JSON: " + e.getOriginalMessage(), e);
+      throw new IllegalArgumentException(
+          subject + " is not valid JSON: " + e.getOriginalMessage(), e);
     }
   }
 

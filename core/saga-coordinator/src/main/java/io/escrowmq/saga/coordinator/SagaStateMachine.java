@@ -68,7 +68,7 @@ public final class SagaStateMachine {
    *
    * @param secret an unguessable value that is unique to this saga
    */
-  public static Effects start(SagaEvent.Start start, String id, String secret, long nowMs) {
+  public static Effects start(SagaInputMessage.Start start, String id, String secret, long nowMs) {
     List<StepProgress> steps = new ArrayList<>();
     Map<String, String> payloads = new LinkedHashMap<>();
     for (StepPlan plan : start.steps()) {
@@ -100,7 +100,7 @@ public final class SagaStateMachine {
    * Handles another start with this saga's name and key. The start has no effect, but is recorded
    * as a conflict if it differs from the first.
    */
-  public Effects startAgain(SagaEvent.Start start) {
+  public Effects startAgain(SagaInputMessage.Start start) {
     if (!start.digest().equals(sagaInstance.origin.digest()) && !sagaInstance.contradicted) {
       sagaInstance.contradicted = true;
       conflict("", "it was started again with other commands, which were not sent");
@@ -109,10 +109,10 @@ public final class SagaStateMachine {
   }
 
   /** Handles a service's reply, whose token {@link CommandToken#isOf belongs to} this saga. */
-  public Effects answer(SagaEvent.Answer answer) {
+  public Effects answer(SagaInputMessage.Answer answer) {
     StepProgress stepProgress = sagaInstance.steps.get(answer.token().step());
     StepAction stepAction = answer.token().action();
-    if (answer.result() == SagaEvent.Result.FAILED) {
+    if (answer.result() == SagaInputMessage.Result.FAILED) {
       failed(stepProgress, stepAction, answer.text());
     } else if (stepAction == StepAction.DO || stepAction == StepAction.SETTLE) {
       decided(stepProgress, answer);
@@ -122,8 +122,8 @@ public final class SagaStateMachine {
     return finish();
   }
 
-  private void decided(StepProgress stepProgress, SagaEvent.Answer answer) {
-    boolean done = answer.result() == SagaEvent.Result.DONE;
+  private void decided(StepProgress stepProgress, SagaInputMessage.Answer answer) {
+    boolean done = answer.result() == SagaInputMessage.Result.DONE;
     if (!stepProgress.isUndecided()) {
       onLateReply(stepProgress, done, answer.followUp());
     } else if (done) {
@@ -152,21 +152,21 @@ public final class SagaStateMachine {
           default -> false;
         };
     if (contradicts && stepProgress.marks.add(StepProgress.Mark.CONTRADICTED)) {
-      String said = wantsConfirmation ? "done, to be confirmed" : "done";
+      String reported = wantsConfirmation ? "done, to be confirmed" : "done";
       conflict(
           stepProgress.name(),
           "step %s counts as %s, and its service says: %s"
               .formatted(
                   stepProgress.name(),
                   stepProgress.state.name().toLowerCase(Locale.ROOT),
-                  done ? said : "refused"));
+                  done ? reported : "refused"));
     }
   }
 
   /** Handles the awaited reply to a compose, confirm or undo command. */
   private void onFollowUpReply(
-      StepProgress stepProgress, StepAction stepAction, SagaEvent.Answer answer) {
-    boolean done = answer.result() == SagaEvent.Result.DONE;
+      StepProgress stepProgress, StepAction stepAction, SagaInputMessage.Answer answer) {
+    boolean done = answer.result() == SagaInputMessage.Result.DONE;
     if (stepAction != StepAction.COMPOSE && done) {
       closed(stepProgress);
     } else if (done) {
@@ -178,10 +178,13 @@ public final class SagaStateMachine {
     }
   }
 
-  private void composed(StepProgress stepProgress, SagaEvent.Answer answer) {
+  private void composed(StepProgress stepProgress, SagaInputMessage.Answer answer) {
     if (!answer
         .step()
-        .equals(stepProgress.name())) { // The sender's permission was checked only for the step name in the reply.
+        .equals(
+            stepProgress
+                .name())) { // The sender's permission was checked only for the step name in the
+                            // reply.
       failed(stepProgress, StepAction.COMPOSE, "the answer names the step " + answer.step());
     } else if (answer.text().equals("null")) {
       stepProgress.transitionTo(StepState.LEFT_OUT);
@@ -288,7 +291,8 @@ public final class SagaStateMachine {
   }
 
   /**
-   * Starts compensating the saga. Every step whose command was sent is undone, whether or not it has replied.
+   * Starts compensating the saga. Every step whose command was sent is undone, whether or not it
+   * has replied.
    */
   private void turnBack(StepProgress at, String reason) {
     sagaInstance.phase = SagaInstance.Phase.UNDOING;

@@ -22,12 +22,11 @@ final class StepProgress {
 
   int failures;
 
-  /**
-   * The flags of a step. The names are stored, and must not change.
-   */
+  /** The flags of a step. The names are stored, and must not change. */
   enum Mark {
     /**
-     * The step has failed and is backing off before a resend, so further failure replies are duplicates.
+     * The step has failed and is backing off before a resend, so further failure replies are
+     * duplicates.
      */
     RESTING,
     PARKED,

@@ -23,10 +23,10 @@ final class EventFuzzTest {
   })
   @FuzzTest(maxDuration = "60s")
   void body(byte[] body) {
-    SagaEvent sagaEvent;
+    SagaInputMessage sagaInputMessage;
     try {
-      sagaEvent =
-          EventReader.read(
+      sagaInputMessage =
+          SagaMessageParser.read(
               ByteBuffer.wrap(body),
               body.length > 0 && body[0] == 0x78 ? MessageFormat.FLAG_COMPRESSED : 0);
     } catch (IllegalArgumentException refusal) {
@@ -36,7 +36,7 @@ final class EventFuzzTest {
           .isNotBlank();
       return;
     }
-    if (sagaEvent instanceof SagaEvent.Start start) {
+    if (sagaInputMessage instanceof SagaInputMessage.Start start) {
       assertThat(SagaStateMachine.start(start, "id", "secret", 1).messages())
           .isNotEmpty()
           .allSatisfy(outgoingMessage ->

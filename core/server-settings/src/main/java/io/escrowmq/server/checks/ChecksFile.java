@@ -1,10 +1,10 @@
 package io.escrowmq.server.checks;
 
 import io.escrowmq.node.NodeStartException;
-import io.escrowmq.server.files.DurationText;
-import io.escrowmq.server.files.PlainText;
+import io.escrowmq.server.files.DurationParser;
 import io.escrowmq.server.files.SettingsFileLoader;
 import io.escrowmq.server.files.SettingsProblems;
+import io.escrowmq.server.files.TextFileReader;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.journal.JournalCheck;
 import io.escrowmq.tx.requests.ExternalCheck;
@@ -68,7 +68,7 @@ public final class ChecksFile {
       if (lines instanceof EnumerablePropertySource<?> known) {
         for (String key : known.getPropertyNames()) {
           checks.origins.put(key, String.valueOf(OriginLookup.getOrigin(known, key)));
-          String value = PlainText.strip(String.valueOf(known.getProperty(key)));
+          String value = TextFileReader.strip(String.valueOf(known.getProperty(key)));
           settingsProblems.check(() -> checks.add(key, value), key);
         }
       }
@@ -109,7 +109,8 @@ public final class ChecksFile {
       throw invalid(
           "",
           "the file cannot be read: " + e,
-          "Specify a text file with lines such as" + " billing.http.url=https://billing/escrow-check.");
+          "Specify a text file with lines such as"
+              + " billing.http.url=https://billing/escrow-check.");
     }
   }
 
@@ -166,14 +167,19 @@ public final class ChecksFile {
     if (web && address.getHost() == null && authority.matches("[^@]*_[^@]*")) {
       throw invalid(
           key,
-          key + " has an underscore in its host name '" + authority + "', which host names may not contain",
-          "Give the host a name without an underscore, for example an alias, or use its IP" + " address.");
+          key
+              + " has an underscore in its host name '"
+              + authority
+              + "', which host names may not contain",
+          "Give the host a name without an underscore, for example an alias, or use its IP"
+              + " address.");
     }
     if (!web || address.getHost() == null || address.getUserInfo() != null) {
       throw invalid(
           key,
           key + " is not a plain HTTP URL: " + address.getScheme() + "://...",
-          "Use http:// or https:// with a host and without a user name; the request is" + " signed instead.");
+          "Use http:// or https:// with a host and without a user name; the request is"
+              + " signed instead.");
     }
     return address;
   }
@@ -191,7 +197,7 @@ public final class ChecksFile {
       timeout =
           text.matches("\\d{3,9}") && Integer.parseInt(text) >= MIN_UNITLESS_TIMEOUT_MS
               ? Duration.ofMillis(Integer.parseInt(text))
-              : DurationText.parse(text);
+              : DurationParser.parse(text);
     } catch (IllegalArgumentException e) {
       throw invalid(key, key + ": " + e.getMessage(), "Use a duration such as 3s.");
     }
@@ -225,7 +231,9 @@ public final class ChecksFile {
           new JournalCheck(journalLocation), withoutParameters(url), key.equals("handle"));
     } catch (IllegalArgumentException e) {
       throw invalid(
-          method + ".url", method + ": " + e.getMessage(), "Table and column names may contain only letters, digits and _.");
+          method + ".url",
+          method + ": " + e.getMessage(),
+          "Table and column names may contain only letters, digits and _.");
     }
   }
 
@@ -248,7 +256,7 @@ public final class ChecksFile {
   private String firstLine(String key, String name) {
     Path path = Path.of(name);
     try {
-      return PlainText.firstLine(path);
+      return TextFileReader.firstLine(path);
     } catch (IOException e) {
       throw invalid(
           key, path + " cannot be read: " + e, "Specify a text file that the server can read.");

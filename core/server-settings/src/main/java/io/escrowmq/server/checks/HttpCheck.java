@@ -88,7 +88,7 @@ final class HttpCheck implements ExternalCheck {
   }
 
   @Override
-  public CompletionStage<Answer> ask(CheckRequest checkRequest) {
+  public CompletionStage<Answer> checkBack(CheckRequest checkRequest) {
     String key = checkRequest.message().uniqueKey().orElse("");
     String handle = checkRequest.handle().toString();
     long nowMs = time.nowMs();

@@ -31,7 +31,7 @@ record SqlCheck(JournalCheck journal, String name, boolean byHandle) implements 
   }
 
   @Override
-  public CompletionStage<Answer> ask(CheckRequest checkRequest) {
+  public CompletionStage<Answer> checkBack(CheckRequest checkRequest) {
     Optional<String> key =
         byHandle
             ? Optional.of(checkRequest.handle().toString())

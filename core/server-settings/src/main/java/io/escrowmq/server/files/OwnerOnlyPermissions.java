@@ -63,7 +63,7 @@ public final class OwnerOnlyPermissions {
    * @throws IOException if this account may not change them, for example because another account
    *     owns the directory
    */
-  public static void tighten(Path directory) throws IOException {
+  public static void restrictToOwner(Path directory) throws IOException {
     if (!permissionsOfOthers(directory).isEmpty()) {
       Files.setPosixFilePermissions(directory, OWNER);
     }

@@ -50,7 +50,8 @@ public final class ScratchFolder {
       System.setProperty(NETTY, folder.toString());
     }
     log.info(
-        "{} is mounted noexec, full, read-only or missing; native libraries are extracted" + " into {} instead",
+        "{} is mounted noexec, full, read-only or missing; native libraries are extracted"
+            + " into {} instead",
         temporary,
         folder);
   }

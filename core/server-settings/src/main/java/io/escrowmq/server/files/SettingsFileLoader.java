@@ -46,7 +46,7 @@ public abstract sealed class SettingsFileLoader implements PropertySourceLoader 
     @Override
     String text(byte[] bytes) throws IOException {
       try {
-        return PlainText.decode(bytes);
+        return TextFileReader.decode(bytes);
       } catch (IOException e) {
         String latin1 = new String(bytes, StandardCharsets.ISO_8859_1);
         if (isMixed(bytes) || latin1.chars().anyMatch(it -> it >= 0x80 && it < 0xA0)) {
@@ -78,7 +78,7 @@ public abstract sealed class SettingsFileLoader implements PropertySourceLoader 
      */
     @Override
     String text(byte[] bytes) throws IOException {
-      return PlainText.decode(bytes).replaceAll("(?m)^( *[\\w.-]+:)\u00A0", "$1 ");
+      return TextFileReader.decode(bytes).replaceAll("(?m)^( *[\\w.-]+:)\u00A0", "$1 ");
     }
   }
 

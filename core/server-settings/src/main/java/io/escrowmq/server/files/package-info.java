@@ -1,10 +1,10 @@
 /**
  * Parsing of hand-written files and values, and file permissions.
  *
- * <p>Start at {@link io.escrowmq.server.files.PlainText}, which reads every operator's file. {@link
- * io.escrowmq.server.files.DurationText} and {@link io.escrowmq.server.files.SizeText} parse
- * values, and {@link io.escrowmq.server.files.OwnerOnlyPermissions} protects the server's files
- * from other accounts.
+ * <p>Start at {@link io.escrowmq.server.files.TextFileReader}, which reads every operator's file.
+ * {@link io.escrowmq.server.files.DurationParser} and {@link io.escrowmq.server.files.SizeParser}
+ * parse values, and {@link io.escrowmq.server.files.OwnerOnlyPermissions} protects the server's
+ * files from other accounts.
  */
 @NullMarked
 package io.escrowmq.server.files;

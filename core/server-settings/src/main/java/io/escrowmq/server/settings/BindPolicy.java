@@ -62,7 +62,8 @@ final class BindPolicy {
           "Refusing to listen on the network without protection",
           where,
           String.join("; ", missing),
-          "Configure the missing protection, keep the loopback address, or accept the risk" + " with "
+          "Configure the missing protection, keep the loopback address, or accept the risk"
+              + " with "
               + OVERRIDE
               + "=true.",
           null);
@@ -78,10 +79,12 @@ final class BindPolicy {
     List<String> missing = new ArrayList<>();
     if (!settings.security().enabled() && !(bindLocal && open.isEmpty())) {
       missing.add(
-          "clients are not authenticated, so anyone who reaches the port can read and write" + " every message (escrowmq.security.enabled=true enables authentication)");
+          "clients are not authenticated, so anyone who reaches the port can read and write"
+              + " every message (escrowmq.security.enabled=true enables authentication)");
     }
     if (!bindLocal) {
-      missing.addAll(NodeSettingsFactory.PROTOCOLS.dangers(NodeSettingsFactory.plan(settings)));
+      missing.addAll(
+          NodeSettingsFactory.PROTOCOLS.securityProblems(NodeSettingsFactory.plan(settings)));
     }
     open.stream()
         .filter(listener -> !listener.tls())

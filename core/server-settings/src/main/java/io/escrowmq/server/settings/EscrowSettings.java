@@ -1,6 +1,6 @@
 package io.escrowmq.server.settings;
 
-import io.escrowmq.broker.intake.IntakeTopics;
+import io.escrowmq.broker.intake.IntakeTopicAllowlist;
 import io.escrowmq.node.EscrowNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -112,12 +112,13 @@ public record EscrowSettings(
               new HashSet<>(all).size() == all.size() && (all.size() == 1 || shards <= 0),
               " is '"
                   + moreBrokerNames
-                  + "': the names must be unique and differ from broker-name, and the list" + " must be empty if shards is above 0")
+                  + "': the names must be unique and differ from broker-name, and the list"
+                  + " must be empty if shards is above 0")
           .check();
     }
 
     /** Returns the additional broker names. */
-    public List<String> furtherNames() {
+    public List<String> additionalBrokerNames() {
       return names(moreBrokerNames);
     }
 
@@ -186,7 +187,8 @@ public record EscrowSettings(
     private static final Duration SHORT = Duration.ofHours(1);
 
     private static final String TOO_SHORT =
-        " is below 1h, and older data is deleted even if it is unread; if that is intended," + " also set "
+        " is below 1h, and older data is deleted even if it is unread; if that is intended,"
+            + " also set "
             + PREFIX
             + ".storage.retention.allow-short=true";
 
@@ -271,13 +273,13 @@ public record EscrowSettings(
      * @param name the name of the intake
      * @throws IllegalArgumentException if the setting can match no topic
      */
-    IntakeTopics allowed(String name) {
-      return IntakeTopics.of(PREFIX + ".intake." + name + ".topics", topics);
+    IntakeTopicAllowlist allowed(String name) {
+      return IntakeTopicAllowlist.of(PREFIX + ".intake." + name + ".topics", topics);
     }
 
     private void check(String name, RangeValidator rangeValidator) {
       try {
-        IntakeTopics _ = allowed(name);
+        IntakeTopicAllowlist _ = allowed(name);
       } catch (IllegalArgumentException e) {
         rangeValidator.addViolation("intake." + name + ".topics", String.valueOf(e.getMessage()));
       }

@@ -65,7 +65,8 @@ public record HostNameDiagnostics(NameResolver names, List<InetAddress> own) {
           ? Optional.of(
               problem(
                   ADVERTISED + "=" + host,
-                  "clients on other machines would connect to their own machine instead of" + " this server",
+                  "clients on other machines would connect to their own machine instead of"
+                      + " this server",
                   "Set it to this server's host name, as in storage.raft.members."))
           : Optional.empty();
     }
@@ -75,7 +76,10 @@ public record HostNameDiagnostics(NameResolver names, List<InetAddress> own) {
     }
     if (addresses.stream().allMatch(InetAddress::isLoopbackAddress)) {
       return Optional.of(
-          loopback(ADVERTISED, host, "the name refers to different machines for local and remote clients"));
+          loopback(
+              ADVERTISED,
+              host,
+              "the name refers to different machines for local and remote clients"));
     }
     boolean another = addresses.stream().noneMatch(own::contains);
     return membersElsewhere && another
@@ -84,7 +88,8 @@ public record HostNameDiagnostics(NameResolver names, List<InetAddress> own) {
                 ADVERTISED + "=" + host,
                 "the name resolves to %s, which is not an address of this machine %s"
                     .formatted(text(addresses), text(own)),
-                "Correct DNS or /etc/hosts. No action is needed if that address forwards" + " connections to this machine."))
+                "Correct DNS or /etc/hosts. No action is needed if that address forwards"
+                    + " connections to this machine."))
         : Optional.empty();
   }
 

@@ -16,8 +16,12 @@ final class IntakeSettingsFactory {
       Map<String, String> options = new HashMap<>();
       put(options, IntakeSettings.URL, intake.url());
       put(options, "username", intake.username());
-      String file = EscrowSettings.PREFIX + ".intake." + name + ".password" + SecretFile.SUFFIX;
-      put(options, "password", SecretFile.read(file, intake.passwordFile(), intake.password()));
+      String file =
+          EscrowSettings.PREFIX + ".intake." + name + ".password" + SecretFileReader.SUFFIX;
+      put(
+          options,
+          "password",
+          SecretFileReader.read(file, intake.passwordFile(), intake.password()));
       put(options, "schema", intake.schema());
       all.put(name, IntakeSettings.of(options, intake.allowed(name)));
     });
@@ -25,7 +29,9 @@ final class IntakeSettingsFactory {
   }
 
   /**
-   * Returns the intakes whose rows one shard moves into queues: the shard's part of each table in the store's database. An external table is handled by the first shard alone, whose own rows record the last move.
+   * Returns the intakes whose rows one shard moves into queues: the shard's part of each table in
+   * the store's database. An external table is handled by the first shard alone, whose own rows
+   * record the last move.
    */
   static Map<String, IntakeSettings> ofShard(
       Map<String, IntakeSettings> intakes, int shard, int shards) {

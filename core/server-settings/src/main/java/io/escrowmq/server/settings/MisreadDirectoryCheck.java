@@ -1,7 +1,7 @@
 package io.escrowmq.server.settings;
 
 import io.escrowmq.node.NodeStartException;
-import io.escrowmq.server.files.PlainText;
+import io.escrowmq.server.files.TextFileReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -27,14 +27,16 @@ final class MisreadDirectoryCheck {
     if (Files.exists(intended) || written.contains("${")) {
       return;
     }
-    Stream.of(written, latin1(written), latin1(PlainText.strip(written)))
-        .filter(name -> !name.equals(PlainText.strip(written)) && isDirectory(name))
+    Stream.of(written, latin1(written), latin1(TextFileReader.strip(written)))
+        .filter(name -> !name.equals(TextFileReader.strip(written)) && isDirectory(name))
         .findFirst()
         .ifPresent(name -> {
           throw new NodeStartException(
               "The data directory exists under another name",
               "escrowmq.data-dir=" + intended,
-              "the directory does not exist, but '" + name + "' does, and that name is a misreading of the same setting",
+              "the directory does not exist, but '"
+                  + name
+                  + "' does, and that name is a misreading of the same setting",
               "If it holds your messages, rename it: mv '%s' '%s'. Otherwise remove it."
                   .formatted(name, intended),
               null);

@@ -48,7 +48,7 @@ public final class NodeSettingsFactory {
         settings.storage().type(),
         storage(settings),
         broker(settings),
-        settings.cluster().furtherNames(),
+        settings.cluster().additionalBrokerNames(),
         protocols(settings),
         settings.shutdownGrace(),
         IntakeSettingsFactory.from(settings.intake()));
@@ -63,7 +63,7 @@ public final class NodeSettingsFactory {
     Map<String, Map<String, String>> protocols =
         new HashMap<>(PROTOCOLS.optionsAt(ListenerPlace.FIRST, plan));
     int number = 0;
-    for (String name : settings.cluster().furtherNames()) {
+    for (String name : settings.cluster().additionalBrokerNames()) {
       number++;
       PROTOCOLS
           .optionsAt(new ListenerPlace(number, number, false), plan)
@@ -88,7 +88,7 @@ public final class NodeSettingsFactory {
         local,
         settings.allowInsecureBind(),
         settings.security().enabled(),
-        cluster.shards() > 0 || !cluster.furtherNames().isEmpty(),
+        cluster.shards() > 0 || !cluster.additionalBrokerNames().isEmpty(),
         settings.security().allowedHostNames());
   }
 
@@ -165,9 +165,9 @@ public final class NodeSettingsFactory {
     parts
         .secretFiles(part, options)
         .forEach((option, file) -> {
-          String setting = parts.setting(part, option) + SecretFile.SUFFIX;
-          String secret = SecretFile.read(setting, file, options.get(option));
-          options.remove(option + SecretFile.SUFFIX);
+          String setting = parts.setting(part, option) + SecretFileReader.SUFFIX;
+          String secret = SecretFileReader.read(setting, file, options.get(option));
+          options.remove(option + SecretFileReader.SUFFIX);
           options.put(option, String.valueOf(secret));
         });
     return options;

@@ -61,7 +61,7 @@ enum PluginSettings {
 
   private static SettingDescriptor fileOf(String key, StorageOption secret) {
     return new SettingDescriptor(
-        key + SecretFile.SUFFIX,
+        key + SecretFileReader.SUFFIX,
         "path",
         "none",
         "File whose first line is the value of `"
@@ -74,9 +74,9 @@ enum PluginSettings {
     Map<String, Path> files = new TreeMap<>();
     options.getOrDefault(plugin, List.of()).stream()
         .filter(option -> option.kind() == StorageOption.Kind.SECRET)
-        .filter(option -> set.containsKey(option.key() + SecretFile.SUFFIX))
-        .forEach(
-            option -> files.put(option.key(), Path.of(set.get(option.key() + SecretFile.SUFFIX))));
+        .filter(option -> set.containsKey(option.key() + SecretFileReader.SUFFIX))
+        .forEach(option ->
+            files.put(option.key(), Path.of(set.get(option.key() + SecretFileReader.SUFFIX))));
     return files;
   }
 
@@ -93,8 +93,8 @@ enum PluginSettings {
             .ifBound(value -> set.put(option.key(), text(value)));
         if (option.kind() == StorageOption.Kind.SECRET) {
           binder
-              .bind(key + SecretFile.SUFFIX, Bindable.of(Path.class), handler)
-              .ifBound(file -> set.put(option.key() + SecretFile.SUFFIX, file.toString()));
+              .bind(key + SecretFileReader.SUFFIX, Bindable.of(Path.class), handler)
+              .ifBound(file -> set.put(option.key() + SecretFileReader.SUFFIX, file.toString()));
         }
       });
       all.put(plugin, set);

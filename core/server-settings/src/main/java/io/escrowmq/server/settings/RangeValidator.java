@@ -49,7 +49,8 @@ final class RangeValidator {
         names.stream().allMatch(name -> name.matches("[A-Za-z0-9_%|-]+")),
         " is '"
             + String.join(",", names)
-            + "': a name must consist of one or more of the letters a to z and A to Z," + " digits, and _ - % |");
+            + "': a name must consist of one or more of the letters a to z and A to Z,"
+            + " digits, and _ - % |");
   }
 
   /** Validates any other rule. The rule's text follows the setting's name in the error message. */

@@ -1,7 +1,7 @@
 package io.escrowmq.server.settings;
 
 import io.escrowmq.node.NodeStartException;
-import io.escrowmq.server.files.PlainText;
+import io.escrowmq.server.files.TextFileReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -47,13 +47,14 @@ final class RawSettingValues {
     if (!(bound instanceof String || bound instanceof Path)) {
       return bound;
     }
-    String text = PlainText.strip(text(property));
+    String text = TextFileReader.strip(text(property));
     if (isSecret(name)) {
       return REFERENCE.matcher(text).matches() ? bound : text.replace("\\${", "${");
     }
     if (QUOTED.matcher(text).matches()) {
       throw new IllegalArgumentException(
-          "the quotation marks would become part of the value: remove them, and rename the" + " directory if it was created with quotation marks in its name");
+          "the quotation marks would become part of the value: remove them, and rename the"
+              + " directory if it was created with quotation marks in its name");
     }
     return bound instanceof String && !text.contains("${") ? text : bound;
   }

@@ -2,7 +2,7 @@ package io.escrowmq.server.settings;
 
 import io.escrowmq.broker.settings.SecuritySettings;
 import io.escrowmq.node.NodeStartException;
-import io.escrowmq.server.files.PlainText;
+import io.escrowmq.server.files.TextFileReader;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
 import java.io.IOException;
@@ -48,7 +48,8 @@ final class SecuritySettingsFactory {
         throw invalid(
             "escrowmq.security.enabled=true",
             "there is no administrator, so no user could log in to create other users",
-            "Set escrowmq.security.admin-user, and set escrowmq.security.admin-secret-file" + " to a file that contains the user's secret.");
+            "Set escrowmq.security.admin-user, and set escrowmq.security.admin-secret-file"
+                + " to a file that contains the user's secret.");
       }
       return new SecuritySettings(
           false, Optional.empty(), security.secretsReadable(), security.auditRetention());
@@ -66,7 +67,8 @@ final class SecuritySettingsFactory {
           secret.isEmpty() ? "it is missing" : "it is short enough to be guessed",
           "Put a secret of at least "
               + MIN_SECRET_LENGTH
-              + " characters in a file, and set escrowmq.security.admin-secret-file to that" + " file.");
+              + " characters in a file, and set escrowmq.security.admin-secret-file to that"
+              + " file.");
     }
     User admin = new User(name, secret, User.Type.SUPER, User.Status.ENABLED);
     return new SecuritySettings(
@@ -83,7 +85,7 @@ final class SecuritySettingsFactory {
       return new Secret(text == null ? "" : text);
     }
     try {
-      return new Secret(PlainText.firstLine(file));
+      return new Secret(TextFileReader.firstLine(file));
     } catch (IOException e) {
       throw new NodeStartException(
           "The administrator's secret cannot be read",

@@ -1,10 +1,10 @@
 package io.escrowmq.server.settings;
 
 import io.escrowmq.node.NodeStartException;
-import io.escrowmq.server.files.DurationText;
-import io.escrowmq.server.files.PlainText;
+import io.escrowmq.server.files.DurationParser;
 import io.escrowmq.server.files.SettingsProblems;
-import io.escrowmq.server.files.SizeText;
+import io.escrowmq.server.files.SizeParser;
+import io.escrowmq.server.files.TextFileReader;
 import java.nio.file.InvalidPathException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -103,7 +103,7 @@ public record SettingsBinder(
 
   private @Nullable Object value(@Nullable Object written) {
     Object value = references.resolvePlaceholders(written);
-    return value instanceof String text ? PlainText.strip(text) : value;
+    return value instanceof String text ? TextFileReader.strip(text) : value;
   }
 
   /**
@@ -115,21 +115,21 @@ public record SettingsBinder(
     ApplicationConversionService conversions = new ApplicationConversionService();
     conversions.addConverter(String.class, Duration.class, SettingsBinder::duration);
     conversions.addConverter(
-        Number.class, Duration.class, number -> DurationText.parse(number.toString()));
+        Number.class, Duration.class, number -> DurationParser.parse(number.toString()));
     conversions.addConverter(String.class, DataSize.class, SettingsBinder::size);
     conversions.addConverter(
         Number.class,
         DataSize.class,
-        number -> DataSize.ofBytes(SizeText.parse(number.toString())));
+        number -> DataSize.ofBytes(SizeParser.parse(number.toString())));
     return conversions;
   }
 
   private static @Nullable Duration duration(String text) {
-    return text.isEmpty() ? null : DurationText.parse(text);
+    return text.isEmpty() ? null : DurationParser.parse(text);
   }
 
   private static @Nullable DataSize size(String text) {
-    return text.isEmpty() ? null : DataSize.ofBytes(SizeText.parse(text));
+    return text.isEmpty() ? null : DataSize.ofBytes(SizeParser.parse(text));
   }
 
   /** Receives the result of binding each setting. */

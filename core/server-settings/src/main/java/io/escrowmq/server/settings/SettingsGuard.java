@@ -73,7 +73,7 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
    */
   void check(ConfigurableEnvironment environment) {
     SettingsCatalog catalog = SettingsCatalog.instance();
-    ServiceLinks.hide(environment, catalog);
+    KubernetesServiceLinks.hide(environment, catalog);
     SettingsProblems settingsProblems = new SettingsProblems();
     new UnknownKeyCheck(catalog).check(environment, settingsProblems);
     EscrowSettings settings = SettingsBinder.bind(environment, settingsProblems);
@@ -167,7 +167,9 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
         .filter(OwnerOnlyPermissions::isWorldReadable)
         .forEach(file ->
             log.warn(
-                file + " contains a secret but is readable by every account on this machine;" + " restrict it with chmod 600"));
+                file
+                    + " contains a secret but is readable by every account on this machine;"
+                    + " restrict it with chmod 600"));
   }
 
   private static void checkDirectory(ConfigurableEnvironment environment, Path intended) {

@@ -59,7 +59,8 @@ record UnknownKeyCheck(SettingsCatalog catalog) {
               "Unknown argument '" + others + "'",
               "command line",
               "settings are given as --key=value",
-              "For example, write --escrowmq.data-dir=./data. Commands for a running server" + " begin with 'cli'.",
+              "For example, write --escrowmq.data-dir=./data. Commands for a running server"
+                  + " begin with 'cli'.",
               null));
     }
     for (String name : arguments.getPropertyNames()) {
@@ -96,7 +97,7 @@ record UnknownKeyCheck(SettingsCatalog catalog) {
   }
 
   private static boolean isServiceLink(PropertySource<?> source, String name) {
-    return ServiceLinks.isLink(name, String.valueOf(source.getProperty(name)));
+    return KubernetesServiceLinks.isLink(name, String.valueOf(source.getProperty(name)));
   }
 
   private static NodeStartException unknown(String name, String where, String why, String remedy) {

@@ -61,7 +61,8 @@ record MariaDbBinaries(Path server, Path installer) {
             .findFirst();
     return found.orElseThrow(() ->
         new IllegalStateException(
-            "%s was not found on the PATH or in %s; install a".formatted(name, String.join(", ", FOLDERS))
+            "%s was not found on the PATH or in %s; install a"
+                    .formatted(name, String.join(", ", FOLDERS))
                 + " MariaDB server, for example: apt-get install mariadb-server"));
   }
 }

@@ -145,11 +145,11 @@ public final class MqttTestClient implements AutoCloseable {
 
   /** Returns the CONNACK, which must accept the connection. */
   public ServerPacket expectAccepted() {
-    ServerPacket answer = expect(ServerPacket.CONNACK);
-    if (answer.code() != 0) {
-      throw new UncheckedIOException(new ConnectException("refused: " + answer));
+    ServerPacket connAck = expect(ServerPacket.CONNACK);
+    if (connAck.code() != 0) {
+      throw new UncheckedIOException(new ConnectException("refused: " + connAck));
     }
-    return answer;
+    return connAck;
   }
 
   private int nextId() {

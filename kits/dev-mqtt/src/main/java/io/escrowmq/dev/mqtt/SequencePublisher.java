@@ -52,11 +52,11 @@ public final class SequencePublisher extends ReconnectingClient {
     });
     while (true) {
       fill(mqttTestClient);
-      ServerPacket answer = mqttTestClient.next();
-      if (answer.type() == ServerPacket.DISCONNECT) {
+      ServerPacket ack = mqttTestClient.next();
+      if (ack.type() == ServerPacket.DISCONNECT) {
         return;
       }
-      onAck(mqttTestClient, answer);
+      onAck(mqttTestClient, ack);
     }
   }
 
@@ -74,16 +74,16 @@ public final class SequencePublisher extends ReconnectingClient {
     }
   }
 
-  private void onAck(MqttTestClient mqttTestClient, ServerPacket answer) {
-    if (answer.code() != 0 || !inFlight.containsKey(answer.id())) {
-      throw new IllegalStateException("the publisher received an unexpected packet: " + answer);
+  private void onAck(MqttTestClient mqttTestClient, ServerPacket ack) {
+    if (ack.code() != 0 || !inFlight.containsKey(ack.id())) {
+      throw new IllegalStateException("the publisher received an unexpected packet: " + ack);
     }
-    if (answer.type() == ServerPacket.PUBREC) {
-      released.add(answer.id());
-      mqttTestClient.sendAck(ServerPacket.PUBREL, answer.id());
+    if (ack.type() == ServerPacket.PUBREC) {
+      released.add(ack.id());
+      mqttTestClient.sendAck(ServerPacket.PUBREL, ack.id());
     } else {
-      inFlight.remove(answer.id());
-      released.remove(answer.id());
+      inFlight.remove(ack.id());
+      released.remove(ack.id());
       acknowledged.incrementAndGet();
     }
   }

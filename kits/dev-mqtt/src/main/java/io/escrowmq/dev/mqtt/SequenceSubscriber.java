@@ -29,9 +29,9 @@ public final class SequenceSubscriber extends ReconnectingClient {
   @Override
   void use(MqttTestClient mqttTestClient) {
     if (!subscribed) {
-      ServerPacket answer = mqttTestClient.subscribe(filter, qos);
-      if (answer.code() != qos) {
-        throw new IllegalStateException("the subscriber received an unexpected SUBACK: " + answer);
+      ServerPacket subAck = mqttTestClient.subscribe(filter, qos);
+      if (subAck.code() != qos) {
+        throw new IllegalStateException("the subscriber received an unexpected SUBACK: " + subAck);
       }
       subscribed = true;
     }

@@ -32,7 +32,8 @@ record DedicatedServerJvm(Process process) implements ServerJvm {
   @Override
   public List<String> sendCommand(List<String> arguments) {
     throw new IllegalStateException(
-        "this server runs in a dedicated JVM and accepts no control commands; start it with" + " startControlled");
+        "this server runs in a dedicated JVM and accepts no control commands; start it with"
+            + " startControlled");
   }
 
   @Override

@@ -49,14 +49,14 @@ final class ReusableServerJvm implements ServerJvm {
 
   private static final Map<List<String>, Deque<ReusableServerJvm>> IDLE = new ConcurrentHashMap<>();
 
-  private record PendingCommand(CompletableFuture<List<String>> answer, List<String> lines) {}
+  private record PendingCommand(CompletableFuture<List<String>> response, List<String> lines) {}
 
   private final List<String> command;
   private final Process process;
   private final Writer commands;
   private final Deque<PendingCommand> pendingCommands = new ArrayDeque<>();
   private volatile Path log;
-  private volatile boolean serves;
+  private volatile boolean serverRunning;
   private volatile boolean processExposed;
   private volatile CompletableFuture<List<String>> started = new CompletableFuture<>();
 
@@ -90,7 +90,7 @@ final class ReusableServerJvm implements ServerJvm {
       jvm = new ReusableServerJvm(command, log);
     }
     jvm.log = log;
-    jvm.serves = true;
+    jvm.serverRunning = true;
     List<String> words = new ArrayList<>(List.of(controlled ? "rule" : "start", log.toString()));
     words.addAll(arguments);
     jvm.started = jvm.submit(words);
@@ -127,7 +127,7 @@ final class ReusableServerJvm implements ServerJvm {
 
   @Override
   public boolean isServerRunning() {
-    return serves && process.isAlive() && !started.isCompletedExceptionally();
+    return serverRunning && process.isAlive() && !started.isCompletedExceptionally();
   }
 
   @Override
@@ -139,7 +139,7 @@ final class ReusableServerJvm implements ServerJvm {
   public void stop(Duration timeout) {
     if (isServerRunning()) {
       await(submit(List.of("stop")), timeout);
-      serves = false;
+      serverRunning = false;
       if (processExposed) {
         kill();
       } else {
@@ -151,7 +151,7 @@ final class ReusableServerJvm implements ServerJvm {
   @Override
   public void end(Duration timeout) {
     await(submit(List.of("stop")), timeout);
-    serves = false;
+    serverRunning = false;
     try {
       commands.close();
     } catch (IOException e) {
@@ -177,7 +177,7 @@ final class ReusableServerJvm implements ServerJvm {
 
   @Override
   public void kill() {
-    serves = false;
+    serverRunning = false;
     process.destroyForcibly();
     if (!DedicatedServerJvm.awaitExit(process, RESPONSE_TIMEOUT)) {
       throw new IllegalStateException("the process did not exit: " + process.pid());
@@ -206,10 +206,10 @@ final class ReusableServerJvm implements ServerJvm {
         commands.write(String.join(" ", encoded) + "\n");
         commands.flush();
       } catch (IOException e) {
-        pendingCommand.answer().completeExceptionally(e);
+        pendingCommand.response().completeExceptionally(e);
       }
     }
-    return pendingCommand.answer();
+    return pendingCommand.response();
   }
 
   private List<String> await(CompletableFuture<List<String>> answer, Duration timeout) {
@@ -259,11 +259,11 @@ final class ReusableServerJvm implements ServerJvm {
       if (line.startsWith(LINE)) {
         first.lines().add(line.substring(LINE.length()));
       } else if (line.equals(DONE)) {
-        pendingCommands.removeFirst().answer().complete(first.lines());
+        pendingCommands.removeFirst().response().complete(first.lines());
       } else if (line.startsWith(ERROR)) {
         pendingCommands
             .removeFirst()
-            .answer()
+            .response()
             .completeExceptionally(new IllegalStateException(line.substring(ERROR.length())));
       } else {
         return false;
@@ -275,7 +275,7 @@ final class ReusableServerJvm implements ServerJvm {
   private void end(String reason) {
     synchronized (pendingCommands) {
       pendingCommands.forEach(pendingCommand ->
-          pendingCommand.answer().completeExceptionally(new IllegalStateException(reason)));
+          pendingCommand.response().completeExceptionally(new IllegalStateException(reason)));
       pendingCommands.clear();
     }
   }

@@ -24,7 +24,11 @@ public final class ServerCommand {
     List<String> command =
         new ArrayList<>(
             List.of(
-                ServerJava.program(), "-XX:TieredStopAtLevel=1", "-jar", jar.toString(), "cli"));
+                ServerRuntimeLocator.program(),
+                "-XX:TieredStopAtLevel=1",
+                "-jar",
+                jar.toString(),
+                "cli"));
     command.addAll(List.of(words));
     try {
       Process process =

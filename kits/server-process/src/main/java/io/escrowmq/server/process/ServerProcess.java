@@ -27,7 +27,8 @@ public final class ServerProcess implements AutoCloseable {
   private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
 
   /**
-   * The timeout for the JVM's exit. A JVM that creates its class cache does so on exit, which takes minutes if other builds run in parallel.
+   * The timeout for the JVM's exit. A JVM that creates its class cache does so on exit, which takes
+   * minutes if other builds run in parallel.
    */
   private static final Duration EXIT_TIMEOUT = Duration.ofMinutes(4);
 
@@ -36,7 +37,7 @@ public final class ServerProcess implements AutoCloseable {
   private static final int LOWEST_PORT = 10_000;
   private static final int HIGHEST_PORT = 32_000;
 
-  /** The server's message when a port is in use; see {@code StartFailure}. */
+  /** The server's message when a port is in use; see {@code StartFailureFormatter}. */
   private static final String PORT_TAKEN = "A port is taken";
 
   /**
@@ -69,7 +70,7 @@ public final class ServerProcess implements AutoCloseable {
   private ServerJvm jvm;
 
   private ServerProcess(Path jar, Launcher launcher, Path dataDir, List<String> settings) {
-    this.hasMqtt = ServerJava.hasMqtt(jar);
+    this.hasMqtt = ServerRuntimeLocator.hasMqtt(jar);
     this.launcher = launcher;
     this.dataDir = dataDir.toAbsolutePath();
     this.log = this.dataDir.resolveSibling(this.dataDir.getFileName() + ".log");
@@ -168,14 +169,14 @@ public final class ServerProcess implements AutoCloseable {
 
   private static List<String> quickOptions(Path jar) {
     List<String> options = new ArrayList<>(QUICK_JVM);
-    options.add(StartCache.option(jar, QUICK_JVM));
+    options.add(AotClassCache.option(jar, QUICK_JVM));
     return options;
   }
 
   /** Starts a server, reusing an idle JVM with these options if there is one. */
   static ServerProcess startWarm(
       Path jar, Path dataDir, List<String> jvmOptions, List<String> settings, boolean controlled) {
-    List<String> java = command(ServerJava.program(), jvmOptions);
+    List<String> java = command(ServerRuntimeLocator.program(), jvmOptions);
     ServerProcess server =
         new ServerProcess(
             jar,
@@ -190,7 +191,7 @@ public final class ServerProcess implements AutoCloseable {
   public static ServerProcess start(
       Path jar, Path dataDir, List<String> jvmOptions, List<String> settings) {
     ServerProcess server =
-        launch(Path.of(ServerJava.program()), jar, dataDir, jvmOptions, settings);
+        launch(Path.of(ServerRuntimeLocator.program()), jar, dataDir, jvmOptions, settings);
     server.awaitReady();
     return server;
   }

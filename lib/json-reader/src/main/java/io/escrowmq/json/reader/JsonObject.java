@@ -87,9 +87,7 @@ public final class JsonObject {
     return find(name).map(value -> asNumber(name, value, min, max)).orElse(absent);
   }
 
-  /**
-   * Returns a 64-bit integer member, or the default if absent.
-   */
+  /** Returns a 64-bit integer member, or the default if absent. */
   public long numberOr(String name, long absent) {
     return number(name, absent, Long.MIN_VALUE, Long.MAX_VALUE);
   }
@@ -113,9 +111,7 @@ public final class JsonObject {
     };
   }
 
-  /**
-   * Returns an object member with string values; empty if the member is absent.
-   */
+  /** Returns an object member with string values; empty if the member is absent. */
   public Map<String, String> textMap(String name) {
     Map<String, String> texts = new LinkedHashMap<>();
     JsonObject object = objectOrNull(name);
@@ -167,9 +163,7 @@ public final class JsonObject {
     }
   }
 
-  /**
-   * Returns the exception for a required member that is absent.
-   */
+  /** Returns the exception for a required member that is absent. */
   public RuntimeException missing(String name) {
     return errors.create(ErrorKind.VALUE, subject + " has no '" + name + "'");
   }

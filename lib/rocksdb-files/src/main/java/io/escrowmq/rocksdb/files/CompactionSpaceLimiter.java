@@ -13,7 +13,8 @@ import org.rocksdb.SstFileManager;
 public final class CompactionSpaceLimiter implements AutoCloseable {
 
   /**
-   * The total size limit given to RocksDB. The files never reach it, and it is less than the space that {@link ErrorRecovery} makes RocksDB wait for.
+   * The total size limit given to RocksDB. The files never reach it, and it is less than the space
+   * that {@link AutoRecoveryDisabler} makes RocksDB wait for.
    */
   private static final long LIMIT = 1L << 60;
 

@@ -34,6 +34,7 @@ public record DiskUse(Path directory, long usableBytes, long totalBytes) {
 
   /**
    * Returns the health of an open store on this file system.
+   *
    * @param failure the store's permanent write failure, if any
    * @param refusal the reason why the store rejects messages, if any
    * @param high whether disk use is so high that old messages expire early

@@ -46,24 +46,23 @@ public final class RecycledRecordRepair {
 
   private final Path directory;
 
-  /**
-   * The location and value of the type byte of a record on which RocksDB would loop.
-   */
-  public record Found(Path file, long position, int type) {}
+  /** The location and value of the type byte of a record on which RocksDB would loop. */
+  public record RecyclableRecord(Path file, long position, int type) {}
 
   public RecycledRecordRepair(Path directory) {
     this.directory = directory;
   }
 
   /**
-   * Turns every recyclable record into an ordinary damaged record. Does nothing if the store is in use.
+   * Turns every recyclable record into an ordinary damaged record. Does nothing if the store is in
+   * use.
    */
   public void repair() throws IOException {
     if (!Files.isDirectory(directory)) {
       return;
     }
-    List<Found> found = find();
-    if (found.isEmpty()) {
+    List<RecyclableRecord> recyclableRecord = find();
+    if (recyclableRecord.isEmpty()) {
       return;
     }
     // Locks only when a repair is needed, because closing this file would release the lock of a
@@ -75,23 +74,21 @@ public final class RecycledRecordRepair {
       if (lock == null) {
         return;
       }
-      for (Found record : found) {
+      for (RecyclableRecord record : recyclableRecord) {
         overwrite(record);
       }
     }
   }
 
-  /**
-   * Returns the recyclable records that RocksDB's log reader would reach.
-   */
-  public List<Found> find() throws IOException {
-    List<Found> found = new ArrayList<>();
+  /** Returns the recyclable records that RocksDB's log reader would reach. */
+  public List<RecyclableRecord> find() throws IOException {
+    List<RecyclableRecord> recyclableRecord = new ArrayList<>();
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.filter(RecycledRecordRepair::isLog).sorted().toList()) {
-        scan(file, found);
+        scan(file, recyclableRecord);
       }
     }
-    return found;
+    return recyclableRecord;
   }
 
   private static boolean isLog(Path file) {
@@ -99,7 +96,7 @@ public final class RecycledRecordRepair {
     return name.endsWith(".log") || name.startsWith("MANIFEST-");
   }
 
-  private static void scan(Path file, List<Found> found) throws IOException {
+  private static void scan(Path file, List<RecyclableRecord> recyclableRecord) throws IOException {
     ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       for (long start = 0; start < channel.size(); start += BLOCK_BYTES) {
@@ -111,14 +108,15 @@ public final class RecycledRecordRepair {
         int at = firstRecycledRecord(block);
         if (at >= 0) {
           int type = Byte.toUnsignedInt(block.get(at + TYPE_AT));
-          found.add(new Found(file, start + at + TYPE_AT, type));
+          recyclableRecord.add(new RecyclableRecord(file, start + at + TYPE_AT, type));
         }
       }
     }
   }
 
   /**
-   * Returns the start of the first recyclable record in the block, or -1. Other damage ends the search of a block.
+   * Returns the start of the first recyclable record in the block, or -1. Other damage ends the
+   * search of a block.
    */
   private static int firstRecycledRecord(ByteBuffer block) {
     int at = 0;
@@ -146,9 +144,10 @@ public final class RecycledRecordRepair {
     return Integer.rotateRight((int) crc.getValue(), 15) + CHECKSUM_MASK;
   }
 
-  private static void overwrite(Found record) throws IOException {
+  private static void overwrite(RecyclableRecord record) throws IOException {
     LOG.warn(
-        "{} is damaged; changing byte {} from {} to {}, because RocksDB would otherwise" + " loop forever",
+        "{} is damaged; changing byte {} from {} to {}, because RocksDB would otherwise"
+            + " loop forever",
         record.file(),
         record.position(),
         record.type(),

@@ -13,7 +13,8 @@ import java.util.Optional;
  * Stores table rows in their own column family. The key is {@link RowKeys#row}; the value is an
  * int64 version followed by the row's value. As thread-safe as the family.
  */
-public record StoredTables<F extends Enum<F>>(OpenFamilies<F> database, F rows) implements Tables {
+public record StoredTables<F extends Enum<F>>(ColumnFamilyHandles<F> database, F rows)
+    implements Tables {
 
   @Override
   public Optional<TableRow> get(String table, Bytes key) {

@@ -2,7 +2,7 @@ package io.escrowmq.rocksdb.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.rocksdb.files.RecycledRecordRepair.Found;
+import io.escrowmq.rocksdb.files.RecycledRecordRepair.RecyclableRecord;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -50,7 +50,7 @@ class RecycledRecordRepairIT {
     int at = content.position();
     record(8, 20, true);
     write();
-    assertThat(find()).containsExactly(new Found(log, at + 6, 8));
+    assertThat(find()).containsExactly(new RecyclableRecord(log, at + 6, 8));
   }
 
   @Test
@@ -59,7 +59,9 @@ class RecycledRecordRepairIT {
     content.position(2 * BLOCK);
     record(131, 1, false);
     write();
-    assertThat(find()).containsExactly(new Found(log, 6, 5), new Found(log, 2 * BLOCK + 6, 131));
+    assertThat(find())
+        .containsExactly(
+            new RecyclableRecord(log, 6, 5), new RecyclableRecord(log, 2 * BLOCK + 6, 131));
   }
 
   @Test
@@ -165,7 +167,7 @@ class RecycledRecordRepairIT {
     Files.write(log, java.util.Arrays.copyOf(content.array(), content.position()));
   }
 
-  private java.util.List<Found> find() throws IOException {
+  private java.util.List<RecyclableRecord> find() throws IOException {
     return new RecycledRecordRepair(directory).find();
   }
 }

@@ -37,7 +37,7 @@ public record ApplicationRow(
    * Returns the row to store when an instance starts.
    *
    * @param stored the existing row, which is returned unchanged if it has a different layout
-   * @throws StreamRefusal if the plan is incompatible with the stored row
+   * @throws StreamRejectedException if the plan is incompatible with the stored row
    */
   public static ApplicationRow opened(
       String name, Optional<ApplicationRow> stored, Open.Definition definition) {
@@ -49,7 +49,7 @@ public record ApplicationRow(
                 new ApplicationRow(
                     name, definition.layout(), definition.plan(), List.of(), List.of(), false));
     if (row.bytes().length > MAX_BYTES) {
-      throw new StreamRefusal(
+      throw new StreamRejectedException(
           "the topology of " + name + " has a description larger than 256 KiB",
           "Split the topology.");
     }
@@ -64,15 +64,17 @@ public record ApplicationRow(
     if (!named
         || !definition.layout().id().matches("[0-9a-f]{8}")
         || definition.layout().homes().isEmpty()) {
-      throw new StreamRefusal(
+      throw new StreamRejectedException(
           "the application or one of its steps has an invalid name or layout",
           "Use 1 to 48 letters, digits, - and _.");
     }
     int largestCount =
         Math.max(plan.steps().size(), Math.max(plan.inputs().size(), plan.outputs().size()));
     if (largestCount > Plan.MAX_ELEMENTS) {
-      throw new StreamRefusal(
-          "a topology may have at most " + Plan.MAX_ELEMENTS + " each of inputs, outputs and named steps",
+      throw new StreamRejectedException(
+          "a topology may have at most "
+              + Plan.MAX_ELEMENTS
+              + " each of inputs, outputs and named steps",
           "Split the topology.");
     }
   }
@@ -84,7 +86,7 @@ public record ApplicationRow(
     }
     Plan next = definition.plan();
     if (next.inputs().stream().noneMatch(it -> !it.startsWith("%") && plan.inputs().contains(it))) {
-      throw new StreamRefusal(
+      throw new StreamRejectedException(
           ("application %s reads %s, and this topology reads none of them: it may be a"
                   + " different application")
               .formatted(name, plan.inputs()),
@@ -96,8 +98,9 @@ public record ApplicationRow(
     for (Plan.Step step : next.steps()) {
       Plan.Step before = former.remove(step.name());
       if (before != null && !before.equals(step)) {
-        throw new StreamRefusal(
-            ("step %s of application %s has stored state for '%s', but this topology defines" + " the step as '%s'")
+        throw new StreamRejectedException(
+            ("step %s of application %s has stored state for '%s', but this topology defines"
+                    + " the step as '%s'")
                 .formatted(step.name(), name, before.meaning(), step.meaning()),
             "Give the step a new name, so that it starts with empty state, or reset the"
                 + " application: ./mq streams reset "
@@ -112,7 +115,7 @@ public record ApplicationRow(
   /** Rejects an application whose reset has not finished. */
   public void requireUsable() {
     if (resetting) {
-      throw new StreamRefusal(
+      throw new StreamRejectedException(
           "a reset of application " + name + " has begun and not finished",
           "Wait for the reset to finish, or repeat it: ./mq streams reset " + name);
     }
@@ -145,7 +148,7 @@ public record ApplicationRow(
           .forEach(it -> tasks.add(new TaskName(topic, it)));
     }
     if (tasks.size() > StreamLimits.SOURCE_TASKS) {
-      throw new StreamRefusal(
+      throw new StreamRejectedException(
           "the inputs of application %s have %s queues on this broker, and the limit is %s"
               .formatted(name, tasks.size(), StreamLimits.SOURCE_TASKS),
           "Read fewer topics in one application.");

@@ -7,7 +7,7 @@ import java.util.Set;
 
 /** The rules that decide whether a commit is applied. Stateless. */
 public final class CommitRules {
-  private static final String USE_THE_LIBRARY =
+  private static final String INCOMPATIBLE_CLIENT_REMEDY =
       "Use a release of escrowmq-streams that is compatible with the server.";
 
   private CommitRules() {}
@@ -18,7 +18,7 @@ public final class CommitRules {
    *
    * @param stored the rows of the commit's tasks; the result is valid only while they are unchanged
    */
-  public static Commit.Verdict judge(Commit commit, Map<TaskName, TaskRow> stored) {
+  public static Commit.Verdict verdictFor(Commit commit, Map<TaskName, TaskRow> stored) {
     boolean follows = true;
     boolean repeats = true;
     for (Commit.Task task : commit.tasks()) {
@@ -40,13 +40,15 @@ public final class CommitRules {
    * Rejects a commit that is too large, or that writes outside the application's own state and
    * outputs.
    *
-   * @throws StreamRefusal with the reason
+   * @throws StreamRejectedException with the reason
    */
   public static void check(Commit commit, ApplicationRow application, int maxChanges) {
     if (commit.tasks().isEmpty()
         || commit.tasks().stream().map(it -> it.row().name()).distinct().count()
             < commit.tasks().size()) {
-      throw new StreamRefusal("a commit must name at least one task, and each task only once", USE_THE_LIBRARY);
+      throw new StreamRejectedException(
+          "a commit must name at least one task, and each task only once",
+          INCOMPATIBLE_CLIENT_REMEDY);
     }
     requireWithin("a commit has %s messages and rows", commit.changes(), maxChanges);
     long bytes = 0;
@@ -61,7 +63,7 @@ public final class CommitRules {
               ? steps.contains(output.name()) && isPartition(output.queue(), application)
               : outputs.contains(output.name());
       if (!known) {
-        throw new StreamRefusal(
+        throw new StreamRejectedException(
             "the most recently started topology of %s does not send to %s"
                 .formatted(application.name(), output.name()),
             "Stop the instances that run a different topology.");
@@ -87,8 +89,9 @@ public final class CommitRules {
       boolean own =
           name.isPartition() && key.length > 0 && Byte.toUnsignedInt(key[0]) == name.number();
       if (!own || !keys.add(ByteBuffer.wrap(key))) {
-        throw new StreamRefusal(
-            "task " + name + " changes state that is not its own, or changes a row twice", USE_THE_LIBRARY);
+        throw new StreamRejectedException(
+            "task " + name + " changes state that is not its own, or changes a row twice",
+            INCOMPATIBLE_CLIENT_REMEDY);
       }
       requireWithin("a state key has %s bytes", key.length, StreamLimits.ROW_KEY_BYTES);
       requireWithin("a state row has %s bytes", change.value().length, StreamLimits.VALUE_BYTES);
@@ -99,8 +102,8 @@ public final class CommitRules {
 
   private static void requireWithin(String what, long size, long limit) {
     if (size > limit) {
-      throw new StreamRefusal(
-          what.formatted(size) + ", and the limit is " + limit, USE_THE_LIBRARY);
+      throw new StreamRejectedException(
+          what.formatted(size) + ", and the limit is " + limit, INCOMPATIBLE_CLIENT_REMEDY);
     }
   }
 }

@@ -20,7 +20,8 @@ public record StreamLimits(long stateBytes, long stateRows, int applications) {
   public static final int LARGE_COMMIT_CHANGES = 32_000;
 
   /**
-   * The bytes that each message counts toward the commit size in addition to its body and key. They cover the data that the broker adds.
+   * The bytes that each message counts toward the commit size in addition to its body and key. They
+   * cover the data that the broker adds.
    */
   public static final int MESSAGE_BYTES = 384;
 
@@ -62,12 +63,13 @@ public record StreamLimits(long stateBytes, long stateRows, int applications) {
     }
   }
 
-  private static StreamRefusal limitExceeded(
+  private static StreamRejectedException limitExceeded(
       String application, String size, long limit, String setting) {
-    return new StreamRefusal(
+    return new StreamRejectedException(
         "the state of application %s would have %s on this broker, and the limit is %s"
             .formatted(application, size, limit),
-        ("Raise escrowmq.streams.max-state-%s, or reset the application. Until then, its" + " events wait.")
+        ("Raise escrowmq.streams.max-state-%s, or reset the application. Until then, its"
+                + " events wait.")
             .formatted(setting));
   }
 }

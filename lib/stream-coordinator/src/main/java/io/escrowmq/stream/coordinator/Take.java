@@ -6,8 +6,10 @@ import java.util.List;
 
 /**
  * A member's request to acquire, keep or release its tasks on one broker.
+ *
  * @param id the id of the {@link Layout}
- * @param version the version of the member's {@link Plan}; a member whose version differs from the broker's gets no tasks
+ * @param version the version of the member's {@link Plan}; a member whose version differs from the
+ *     broker's gets no tasks
  * @param leaseMs the time without a request after which the member is removed
  * @param held the tasks that the member has in memory, none of which has uncommitted changes
  */

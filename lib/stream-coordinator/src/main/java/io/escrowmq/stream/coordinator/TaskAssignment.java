@@ -36,7 +36,7 @@ public final class TaskAssignment {
   }
 
   /** Increments the revision, so that all members request their tasks again. */
-  public void touch() {
+  public void incrementRevision() {
     revision++;
   }
 
@@ -48,7 +48,7 @@ public final class TaskAssignment {
     if (!tasks.equals(now)) {
       tasks = now;
       owners.keySet().retainAll(Set.copyOf(now));
-      touch();
+      incrementRevision();
     }
     for (Map.Entry<String, Lease> member : List.copyOf(new TreeMap<>(members).entrySet())) {
       if (member.getValue().untilMs() < nowMs || !member.getValue().connected().getAsBoolean()) {
@@ -65,21 +65,22 @@ public final class TaskAssignment {
   public void leave(String member) {
     if (members.remove(member) != null) {
       owners.values().removeIf(member::equals);
-      touch();
+      incrementRevision();
     }
   }
 
   /**
-   * Adds or renews a member, and returns its tasks. The member releases any surplus, and acquires free tasks up to its share.
+   * Adds or renews a member, and returns its tasks. The member releases any surplus, and acquires
+   * free tasks up to its share.
    */
   public List<TaskName> share(String member, long untilMs, BooleanSupplier connected) {
     if (members.size() >= StreamLimits.MEMBERS && !members.containsKey(member)) {
-      throw new StreamRefusal(
+      throw new StreamRejectedException(
           "an application may have at most " + StreamLimits.MEMBERS + " instances",
           "Stop some instances.");
     }
     if (members.put(member, new Lease(untilMs, connected)) == null) {
-      touch();
+      incrementRevision();
     }
     Map<String, List<TaskName>> kinds = new LinkedHashMap<>();
     tasks.forEach(it -> kinds.computeIfAbsent(it.topic(), topic -> new ArrayList<>()).add(it));
@@ -100,7 +101,7 @@ public final class TaskAssignment {
       if (member.equals(owners.get(task)) && mine.size() < due) {
         mine.add(task);
       } else if (owners.remove(task, member)) {
-        touch();
+        incrementRevision();
       }
     }
     for (TaskName task : kind) {

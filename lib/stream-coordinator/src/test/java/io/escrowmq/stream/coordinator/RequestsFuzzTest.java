@@ -38,7 +38,7 @@ final class RequestsFuzzTest {
   private static Commit checked(Commit commit) {
     try {
       CommitRules.check(commit, APPLICATION, StreamLimits.COMMIT_CHANGES);
-    } catch (StreamRefusal refusal) {
+    } catch (StreamRejectedException refusal) {
       assertThat(refusal.remedy()).isNotBlank();
     }
     return commit;

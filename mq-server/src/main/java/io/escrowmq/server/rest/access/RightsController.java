@@ -32,7 +32,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RequiresRole(Role.LOOK)
 @AnsweredBy(AnsweredBy.RouteTarget.ANY_BROKER)
 @RequestMapping("/api/v1/users/{name}/rights")
-record RightsController(BrokerResolver doors, RestCaller caller) {
+record RightsController(BrokerResolver brokers, RestCaller caller) {
 
   /**
    * An entry of an access control list.
@@ -62,7 +62,8 @@ record RightsController(BrokerResolver doors, RestCaller caller) {
       List<Action> requested = parseAll("action", actions, Action::of);
       if (requested.isEmpty()) {
         throw ApiException.invalid(
-            "The entry for " + resource + " has no actions", "Add at least one action, for example Pub.");
+            "The entry for " + resource + " has no actions",
+            "Add at least one action, for example Pub.");
       }
       return new PolicyEntry(
           parseOne("resource", String.valueOf(resource), ResourcePattern::parse),
@@ -84,7 +85,9 @@ record RightsController(BrokerResolver doors, RestCaller caller) {
           .orElseThrow(() ->
               ApiException.invalid(
                   "'" + text + "' is not a valid " + what,
-                  "Write a resource like Topic:orders, Topic:orders* or Group:*, and an" + " address like 10.0.0.0/8. The actions are Pub, Sub, Create, Update," + " Delete, Get, List and All."));
+                  "Write a resource like Topic:orders, Topic:orders* or Group:*, and an"
+                      + " address like 10.0.0.0/8. The actions are Pub, Sub, Create, Update,"
+                      + " Delete, Get, List and All."));
     }
   }
 
@@ -106,7 +109,8 @@ record RightsController(BrokerResolver doors, RestCaller caller) {
   }
 
   /**
-   * The new entries of a user's access control list. If the defaults are absent, they stay unchanged.
+   * The new entries of a user's access control list. If the defaults are absent, they stay
+   * unchanged.
    */
   record RightsWish(
       @Nullable List<Entry> entries, @Nullable List<Entry> defaults, @Nullable String reason) {}
@@ -157,6 +161,6 @@ record RightsController(BrokerResolver doors, RestCaller caller) {
   }
 
   private Authority authority() {
-    return doors.current().authority();
+    return brokers.current().authority();
   }
 }

@@ -32,7 +32,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RequiresRole(Role.LOOK)
 @AnsweredBy(AnsweredBy.RouteTarget.ANY_BROKER)
 @RequestMapping("/api/v1/users")
-record UserController(BrokerResolver doors, RestCaller caller, LoginSessionStore sessions) {
+record UserController(BrokerResolver brokers, RestCaller caller, LoginSessionStore sessions) {
 
   private static final int MAX_LIMIT = 500;
 
@@ -93,7 +93,8 @@ record UserController(BrokerResolver doors, RestCaller caller, LoginSessionStore
   UserList list(UserQuery query) {
     int limit = query.limit() == null ? Integer.MAX_VALUE : query.limit();
     if (limit < 1 || (query.limit() != null && limit > MAX_LIMIT)) {
-      throw ApiException.invalid("'limit' is out of range: " + limit, "Use 1 to " + MAX_LIMIT + ".");
+      throw ApiException.invalid(
+          "'limit' is out of range: " + limit, "Use 1 to " + MAX_LIMIT + ".");
     }
     String part = query.search() == null ? "" : query.search().toLowerCase(Locale.ROOT);
     String after = query.cursor() == null ? "" : query.cursor();
@@ -167,7 +168,7 @@ record UserController(BrokerResolver doors, RestCaller caller, LoginSessionStore
   }
 
   private Users users() {
-    return doors.current().authority().users();
+    return brokers.current().authority().users();
   }
 
   /** Returns the user with this name, or rejects the request if there is none. */

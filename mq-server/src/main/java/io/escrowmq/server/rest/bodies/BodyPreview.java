@@ -41,25 +41,25 @@ public record BodyPreview(Kind kind, String text, boolean cut, @Nullable String 
 
   /** Returns a preview of at most the given number of bytes of the uncompressed body. */
   public static BodyPreview of(Message message, int maxBytes) {
-    PlainBody body = PlainBody.of(message, maxBytes);
-    Optional<String> text = body.packed().isPresent() ? Optional.empty() : text(body);
+    DecompressedBody body = DecompressedBody.of(message, maxBytes);
+    Optional<String> text = body.compression().isPresent() ? Optional.empty() : text(body);
     if (text.isEmpty()) {
       return hex(body);
     }
-    Optional<String> json = body.cut() ? Optional.empty() : JsonPrettyPrinter.of(text.get());
+    Optional<String> json = body.truncated() ? Optional.empty() : JsonPrettyPrinter.of(text.get());
     return new BodyPreview(
-        json.isPresent() ? Kind.JSON : Kind.TEXT, json.orElse(text.get()), body.cut(), null);
+        json.isPresent() ? Kind.JSON : Kind.TEXT, json.orElse(text.get()), body.truncated(), null);
   }
 
   /**
    * Decodes the body as text. Returns empty if the body is not UTF-8 or contains control
    * characters.
    */
-  static Optional<String> text(PlainBody body) {
+  static Optional<String> text(DecompressedBody body) {
     CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
     CharBuffer text = CharBuffer.allocate(body.bytes().remaining());
     // A truncated body may end in the middle of a character, which is not a decoding error.
-    CoderResult result = decoder.decode(body.bytes().duplicate(), text, !body.cut());
+    CoderResult result = decoder.decode(body.bytes().duplicate(), text, !body.truncated());
     if (result.isError()) {
       return Optional.empty();
     }
@@ -73,9 +73,9 @@ public record BodyPreview(Kind kind, String text, boolean cut, @Nullable String 
     return character < ' ' && character != '\n' && character != '\r' && character != '\t';
   }
 
-  private static BodyPreview hex(PlainBody body) {
+  private static BodyPreview hex(DecompressedBody body) {
     ByteBuffer bytes = body.bytes().duplicate();
-    boolean cut = body.cut() || bytes.remaining() > MAX_HEX_BYTES;
+    boolean cut = body.truncated() || bytes.remaining() > MAX_HEX_BYTES;
     bytes.limit(bytes.position() + Math.min(bytes.remaining(), MAX_HEX_BYTES));
     HexFormat format = HexFormat.ofDelimiter(" ");
     StringBuilder text = new StringBuilder();
@@ -85,6 +85,6 @@ public record BodyPreview(Kind kind, String text, boolean cut, @Nullable String 
       bytes.get(line, 0, length);
       text.append(text.isEmpty() ? "" : "\n").append(format.formatHex(line, 0, length));
     }
-    return new BodyPreview(Kind.HEX, text.toString(), cut, body.packed().orElse(null));
+    return new BodyPreview(Kind.HEX, text.toString(), cut, body.compression().orElse(null));
   }
 }

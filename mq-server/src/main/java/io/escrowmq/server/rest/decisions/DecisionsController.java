@@ -30,7 +30,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.SETTLE)
 @RequestMapping("/api/v1/transactions/decisions")
-record DecisionsController(BrokerResolver doors, RestCaller caller) {
+record DecisionsController(BrokerResolver brokers, RestCaller caller) {
 
   /** The maximum number of transactions that one preview finds. */
   static final int MAX_PREVIEWED = 10_000;
@@ -39,7 +39,8 @@ record DecisionsController(BrokerResolver doors, RestCaller caller) {
   static final int MAX_DECIDED = 1_000;
 
   /**
-   * The time budget of a request. It is shorter than the timeout of a server that forwards the request.
+   * The time budget of a request. It is shorter than the timeout of a server that forwards the
+   * request.
    */
   private static final Duration TIME_BUDGET = Duration.ofSeconds(8);
 
@@ -129,7 +130,7 @@ record DecisionsController(BrokerResolver doors, RestCaller caller) {
     TimeSource time = TimeSource.system();
     long untilNanos = time.nanos() + TIME_BUDGET.toNanos();
     BooleanSupplier expired = () -> time.nanos() - untilNanos > 0;
-    TransactionDesk desk = doors.current().operations().transactionDesk();
+    TransactionDesk desk = brokers.current().operations().transactionDesk();
     if (!request.rearms()) {
       var _ = ManualDecision.decision(request.decision());
     }

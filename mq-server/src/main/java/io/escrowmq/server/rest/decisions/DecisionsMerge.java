@@ -21,21 +21,26 @@ public final class DecisionsMerge implements MergeFunction {
 
   @Override
   public BrokerResponse merge(ScatterGather request) {
-    Wish wish = request.body(Wish.class);
-    if (Boolean.TRUE.equals(wish.preview()) && wish.all() != null) {
+    Wish decisionRequest = request.body(Wish.class);
+    if (Boolean.TRUE.equals(decisionRequest.preview()) && decisionRequest.all() != null) {
       return MergeFunction.ConcatenatedPages.page(
           request.brokers(),
-          wish.cursor(),
+          decisionRequest.cursor(),
           (broker, cursor) ->
               request
-                  .withBody(changed(wish, wish.handles(), cursor.isEmpty() ? null : cursor))
+                  .withBody(
+                      withHandles(
+                          decisionRequest,
+                          decisionRequest.handles(),
+                          cursor.isEmpty() ? null : cursor))
                   .send(broker));
     }
-    List<String> unknown = new ArrayList<>(orEmpty(wish.handles()));
+    List<String> unknown = new ArrayList<>(orEmpty(decisionRequest.handles()));
     List<BrokerResponse> responses = new ArrayList<>();
     List<Result> parts = new ArrayList<>();
     for (String broker : request.brokers()) {
-      BrokerResponse response = request.withBody(changed(wish, unknown, null)).send(broker);
+      BrokerResponse response =
+          request.withBody(withHandles(decisionRequest, unknown, null)).send(broker);
       if (!response.ok()) {
         return response;
       }
@@ -58,14 +63,15 @@ public final class DecisionsMerge implements MergeFunction {
     return BrokerResponse.merged(sum(parts, unknown), responses);
   }
 
-  private static Wish changed(Wish wish, @Nullable List<String> handles, @Nullable String cursor) {
+  private static Wish withHandles(
+      Wish decisionRequest, @Nullable List<String> handles, @Nullable String cursor) {
     return new Wish(
-        wish.decision(),
-        wish.all(),
+        decisionRequest.decision(),
+        decisionRequest.all(),
         handles,
-        wish.preview(),
-        wish.reason(),
-        wish.operator(),
+        decisionRequest.preview(),
+        decisionRequest.reason(),
+        decisionRequest.operator(),
         cursor);
   }
 
@@ -110,8 +116,8 @@ public final class DecisionsMerge implements MergeFunction {
         null);
   }
 
-  private static long total(List<Result> parts, Function<Result, @Nullable Long> figure) {
-    return parts.stream().mapToLong(it -> Objects.requireNonNullElse(figure.apply(it), 0L)).sum();
+  private static long total(List<Result> parts, Function<Result, @Nullable Long> metric) {
+    return parts.stream().mapToLong(it -> Objects.requireNonNullElse(metric.apply(it), 0L)).sum();
   }
 
   private static <T> List<T> concat(List<Result> parts, Function<Result, @Nullable List<T>> list) {

@@ -28,14 +28,14 @@ final class ManyDecisions {
           ErrorCode.THROTTLED,
           ErrorCode.INTERNAL);
 
-  private final Deque<String> left;
+  private final Deque<String> remaining;
   private final List<Refusal> refused = new ArrayList<>();
   private long done;
   private long repeated;
   private long proposed;
 
   ManyDecisions(Collection<String> handles) {
-    this.left = new ArrayDeque<>(handles);
+    this.remaining = new ArrayDeque<>(handles);
   }
 
   /** A transaction that was left unchanged, and the reason. */
@@ -47,23 +47,23 @@ final class ManyDecisions {
    * repeated.
    */
   void run(Function<String, TransactionOutcome> decision, BooleanSupplier expired) {
-    int all = left.size();
-    while (!left.isEmpty() && !expired.getAsBoolean()) {
-      String handle = left.getFirst();
+    int all = remaining.size();
+    while (!remaining.isEmpty() && !expired.getAsBoolean()) {
+      String handle = remaining.getFirst();
       try {
         count(decision.apply(handle));
       } catch (ApiException e) {
         refused.add(new Refusal(handle, e.code(), String.valueOf(e.getMessage())));
       } catch (BrokerException e) {
         if (STORE_WIDE_ERRORS.contains(e.code())) {
-          if (left.size() == all) {
+          if (remaining.size() == all) {
             throw e;
           }
           return;
         }
         refused.add(new Refusal(handle, e.code().name(), String.valueOf(e.getMessage())));
       }
-      left.removeFirst();
+      remaining.removeFirst();
     }
   }
 
@@ -82,8 +82,8 @@ final class ManyDecisions {
         repeated,
         proposed,
         refused,
-        left.isEmpty() ? null : List.copyOf(left),
-        left.isEmpty(),
+        remaining.isEmpty() ? null : List.copyOf(remaining),
+        remaining.isEmpty(),
         null);
   }
 }

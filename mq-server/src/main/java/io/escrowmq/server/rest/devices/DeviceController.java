@@ -27,7 +27,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RequiresRole(Role.LOOK)
 @AnsweredBy(AnsweredBy.RouteTarget.FIRST_BROKER)
 @RequestMapping("/api/v1/devices")
-record DeviceController(BrokerResolver doors) {
+record DeviceController(BrokerResolver brokers) {
 
   private static final int DEFAULT_LIMIT = 100;
 
@@ -121,6 +121,6 @@ record DeviceController(BrokerResolver doors) {
   }
 
   private DeviceDesk desk() {
-    return doors.first().operations().deviceDesk();
+    return brokers.first().operations().deviceDesk();
   }
 }

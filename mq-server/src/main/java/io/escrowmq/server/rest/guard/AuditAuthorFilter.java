@@ -47,7 +47,7 @@ final class AuditAuthorFilter extends OncePerRequestFilter {
     public String user() {
       return request.getAttribute(RestCaller.PRINCIPAL) instanceof Principal known
           ? known.name()
-          : attribute(RestCaller.NAMED, "");
+          : attribute(RestCaller.OPERATOR_NAME, "");
     }
 
     @Override

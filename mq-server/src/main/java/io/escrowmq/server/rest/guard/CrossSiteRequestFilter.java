@@ -25,9 +25,7 @@ import org.springframework.stereotype.Component;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.filter.OncePerRequestFilter;
 
-/**
- * Rejects cross-site requests from browsers. See {@link PageRules}.
- */
+/** Rejects cross-site requests from browsers. See {@link PageRules}. */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE + 3)
 final class CrossSiteRequestFilter extends OncePerRequestFilter {

@@ -28,7 +28,7 @@ final class LoginAttemptTracker {
   private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final TimeSource time = TimeSource.system();
-  private final LoginPace pace = new LoginPace(time);
+  private final LoginPace throttle = new LoginPace(time);
   private final LongAdder refused = new LongAdder();
   private final LongAdder delayed = new LongAdder();
   private long loggedAtNanos = time.nanos() - LOG_INTERVAL_NANOS;
@@ -58,9 +58,9 @@ final class LoginAttemptTracker {
    * correct secret must also wait, because an immediate response would reveal that a guess was
    * right.
    */
-  Duration pause(HttpServletRequest request, BasicLogin login) {
+  Duration retryDelay(HttpServletRequest request, BasicLogin login) {
     String user = login.name();
-    Duration pause = user.isEmpty() ? Duration.ZERO : pace.pause(address(request), user);
+    Duration pause = user.isEmpty() ? Duration.ZERO : throttle.pause(address(request), user);
     if (pause.isPositive()) {
       delayed.increment();
     }
@@ -74,9 +74,9 @@ final class LoginAttemptTracker {
       return;
     }
     if (accepted) {
-      pace.accepted(address(request), user);
+      throttle.accepted(address(request), user);
     } else {
-      pace.refused(address(request), user);
+      throttle.refused(address(request), user);
       refused.increment();
       logFailure(user, request.getRemoteAddr());
     }
@@ -89,7 +89,8 @@ final class LoginAttemptTracker {
       return;
     }
     log.warn(
-        "Login to the REST API rejected: user '{}' from {} is unknown or sent a wrong" + " secret{}",
+        "Login to the REST API rejected: user '{}' from {} is unknown or sent a wrong"
+            + " secret{}",
         ForeignText.inOneLine(user.substring(0, Math.min(user.length(), 64))),
         from,
         notLogged == 0 ? "" : "; " + notLogged + " more since the last such warning");

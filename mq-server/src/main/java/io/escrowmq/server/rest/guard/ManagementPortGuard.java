@@ -28,8 +28,8 @@ class ManagementPortGuard {
   }
 
   @Bean
-  WebServerSetup serverOfManagementPort(EscrowSettings settings) {
-    return new WebServerSetup(settings);
+  WebServerCustomizer serverOfManagementPort(EscrowSettings settings) {
+    return new WebServerCustomizer(settings);
   }
 
   @Bean

@@ -21,7 +21,9 @@ import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Component;
 
 /**
- * Authenticates a request by name and secret (HTTP Basic) or by a session cookie. A modifying request that uses the cookie must also carry a CSRF header, which pages of other sites cannot send.
+ * Authenticates a request by name and secret (HTTP Basic) or by a session cookie. A modifying
+ * request that uses the cookie must also carry a CSRF header, which pages of other sites cannot
+ * send.
  */
 @Component
 record RestAuthenticator(LoginAttemptTracker logins, LoginSessionStore sessions) {
@@ -76,7 +78,7 @@ record RestAuthenticator(LoginAttemptTracker logins, LoginSessionStore sessions)
       HttpServletRequest request,
       HttpServletResponse response,
       Authority authority) {
-    Duration pause = logins.pause(request, login);
+    Duration pause = logins.retryDelay(request, login);
     if (pause.isPositive()) {
       long seconds = pause.toSeconds() + 1;
       response.setHeader(HttpHeaders.RETRY_AFTER, Long.toString(seconds));
@@ -104,9 +106,9 @@ record RestAuthenticator(LoginAttemptTracker logins, LoginSessionStore sessions)
    */
   private static String challenge(HttpServletRequest request) {
     String mode = request.getHeader("Sec-Fetch-Mode");
-    boolean ofPage =
+    boolean fromScript =
         (mode != null && !mode.equals("navigate")) || request.getHeader("X-Requested-With") != null;
-    return ofPage || request.getServletPath().equals(SessionController.PATH)
+    return fromScript || request.getServletPath().equals(SessionController.PATH)
         ? "Session realm=\"EscrowMQ\""
         : "Basic realm=\"EscrowMQ\", charset=\"UTF-8\"";
   }
@@ -117,7 +119,8 @@ record RestAuthenticator(LoginAttemptTracker logins, LoginSessionStore sessions)
       throw new ApiException(
           HttpStatus.FORBIDDEN,
           "NOT_CONFIRMED",
-          "A modifying request that is authenticated by the session cookie needs the header " + CSRF,
+          "A modifying request that is authenticated by the session cookie needs the header "
+              + CSRF,
           "Set the header to the 'csrf' value from GET " + SessionController.PATH + ".");
     }
   }

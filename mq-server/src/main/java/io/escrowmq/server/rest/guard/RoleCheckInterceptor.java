@@ -18,7 +18,8 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
  * the request's body is read. Controllers marked {@link ForApplications} are exempt.
  */
 @Component
-record RoleCheckInterceptor(BrokerResolver doors) implements HandlerInterceptor, WebMvcConfigurer {
+record RoleCheckInterceptor(BrokerResolver brokers)
+    implements HandlerInterceptor, WebMvcConfigurer {
 
   @Override
   public void addInterceptors(InterceptorRegistry registry) {
@@ -28,12 +29,12 @@ record RoleCheckInterceptor(BrokerResolver doors) implements HandlerInterceptor,
   @Override
   public boolean preHandle(
       HttpServletRequest request, HttpServletResponse response, Object handler) {
-    boolean forAll =
+    boolean exempt =
         request.getDispatcherType() == DispatcherType.ERROR
             || (handler instanceof HandlerMethod method
                 && method.getBeanType().isAnnotationPresent(ForApplications.class));
-    if (!forAll) {
-      doors.current().authority().requireRole(role(handler));
+    if (!exempt) {
+      brokers.current().authority().requireRole(role(handler));
     }
     return true;
   }

@@ -57,9 +57,11 @@ record SessionController(
 
   /**
    * The caller's identity and roles.
+   *
    * @param user absent if the server does not authenticate users
    * @param asked whether this server authenticates users
-   * @param csrf the token that this session's modifying requests need in the header {@code X-CSRF-Token}; absent without a session
+   * @param csrf the token that this session's modifying requests need in the header {@code
+   *     X-CSRF-Token}; absent without a session
    * @param command the name of the command line client on the server's machine
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -43,7 +43,7 @@ record BrowseCursor(long timeMs, int queue, long offset) implements Comparable<B
     } catch (NumberFormatException _) {
       // Rejected below, like any other invalid text.
     }
-    throw MessageRequestChecks.invalid("'cursor' was not issued by this API");
+    throw MessageRequestValidator.invalid("'cursor' was not issued by this API");
   }
 
   /** Returns the cursor as text, for the next request. */

@@ -37,7 +37,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/dead-letters")
-record DeadLetterController(BrokerResolver doors) {
+record DeadLetterController(BrokerResolver brokers) {
 
   /**
    * The filter for groups.
@@ -117,11 +117,11 @@ record DeadLetterController(BrokerResolver doors) {
   /** Lists the groups that have dead letters, sorted by name. */
   @GetMapping
   GroupList groups(DeadLetterGroupQuery query) {
-    BrokerServices broker = doors.current();
+    BrokerServices broker = brokers.current();
     int limit =
         query.limit() == null
-            ? MessageRequestChecks.MAX_LIMIT
-            : MessageRequestChecks.limit(query.limit());
+            ? MessageRequestValidator.MAX_LIMIT
+            : MessageRequestValidator.limit(query.limit());
     String search = query.search() == null ? "" : query.search().strip().toLowerCase(Locale.ROOT);
     String after = query.cursor() == null ? "" : query.cursor();
     List<GroupLetters> found = new ArrayList<>();
@@ -167,14 +167,14 @@ record DeadLetterController(BrokerResolver doors) {
    */
   @GetMapping("/{group}")
   Letters list(@PathVariable String group, DeadLetterQuery query) {
-    BrokerServices broker = doors.current();
+    BrokerServices broker = brokers.current();
     List<QueueId> queues = DeadLetterQueues.of(broker, group);
     NewestFirstReader.Page<LetterView> page =
         queues.isEmpty()
             ? new NewestFirstReader.Page<>(List.of(), 0, Optional.empty())
             : page(broker.offsets(), queues, query);
     return new Letters(
-        resent(broker.operations().messageDesk().deadLetters(), group, page.found()),
+        withResends(broker.operations().messageDesk().deadLetters(), group, page.found()),
         queues.stream().mapToLong(queue -> broker.offsets().bounds(queue).size()).sum(),
         page.scanned(),
         page.next().isEmpty(),
@@ -187,14 +187,14 @@ record DeadLetterController(BrokerResolver doors) {
   private static NewestFirstReader.Page<LetterView> page(
       OffsetServices offsets, List<QueueId> queues, DeadLetterQuery query) {
     DeadLetterFilter filter = query.filter();
-    int limit = MessageRequestChecks.limit(query.limit());
-    KeyedDeadLetters named =
-        KeyedDeadLetters.find(
+    int limit = MessageRequestValidator.limit(query.limit());
+    DeadLetterKeyMatches keyMatches =
+        DeadLetterKeyMatches.find(
             offsets, queues.getFirst().topic(), query.search(), query.timeRange(), limit);
     Optional<BrowseCursor> after = BrowseCursor.parse(query.cursor());
     List<LetterView> found = new ArrayList<>();
     if (after.isEmpty()) {
-      named.messages().stream().filter(filter).map(LetterView::of).forEach(found::add);
+      keyMatches.messages().stream().filter(filter).map(LetterView::of).forEach(found::add);
       if (found.size() == limit) {
         return new NewestFirstReader.Page<>(found, limit, Optional.of(BrowseCursor.BEFORE_ALL));
       }
@@ -203,17 +203,17 @@ record DeadLetterController(BrokerResolver doors) {
         new NewestFirstReader<>(
                 offsets,
                 TimeSource.system(),
-                deadLetter -> filter.test(deadLetter) && !named.test(deadLetter),
+                deadLetter -> filter.test(deadLetter) && !keyMatches.test(deadLetter),
                 LetterView::of)
             .read(queues, query.timeRange(), after, limit - found.size());
     found.addAll(page.found());
     return new NewestFirstReader.Page<>(found, page.scanned(), page.next());
   }
 
-  private static List<LetterView> resent(
-      DeadLetterDesk desk, String group, List<LetterView> letters) {
+  private static List<LetterView> withResends(
+      DeadLetterDesk desk, String group, List<LetterView> deadLetters) {
     Map<Integer, List<Long>> offsets =
-        letters.stream()
+        deadLetters.stream()
             .collect(
                 Collectors.groupingBy(
                     LetterView::queue,
@@ -222,7 +222,7 @@ record DeadLetterController(BrokerResolver doors) {
     offsets.forEach((queue, queueOffsets) ->
         resends.put(
             queue, desk.resends(new QueueId(TopicNames.deadLetterOf(group), queue), queueOffsets)));
-    return letters.stream()
+    return deadLetters.stream()
         .map(it -> it.resent(resends.getOrDefault(it.queue(), Map.of()).get(it.offset())))
         .toList();
   }
@@ -249,7 +249,7 @@ record DeadLetterController(BrokerResolver doors) {
    */
   @GetMapping("/{group}/reasons")
   Causes reasons(@PathVariable String group, DeadLetterQuery query) {
-    BrokerServices broker = doors.current();
+    BrokerServices broker = brokers.current();
     NewestFirstReader.Page<DeadLetterSample> page =
         new NewestFirstReader<>(
                 broker.offsets(), TimeSource.system(), query.filter(), DeadLetterSample::of)

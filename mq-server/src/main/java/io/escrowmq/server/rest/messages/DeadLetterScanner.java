@@ -22,27 +22,27 @@ final class DeadLetterScanner {
   private final List<QueueId> queues;
   private final DeadLetterFilter filter;
   private final TimeRange timeRange;
-  private final boolean reads;
+  private final boolean readsMessages;
   private ResendCursor position;
 
   /**
    * Creates a scanner.
    *
-   * @param reads true if the original topics are needed; otherwise, without a filter, the offsets
-   *     are computed without reading the messages
+   * @param readsMessages true if the original topics are needed; otherwise, without a filter, the
+   *     offsets are computed without reading the messages
    */
   DeadLetterScanner(
       OffsetServices offsets,
       List<QueueId> queues,
       DeadLetterFilter filter,
       TimeRange timeRange,
-      boolean reads,
+      boolean readsMessages,
       ResendCursor begin) {
     this.offsets = offsets;
     this.queues = queues;
     this.filter = filter;
     this.timeRange = timeRange;
-    this.reads = reads || !filter.matchesAll();
+    this.readsMessages = readsMessages || !filter.matchesAll();
     this.position = begin;
   }
 
@@ -69,7 +69,7 @@ final class DeadLetterScanner {
         continue;
       }
       int count = (int) Math.min(MAX_BATCH_SIZE, to - from);
-      if (!reads) {
+      if (!readsMessages) {
         position = position.at(from + count);
         List<Long> all = LongStream.range(from, from + count).boxed().toList();
         return Optional.of(new ScanBatch(queue, all, Set.of()));

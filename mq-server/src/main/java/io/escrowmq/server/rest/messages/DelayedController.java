@@ -17,7 +17,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/delayed")
-record DelayedController(BrokerResolver doors) {
+record DelayedController(BrokerResolver brokers) {
 
   /**
    * The filter for delayed messages.
@@ -59,14 +59,14 @@ record DelayedController(BrokerResolver doors) {
   @GetMapping
   Delayed list(DelayedQuery query) {
     MessageDesk.DelayedPage page =
-        doors
+        brokers
             .current()
             .operations()
             .messageDesk()
             .delayed(
                 Optional.ofNullable(query.topic()).filter(it -> !it.isBlank()),
                 Optional.ofNullable(query.cursor()).filter(it -> !it.isBlank()),
-                MessageRequestChecks.limit(query.limit()));
+                MessageRequestValidator.limit(query.limit()));
     return new Delayed(
         page.total(),
         page.messages().stream().map(DelayedView::of).toList(),

@@ -28,7 +28,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/messages/{topic}/{queue}/{offset}/life")
-record LifeController(BrokerResolver doors) {
+record LifeController(BrokerResolver brokers) {
 
   private static final int MAX_TRANSACTIONS = 20;
 
@@ -85,7 +85,7 @@ record LifeController(BrokerResolver doors) {
    */
   @GetMapping
   Life life(@PathVariable String topic, @PathVariable int queue, @PathVariable long offset) {
-    BrokerServices broker = doors.current();
+    BrokerServices broker = brokers.current();
     Message message = TopicBrowser.existing(broker.offsets(), topic, queue, offset);
     List<Course> courses = broker.operations().messageDesk().courses(message);
     List<StepView> steps = new ArrayList<>();
@@ -151,7 +151,7 @@ record LifeController(BrokerResolver doors) {
             0,
             MAX_TRANSACTIONS,
             Optional.empty());
-    return doors.current().operations().transactionDesk().list(query).entries().stream()
+    return brokers.current().operations().transactionDesk().list(query).entries().stream()
         .filter(it ->
             it.decided().filter(end -> end.queueOffset() == message.queueOffset()).isPresent())
         .findFirst();

@@ -28,7 +28,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/messages")
-record MessageController(BrokerResolver doors) {
+record MessageController(BrokerResolver brokers) {
 
   private static final int MAX_LIMIT = 500;
 
@@ -114,7 +114,7 @@ record MessageController(BrokerResolver doors) {
     if (request.topic() == null) {
       throw invalid("The request needs a 'topic' or an 'id'");
     }
-    return new TopicBrowser(doors.current()).browse(request.topic(), request);
+    return new TopicBrowser(brokers.current()).browse(request.topic(), request);
   }
 
   /**
@@ -126,7 +126,7 @@ record MessageController(BrokerResolver doors) {
    */
   @GetMapping("/{topic}/{queue}/{offset}")
   MessageView show(@PathVariable String topic, @PathVariable int queue, @PathVariable long offset) {
-    Message found = TopicBrowser.existing(doors.current().offsets(), topic, queue, offset);
+    Message found = TopicBrowser.existing(brokers.current().offsets(), topic, queue, offset);
     return MessageView.detailed(found);
   }
 
@@ -135,7 +135,7 @@ record MessageController(BrokerResolver doors) {
     if (topic == null) {
       throw invalid("A search by key needs 'topic'");
     }
-    MessageIndex.Answer answer = doors.current().offsets().find(query(topic, request));
+    MessageIndex.Answer answer = brokers.current().offsets().find(query(topic, request));
     String next =
         answer
             .continuation()
@@ -148,7 +148,7 @@ record MessageController(BrokerResolver doors) {
   private Optional<Message> byId(String id, @Nullable String topic) {
     OptionalLong position = position(id);
     if (position.isPresent()) {
-      Optional<Message> found = doors.current().offsets().at(position.getAsLong());
+      Optional<Message> found = brokers.current().offsets().at(position.getAsLong());
       if (found.filter(message -> topic == null || message.topic().equals(topic)).isPresent()) {
         return found;
       }
@@ -162,7 +162,7 @@ record MessageController(BrokerResolver doors) {
     MessageIndex.Query query =
         new MessageIndex.Query(
             topic, MessageIndex.Field.UNIQUE_ID, id, 0, Long.MAX_VALUE, 1, Optional.empty());
-    return doors.current().offsets().find(query).messages().stream().findFirst();
+    return brokers.current().offsets().find(query).messages().stream().findFirst();
   }
 
   private static MessageIndex.Query query(String topic, MessageQuery request) {

@@ -116,12 +116,12 @@ final class NewestFirstReader<T> {
     private final QueueId queue;
     private final long from;
     private long to;
-    private int step;
+    private int batchSize;
     private final Deque<ScannedMessage<T>> loaded = new ArrayDeque<>();
 
-    QueueTail(QueueId queue, TimeRange timeRange, Optional<BrowseCursor> after, int step) {
+    QueueTail(QueueId queue, TimeRange timeRange, Optional<BrowseCursor> after, int batchSize) {
       this.queue = queue;
-      this.step = step;
+      this.batchSize = batchSize;
       QueueBounds bounds = offsets.bounds(queue);
       this.from =
           timeRange.fromMs() <= 0
@@ -160,11 +160,13 @@ final class NewestFirstReader<T> {
     /** Loads the next batch if necessary. Returns false if no message remains. */
     boolean load() {
       while (loaded.isEmpty() && to > from) {
-        long start = Math.max(from, to - step);
+        long start = Math.max(from, to - batchSize);
         long bytes = read(start);
         to = start;
         long averageBytes = Math.max(1, bytes / Math.max(1, loaded.size()));
-        step = Math.clamp(TARGET_BATCH_BYTES / averageBytes, 1, Math.min(MAX_BATCH_SIZE, 2 * step));
+        batchSize =
+            Math.clamp(
+                TARGET_BATCH_BYTES / averageBytes, 1, Math.min(MAX_BATCH_SIZE, 2 * batchSize));
       }
       return !loaded.isEmpty();
     }

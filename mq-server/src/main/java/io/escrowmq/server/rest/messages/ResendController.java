@@ -37,7 +37,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.OPERATE)
 @RequestMapping("/api/v1/dead-letters/{group}/resends")
-record ResendController(BrokerResolver doors, RestCaller caller) {
+record ResendController(BrokerResolver brokers, RestCaller caller) {
 
   private static final Logger LOG = LoggerFactory.getLogger(ResendController.class);
 
@@ -115,7 +115,7 @@ record ResendController(BrokerResolver doors, RestCaller caller) {
    */
   @PostMapping
   Result resend(@PathVariable String group, @RequestBody Wish body) {
-    BrokerServices broker = doors.current();
+    BrokerServices broker = brokers.current();
     Request request =
         new Request(
             broker,
@@ -132,7 +132,7 @@ record ResendController(BrokerResolver doors, RestCaller caller) {
     } else if (all != null && places == null) {
       result = all(request, all);
     } else {
-      throw MessageRequestChecks.invalid("Exactly one of 'messages' and 'all' is required");
+      throw MessageRequestValidator.invalid("Exactly one of 'messages' and 'all' is required");
     }
     if (result.applied() && result.count() > 0) {
       LOG.info(
@@ -160,23 +160,23 @@ record ResendController(BrokerResolver doors, RestCaller caller) {
   }
 
   private Result resendSpecified(Request request, List<Place> places) {
-    List<Letter> letters = letters(request, places);
+    List<Letter> deadLetters = letters(request, places);
     Map<Integer, List<Long>> offsets =
-        letters.stream()
+        deadLetters.stream()
             .collect(
                 Collectors.groupingBy(
                     Letter::queue, Collectors.mapping(Letter::offset, Collectors.toList())));
-    long before =
+    long alreadyResent =
         offsets.entrySet().stream()
             .mapToLong(
                 it -> request.resent(request.queues().get(it.getKey()), it.getValue()).size())
             .sum();
     boolean again = request.body().includesResent();
-    long count = again ? letters.size() : letters.size() - before;
+    long count = again ? deadLetters.size() : deadLetters.size() - alreadyResent;
     checkExpected(request.body(), count);
     if (request.body().isPreview()) {
       SortedSet<String> topics = new TreeSet<>();
-      letters.forEach(it ->
+      deadLetters.forEach(it ->
           topics.add(
               DeadLetterFilter.origin(
                   TopicBrowser.existing(
@@ -184,32 +184,34 @@ record ResendController(BrokerResolver doors, RestCaller caller) {
                       TopicNames.deadLetterOf(request.group()),
                       it.queue(),
                       it.offset()))));
-      return preview(request, count, again ? 0 : before, topics);
+      return preview(request, count, again ? 0 : alreadyResent, topics);
     }
-    if (before > 0 && !again) {
+    if (alreadyResent > 0 && !again) {
       throw ApiException.conflict(
           "RESENT_BEFORE",
-          before + " of these dead letters were already resent; nothing was sent",
-          "To resend them anyway, set \"again\":true (command line: --again); otherwise" + " omit them.");
+          alreadyResent + " of these dead letters were already resent; nothing was sent",
+          "To resend them anyway, set \"again\":true (command line: --again); otherwise"
+              + " omit them.");
     }
-    DeadLetterDesk.Outcome outcome = request.desk().resend(order(request, letters));
+    DeadLetterDesk.Outcome outcome = request.desk().resend(order(request, deadLetters));
     return new Result(true, outcome.sent(), outcome.target(), null, outcome.before(), true, null);
   }
 
   private static List<Letter> letters(Request request, List<Place> places) {
     if (places.isEmpty() || places.size() > DeadLetterDesk.MAX_LETTERS) {
       int max = DeadLetterDesk.MAX_LETTERS;
-      throw MessageRequestChecks.invalid(
+      throw MessageRequestValidator.invalid(
           "'messages' must list 1 to " + max + " dead letters, not " + places.size());
     }
-    Set<Letter> letters = new LinkedHashSet<>();
+    Set<Letter> deadLetters = new LinkedHashSet<>();
     for (Place place : places) {
       if (place == null || place.queue() == null || place.offset() == null) {
-        throw MessageRequestChecks.invalid("Each entry of 'messages' needs 'queue' and 'offset'");
+        throw MessageRequestValidator.invalid(
+            "Each entry of 'messages' needs 'queue' and 'offset'");
       }
       int queue = place.queue();
       long offset = place.offset();
-      MessageRequestChecks.checkQueueAndOffset(queue, offset);
+      MessageRequestValidator.checkQueueAndOffset(queue, offset);
       QueueBounds bounds =
           queue < request.queues().size()
               ? request.broker().offsets().bounds(request.queues().get(queue))
@@ -219,9 +221,9 @@ record ResendController(BrokerResolver doors, RestCaller caller) {
             "offset %s in queue %s of the dead letters of %s"
                 .formatted(offset, queue, request.group()));
       }
-      letters.add(new Letter(queue, offset));
+      deadLetters.add(new Letter(queue, offset));
     }
-    return List.copyOf(letters);
+    return List.copyOf(deadLetters);
   }
 
   private Result all(Request request, All all) {
@@ -234,11 +236,11 @@ record ResendController(BrokerResolver doors, RestCaller caller) {
     // number cannot have grown.
     if (body.isPreview() || (body.expected() != null && body.cursor() == null)) {
       boolean namesGroups = body.isPreview() && request.target() == Target.TOPIC;
-      boolean reads = namesGroups || caller.isDeniedTopics();
-      Count count = count(request, scanner(request, all, reads, begin));
-      checkExpected(body, count.letters());
+      boolean readsMessages = namesGroups || caller.isDeniedTopics();
+      Count count = count(request, scanner(request, all, readsMessages, begin));
+      checkExpected(body, count.deadLetters());
       if (body.isPreview()) {
-        return preview(request, count.letters(), count.before(), count.topics());
+        return preview(request, count.deadLetters(), count.alreadyResent(), count.topics());
       }
     }
     // Dead letters that the caller may not see are skipped, which requires reading them.
@@ -246,62 +248,62 @@ record ResendController(BrokerResolver doors, RestCaller caller) {
   }
 
   private static DeadLetterScanner scanner(
-      Request request, All all, boolean reads, ResendCursor begin) {
+      Request request, All all, boolean readsMessages, ResendCursor begin) {
     return new DeadLetterScanner(
         request.broker().offsets(),
         request.queues(),
         new DeadLetterFilter(all.topic(), all.search()),
         TimeRange.of(all.from(), all.to()),
-        reads,
+        readsMessages,
         begin);
   }
 
-  private record Count(long letters, long before, SortedSet<String> topics) {}
+  private record Count(long deadLetters, long alreadyResent, SortedSet<String> topics) {}
 
   private static Count count(Request request, DeadLetterScanner scanner) {
-    long letters = 0;
-    long before = 0;
+    long deadLetters = 0;
+    long alreadyResent = 0;
     SortedSet<String> topics = new TreeSet<>();
     Optional<DeadLetterScanner.ScanBatch> batch = scanner.next();
     while (batch.isPresent()) {
       List<Long> offsets = batch.get().offsets();
-      letters += offsets.size();
+      deadLetters += offsets.size();
       if (!request.body().includesResent()) {
-        before += request.resent(batch.get().queue(), offsets).size();
+        alreadyResent += request.resent(batch.get().queue(), offsets).size();
       }
       topics.addAll(batch.get().topics());
       batch = scanner.next();
     }
-    return new Count(letters - before, before, topics);
+    return new Count(deadLetters - alreadyResent, alreadyResent, topics);
   }
 
   private Result sendAll(Request request, DeadLetterScanner scanner) {
     long sent = 0;
-    long before = 0;
+    long alreadyResent = 0;
     Optional<DeadLetterScanner.ScanBatch> batch = scanner.next();
     while (batch.isPresent()) {
-      List<Letter> letters = new ArrayList<>();
+      List<Letter> deadLetters = new ArrayList<>();
       for (long offset : batch.get().offsets()) {
-        letters.add(new Letter(batch.get().queue().queue(), offset));
+        deadLetters.add(new Letter(batch.get().queue().queue(), offset));
       }
-      if (!letters.isEmpty()) {
-        DeadLetterDesk.Outcome outcome = request.desk().resend(order(request, letters));
+      if (!deadLetters.isEmpty()) {
+        DeadLetterDesk.Outcome outcome = request.desk().resend(order(request, deadLetters));
         sent += outcome.sent();
-        before += outcome.before();
+        alreadyResent += outcome.before();
       }
       if (sent >= MAX_PER_REQUEST) {
         String next = scanner.position().text();
-        return new Result(true, sent, request.target(), null, before, false, next);
+        return new Result(true, sent, request.target(), null, alreadyResent, false, next);
       }
       batch = scanner.next();
     }
-    return new Result(true, sent, request.target(), null, before, true, null);
+    return new Result(true, sent, request.target(), null, alreadyResent, true, null);
   }
 
-  private Order order(Request request, List<Letter> letters) {
+  private Order order(Request request, List<Letter> deadLetters) {
     String reason = request.body().reason() == null ? "" : request.body().reason();
     return new Order(
-        request.group(), letters, request.body().includesResent(), caller.identity(), reason);
+        request.group(), deadLetters, request.body().includesResent(), caller.identity(), reason);
   }
 
   /**
@@ -309,7 +311,7 @@ record ResendController(BrokerResolver doors, RestCaller caller) {
    * their original topics.
    */
   private static Result preview(
-      Request request, long count, long before, SortedSet<String> topics) {
+      Request request, long count, long alreadyResent, SortedSet<String> topics) {
     Target target = request.target();
     SortedSet<String> groups = null;
     if (target == Target.TOPIC) {
@@ -319,7 +321,7 @@ record ResendController(BrokerResolver doors, RestCaller caller) {
       }
       groups.remove(request.group());
     }
-    return new Result(false, count, target, groups, before, true, null);
+    return new Result(false, count, target, groups, alreadyResent, true, null);
   }
 
   private static void checkExpected(Wish body, long count) {

@@ -40,7 +40,7 @@ record ResendCursor(int queue, long offset, List<Long> ends) {
       numbers.clear();
     }
     if (numbers.size() != NUMBERS_BEFORE_ENDS + queues || numbers.getFirst() > queues) {
-      throw MessageRequestChecks.invalid("'cursor' was not issued by this API");
+      throw MessageRequestValidator.invalid("'cursor' was not issued by this API");
     }
     return new ResendCursor(
         Math.toIntExact(numbers.getFirst()),

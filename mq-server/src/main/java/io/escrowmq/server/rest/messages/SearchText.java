@@ -1,6 +1,6 @@
 package io.escrowmq.server.rest.messages;
 
-import io.escrowmq.server.rest.bodies.PlainBody;
+import io.escrowmq.server.rest.bodies.DecompressedBody;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
@@ -43,8 +43,8 @@ record SearchText(String text) {
   }
 
   private boolean isInBody(Message message) {
-    PlainBody body = PlainBody.of(message, MAX_BODY_BYTES);
-    return body.packed().isEmpty()
+    DecompressedBody body = DecompressedBody.of(message, MAX_BODY_BYTES);
+    return body.compression().isEmpty()
         && isIn(StandardCharsets.UTF_8.decode(body.bytes().duplicate()).toString());
   }
 

@@ -3,7 +3,7 @@ package io.escrowmq.server.rest.messages;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.escrowmq.http.api.SentProperties;
+import io.escrowmq.http.api.UserPropertiesMapper;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.NotFoundErrors;
 import io.escrowmq.server.rest.RequiresRole;
@@ -32,7 +32,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.OPERATE)
 @RequestMapping("/api/v1/messages")
-record SendController(BrokerResolver doors, RestCaller caller) {
+record SendController(BrokerResolver brokers, RestCaller caller) {
 
   /** The producer group that marks a message as sent by an operator. */
   private static final String PRODUCER_GROUP = "EMQ_OPERATOR";
@@ -69,12 +69,12 @@ record SendController(BrokerResolver doors, RestCaller caller) {
   Sent send(@RequestBody Wish input) {
     String topic = input.topic();
     if (topic == null || topic.isBlank() || input.body() == null) {
-      throw MessageRequestChecks.invalid("A message needs a 'topic' and a 'body'");
+      throw MessageRequestValidator.invalid("A message needs a 'topic' and a 'body'");
     }
     if (input.keys() != null && input.keys().contains(null)) {
-      throw MessageRequestChecks.invalid("'keys' must not contain null");
+      throw MessageRequestValidator.invalid("'keys' must not contain null");
     }
-    BrokerServices broker = doors.current();
+    BrokerServices broker = brokers.current();
     if (broker.topics().configured(topic).isEmpty()) {
       throw NotFoundErrors.topic(topic);
     }
@@ -90,7 +90,7 @@ record SendController(BrokerResolver doors, RestCaller caller) {
             .withTag(input.tag() == null ? "" : input.tag().strip())
             .withKeys(input.keys() == null ? List.of() : input.keys())
             .withDeliverAtMs(TimeParameters.ms("deliverAt", input.deliverAt(), 0));
-    return SentProperties.applyTo(message, input.properties());
+    return UserPropertiesMapper.applyTo(message, input.properties());
   }
 
   private SendRequest request(PlainMessage message) {

@@ -22,11 +22,11 @@ record TopicBrowser(BrokerServices broker) {
   Messages browse(String name, MessageQuery query) {
     TopicConfig topic =
         broker.topics().configured(name).orElseThrow(() -> NotFoundErrors.topic(name));
-    int limit = MessageRequestChecks.limit(query.limit());
+    int limit = MessageRequestValidator.limit(query.limit());
     Optional<SearchText> search = SearchText.of(query.search());
     if (query.offset() != null) {
       if (search.isPresent()) {
-        throw MessageRequestChecks.invalid(
+        throw MessageRequestValidator.invalid(
             "'search' cannot be combined with 'offset': a search starts at the newest message");
       }
       return from(topic, query, query.offset(), limit);
@@ -57,9 +57,9 @@ record TopicBrowser(BrokerServices broker) {
   private Messages from(TopicConfig topic, MessageQuery query, long offset, int limit) {
     Integer number = query.queue();
     if (number == null) {
-      throw MessageRequestChecks.invalid("'offset' requires 'queue'");
+      throw MessageRequestValidator.invalid("'offset' requires 'queue'");
     }
-    MessageRequestChecks.checkQueueAndOffset(number, offset);
+    MessageRequestValidator.checkQueueAndOffset(number, offset);
     QueueId queue = queues(topic, number).getFirst();
     OffsetServices offsets = broker.offsets();
     long begin = BrowseCursor.parse(query.cursor()).map(it -> it.offset() + 1).orElse(offset);
@@ -80,7 +80,7 @@ record TopicBrowser(BrokerServices broker) {
       return DeadLetterQueues.of(topic);
     }
     if (only < 0 || only >= queues) {
-      throw MessageRequestChecks.invalid(
+      throw MessageRequestValidator.invalid(
           "Topic " + topic.name() + " has queues 0 to " + (queues - 1) + ", not " + only);
     }
     return List.of(new QueueId(topic.name(), only));
@@ -88,7 +88,7 @@ record TopicBrowser(BrokerServices broker) {
 
   /** Returns the message at the offset, or rejects the request as not found. */
   static Message existing(OffsetServices offsets, String topic, int queue, long offset) {
-    MessageRequestChecks.checkQueueAndOffset(queue, offset);
+    MessageRequestValidator.checkQueueAndOffset(queue, offset);
     Message found =
         offsets.look(new QueueId(topic, queue), offset, 1).stream()
             .filter(message -> message.queueOffset() == offset)

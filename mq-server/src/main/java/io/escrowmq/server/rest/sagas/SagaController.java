@@ -32,7 +32,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/sagas")
-record SagaController(BrokerResolver doors, RestCaller caller) {
+record SagaController(BrokerResolver brokers, RestCaller caller) {
   private static final int DEFAULT_LIMIT = 100;
 
   /**
@@ -145,18 +145,19 @@ record SagaController(BrokerResolver doors, RestCaller caller) {
   @RequiresRole(Role.OPERATE)
   @PostMapping("/{id}/retry")
   @MergedBy(MergeFunction.FirstMatch.class)
-  ResponseEntity<Steered> retry(@PathVariable String id, @RequestBody Wish wish) {
-    return apply(id, SagaWish.of(SagaWish.Kind.RETRY), wish);
+  ResponseEntity<Steered> retry(@PathVariable String id, @RequestBody Wish action) {
+    return apply(id, SagaWish.of(SagaWish.Kind.RETRY), action);
   }
 
   /**
-   * Starts compensating the saga, as if its time limit had passed. If the four-eyes rule is enabled, proposes or confirms the action instead.
+   * Starts compensating the saga, as if its time limit had passed. If the four-eyes rule is
+   * enabled, proposes or confirms the action instead.
    */
   @RequiresRole(Role.SETTLE)
   @PostMapping("/{id}/turn-back")
   @MergedBy(MergeFunction.FirstMatch.class)
-  ResponseEntity<Steered> turnBack(@PathVariable String id, @RequestBody Wish wish) {
-    return apply(id, SagaWish.of(SagaWish.Kind.TURN_BACK), wish);
+  ResponseEntity<Steered> turnBack(@PathVariable String id, @RequestBody Wish action) {
+    return apply(id, SagaWish.of(SagaWish.Kind.TURN_BACK), action);
   }
 
   /**
@@ -172,25 +173,25 @@ record SagaController(BrokerResolver doors, RestCaller caller) {
             "outcome",
             Objects.requireNonNullElse(reply.outcome(), ""),
             Stream.of(SagaWish.Kind.values()).filter(SagaWish.Kind::answers).toList());
-    SagaWish wish =
+    SagaWish action =
         new SagaWish(
             kind,
             Objects.requireNonNullElse(reply.step(), ""),
             Objects.requireNonNullElse(reply.answer(), ""));
-    return apply(id, wish, new Wish(reply.reason(), reply.operator()));
+    return apply(id, action, new Wish(reply.reason(), reply.operator()));
   }
 
   /** Withdraws the proposed action for a saga. */
   @RequiresRole(Role.SETTLE)
   @PostMapping("/{id}/withdraw")
   @MergedBy(MergeFunction.FirstMatch.class)
-  ResponseEntity<Steered> withdraw(@PathVariable String id, @RequestBody Wish wish) {
-    return apply(id, SagaWish.of(SagaWish.Kind.WITHDRAW), wish);
+  ResponseEntity<Steered> withdraw(@PathVariable String id, @RequestBody Wish action) {
+    return apply(id, SagaWish.of(SagaWish.Kind.WITHDRAW), action);
   }
 
-  private ResponseEntity<Steered> apply(String id, SagaWish wish, Wish by) {
+  private ResponseEntity<Steered> apply(String id, SagaWish action, Wish by) {
     return switch (desk()
-        .steer(id, wish, caller.operator(by.operator()), ManualDecision.reason(by.reason()))) {
+        .steer(id, action, caller.operator(by.operator()), ManualDecision.reason(by.reason()))) {
       case SagaDesk.Verdict.Applied it ->
           ResponseEntity.ok(new Steered("applied", it.status(), null));
       case SagaDesk.Verdict.Proposed it ->
@@ -210,6 +211,6 @@ record SagaController(BrokerResolver doors, RestCaller caller) {
   }
 
   private SagaDesk desk() {
-    return doors.current().operations().sagaDesk();
+    return brokers.current().operations().sagaDesk();
   }
 }

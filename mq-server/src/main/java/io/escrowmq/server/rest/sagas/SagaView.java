@@ -76,11 +76,11 @@ record SagaView(
       String reason,
       Instant until) {
     static Proposal of(SagaDetails.Proposal it) {
-      SagaWish wish = it.wish();
+      SagaWish action = it.wish();
       return new Proposal(
-          wish.kind(),
-          nullIfEmpty(wish.step()),
-          nullIfEmpty(wish.answer()),
+          action.kind(),
+          nullIfEmpty(action.step()),
+          nullIfEmpty(action.answer()),
           it.operator(),
           it.reason(),
           Instant.ofEpochMilli(it.untilMs()));

@@ -26,7 +26,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @AnsweredBy(AnsweredBy.RouteTarget.THIS_SERVER)
 @RequestMapping("/api/v1/backups")
-record BackupController(StoreBackups backups, ServerAuditRecorder records) {
+record BackupController(StoreBackups backups, ServerAuditRecorder auditRecorder) {
 
   /**
    * A request for a backup.
@@ -106,7 +106,7 @@ record BackupController(StoreBackups backups, ServerAuditRecorder records) {
   }
 
   private BackupState recorded(BackupState begun) {
-    records.write("backup.begin", begun.id(), Map.of("directory", begun.folder().toString()));
+    auditRecorder.write("backup.begin", begun.id(), Map.of("directory", begun.folder().toString()));
     return begun;
   }
 

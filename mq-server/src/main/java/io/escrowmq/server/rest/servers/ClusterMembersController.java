@@ -83,9 +83,7 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
     return view(cluster);
   }
 
-  /**
-   * Removes a member. The other members first take over its shards, and then it loses its vote.
-   */
+  /** Removes a member. The other members first take over its shards, and then it loses its vote. */
   @DeleteMapping("/{member}")
   @AnsweredBy(AnsweredBy.RouteTarget.FIRST_BROKER)
   @RequiresRole(Role.ADMIN)

@@ -31,7 +31,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RequiresRole(Role.LOOK)
 @AnsweredBy(AnsweredBy.RouteTarget.THIS_SERVER)
 @RequestMapping("/api/v1/cluster")
-record ClusterStatusController(NodeLifecycle lifecycle, ServerAuditRecorder records) {
+record ClusterStatusController(NodeLifecycle lifecycle, ServerAuditRecorder auditRecorder) {
 
   /**
    * The state of the cluster as this server knows it.
@@ -153,10 +153,12 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerAuditRecorder reco
       throw ApiException.conflict(
           "NO_OTHER_SERVER",
           "This server does not share its store, so no other server can take over",
-          "Stop the server without draining: clients continue after its restart. With" + " several servers, clients do not have to wait: docs/operating/cluster.md.");
+          "Stop the server without draining: clients continue after its restart. With"
+              + " several servers, clients do not have to wait: docs/operating/cluster.md.");
     }
     // Recorded first, while this server still has a broker that can write the record.
-    records.write(drained ? "server.drain" : "server.undrain", cluster.serverName(), Map.of());
+    auditRecorder.write(
+        drained ? "server.drain" : "server.undrain", cluster.serverName(), Map.of());
     cluster.drain(drained);
     return status();
   }

@@ -16,13 +16,13 @@ import org.springframework.stereotype.Component;
  * does not prevent a backup.
  */
 @Component
-record ServerAuditRecorder(BrokerResolver doors, RestCaller caller) {
+record ServerAuditRecorder(BrokerResolver brokerResolver, RestCaller caller) {
 
   private static final Logger log = LoggerFactory.getLogger(ServerAuditRecorder.class);
 
   /** Records an action of the current request's caller, for example {@code backup.begin}. */
   void write(String action, String subject, Map<String, ?> details) {
-    List<BrokerServices> brokers = doors.local();
+    List<BrokerServices> brokers = brokerResolver.local();
     if (brokers.isEmpty()) {
       log.info(
           "{} {} by {}: not written to the audit log, because this server has no broker",

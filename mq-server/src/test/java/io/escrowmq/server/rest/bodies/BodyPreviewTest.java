@@ -87,8 +87,9 @@ final class BodyPreviewTest {
         .isEqualTo("[\n  1\n]");
     byte[] bomb = zlib(new byte[64 << 20]);
     assertThat(bomb).hasSizeLessThan(100_000);
-    PlainBody beginning = PlainBody.of(message(bomb, MessageFormat.FLAG_COMPRESSED), 512);
-    assertThat(beginning.cut()).isTrue();
+    DecompressedBody beginning =
+        DecompressedBody.of(message(bomb, MessageFormat.FLAG_COMPRESSED), 512);
+    assertThat(beginning.truncated()).isTrue();
     assertThat(beginning.bytes().capacity()).isLessThan(1_000);
   }
 

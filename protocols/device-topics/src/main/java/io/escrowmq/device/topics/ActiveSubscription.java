@@ -6,9 +6,7 @@ import io.escrowmq.spi.storage.QueueId;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A subscription of a connected session: one topic filter and its delivery state.
- */
+/** A subscription of a connected session: one topic filter and its delivery state. */
 final class ActiveSubscription {
 
   final ConnectedSession connectedSession;

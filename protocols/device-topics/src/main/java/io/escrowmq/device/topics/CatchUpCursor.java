@@ -32,7 +32,8 @@ final class CatchUpCursor {
   }
 
   /**
-   * Advances the cursor, and ends the catch-up when the cursor reaches the head. Before that, the session row need not be marked as stale: any message that was delivered has already marked it.
+   * Advances the cursor, and ends the catch-up when the cursor reaches the head. Before that, the
+   * session row need not be marked as stale: any message that was delivered has already marked it.
    */
   void moveTo(long offset) {
     cursor = offset;

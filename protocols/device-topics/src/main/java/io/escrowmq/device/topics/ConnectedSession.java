@@ -40,7 +40,8 @@ final class ConnectedSession {
 
   private enum State {
     /**
-     * Delivery is paused until the client has been sent the response to its connect or subscribe request.
+     * Delivery is paused until the client has been sent the response to its connect or subscribe
+     * request.
      */
     PAUSED,
     ATTACHED,
@@ -120,7 +121,8 @@ final class ConnectedSession {
   }
 
   /**
-   * Returns whether the session has no lag, no in-flight messages and no retained messages left to send, so that the reader offsets fully describe its position.
+   * Returns whether the session has no lag, no in-flight messages and no retained messages left to
+   * send, so that the reader offsets fully describe its position.
    */
   boolean isCaughtUp() {
     return catchUpCursors.isEmpty()

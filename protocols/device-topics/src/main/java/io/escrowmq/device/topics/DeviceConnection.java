@@ -21,7 +21,8 @@ public interface DeviceConnection {
   default void flush() {}
 
   /**
-   * Sends the release (PUBREL in MQTT) for the packet id of a QoS 2 message, after all earlier messages.
+   * Sends the release (PUBREL in MQTT) for the packet id of a QoS 2 message, after all earlier
+   * messages.
    */
   void release(int packetId);
 

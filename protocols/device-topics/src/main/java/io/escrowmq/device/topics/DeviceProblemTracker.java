@@ -20,17 +20,18 @@ final class DeviceProblemTracker {
   private static final int MAX_ENTRIES = 1_000;
 
   /**
-   * The number of consecutive takeovers that suggests a shared client id. A client that reconnects after a network failure also takes over its own session, but less often.
+   * The number of consecutive takeovers that suggests a shared client id. A client that reconnects
+   * after a network failure also takes over its own session, but less often.
    */
-  private static final int SUSPICIOUS_TAKE_OVERS = 3;
+  private static final int SUSPICIOUS_TAKEOVERS = 3;
 
   private static final long TAKEOVER_WINDOW_MS = Duration.ofMinutes(1).toMillis();
-  private static final long SHARED_MS = Duration.ofMinutes(10).toMillis();
-  private static final long MISSED_MS = Duration.ofDays(1).toMillis();
-  private static final long ELSEWHERE_MS = Duration.ofMinutes(1).toMillis();
+  private static final long SHARED_ID_REPORT_MS = Duration.ofMinutes(10).toMillis();
+  private static final long MISSED_REPORT_MS = Duration.ofDays(1).toMillis();
+  private static final long SPLIT_TOPIC_REPORT_MS = Duration.ofMinutes(1).toMillis();
 
   private final TimeSource time;
-  private final SequencedMap<ProblemKey, DeviceTrouble> known = new LinkedHashMap<>();
+  private final SequencedMap<ProblemKey, DeviceTrouble> problems = new LinkedHashMap<>();
   private long missedMessages;
 
   private record ProblemKey(DeviceTrouble.Kind kind, SessionKey subject) {}
@@ -39,9 +40,9 @@ final class DeviceProblemTracker {
     this.time = time;
   }
 
-  synchronized void takenOver(SessionKey session) {
+  synchronized void recordTakeover(SessionKey session) {
     if (add(DeviceTrouble.Kind.CLIENT_ID_SHARED, session, 1, TAKEOVER_WINDOW_MS)
-        == SUSPICIOUS_TAKE_OVERS) {
+        == SUSPICIOUS_TAKEOVERS) {
       LOG.warn(
           "Connections with the client id {} keep taking over each other's session; give"
               + " each device its own client id",
@@ -49,29 +50,30 @@ final class DeviceProblemTracker {
     }
   }
 
-  synchronized void missed(SessionKey session, long messages) {
+  synchronized void recordMissed(SessionKey session, long messages) {
     missedMessages += messages;
-    long _ = add(DeviceTrouble.Kind.MESSAGES_MISSED, session, messages, MISSED_MS);
+    long _ = add(DeviceTrouble.Kind.MESSAGES_MISSED, session, messages, MISSED_REPORT_MS);
   }
 
-  synchronized void elsewhere(String topic) {
-    if (add(DeviceTrouble.Kind.TOPIC_ELSEWHERE, new SessionKey("", topic), 1, ELSEWHERE_MS) == 1) {
+  synchronized void recordSplitTopic(String topic) {
+    if (add(DeviceTrouble.Kind.TOPIC_ELSEWHERE, new SessionKey("", topic), 1, SPLIT_TOPIC_REPORT_MS)
+        == 1) {
       LOG.warn(
-          "Devices receive only some messages of topic {}, because the topic also exists on" + " other brokers. Delete it on those brokers",
+          "Devices receive only some messages of topic {}, because the topic also exists on"
+              + " other brokers. Delete it on those brokers",
           topic);
     }
   }
 
-  private long add(DeviceTrouble.Kind kind, SessionKey subject, long delta, long rememberedMs) {
+  private long add(DeviceTrouble.Kind kind, SessionKey subject, long delta, long windowMs) {
     long nowMs = time.nowMs();
     ProblemKey problemKey = new ProblemKey(kind, subject);
-    DeviceTrouble before = known.remove(problemKey);
-    long count =
-        delta + (before == null || nowMs - before.atMs() > rememberedMs ? 0 : before.count());
-    known.put(
+    DeviceTrouble before = problems.remove(problemKey);
+    long count = delta + (before == null || nowMs - before.atMs() > windowMs ? 0 : before.count());
+    problems.put(
         problemKey, new DeviceTrouble(kind, subject.user(), subject.clientId(), count, nowMs));
-    if (known.size() > MAX_ENTRIES) {
-      known.pollFirstEntry();
+    if (problems.size() > MAX_ENTRIES) {
+      problems.pollFirstEntry();
     }
     return count;
   }
@@ -79,7 +81,7 @@ final class DeviceProblemTracker {
   /** Returns the problems that are still relevant, newest first. */
   synchronized List<DeviceTrouble> current() {
     long nowMs = time.nowMs();
-    return known.reversed().values().stream()
+    return problems.reversed().values().stream()
         .filter(it -> isCurrent(it, nowMs - it.atMs()))
         .toList();
   }
@@ -91,9 +93,10 @@ final class DeviceProblemTracker {
 
   private static boolean isCurrent(DeviceTrouble trouble, long ageMs) {
     return switch (trouble.kind()) {
-      case CLIENT_ID_SHARED -> trouble.count() >= SUSPICIOUS_TAKE_OVERS && ageMs < SHARED_MS;
-      case MESSAGES_MISSED -> ageMs < MISSED_MS;
-      case TOPIC_ELSEWHERE -> ageMs < ELSEWHERE_MS;
+      case CLIENT_ID_SHARED ->
+          trouble.count() >= SUSPICIOUS_TAKEOVERS && ageMs < SHARED_ID_REPORT_MS;
+      case MESSAGES_MISSED -> ageMs < MISSED_REPORT_MS;
+      case TOPIC_ELSEWHERE -> ageMs < SPLIT_TOPIC_REPORT_MS;
     };
   }
 

@@ -106,7 +106,8 @@ final class DeviceSubscriptions {
   }
 
   /**
-   * Starts reading for the filter and returns its start offsets: the end offset of each queue that the session has not read to its end.
+   * Starts reading for the filter and returns its start offsets: the end offset of each queue that
+   * the session has not read to its end.
    */
   private Map<QueueId, Long> open(ConnectedSession connectedSession, TopicFilter topicFilter) {
     queueFeedRegistry.open(topicFilter);

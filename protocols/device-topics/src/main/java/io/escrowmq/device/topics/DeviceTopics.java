@@ -50,8 +50,10 @@ public final class DeviceTopics implements AutoCloseable {
 
   /**
    * Creates the instance without starting it.
+   *
    * @param place the location of the device broker, which must be on this server
-   * @param maxStoredPerUser the maximum number of persistent sessions per user. Only one protocol of a broker can have persistent sessions and wills; the others pass 0
+   * @param maxStoredPerUser the maximum number of persistent sessions per user. Only one protocol
+   *     of a broker can have persistent sessions and wills; the others pass 0
    */
   public DeviceTopics(String protocol, DevicePlace place, TimeSource time, int maxStoredPerUser) {
     DeviceServices services = place.here().orElseThrow();
@@ -151,7 +153,8 @@ public final class DeviceTopics implements AutoCloseable {
   }
 
   /**
-   * Checks whether topics that devices subscribe to have also been created on other brokers. Blocks; call periodically.
+   * Checks whether topics that devices subscribe to have also been created on other brokers.
+   * Blocks; call periodically.
    */
   public void watchCluster() {
     try {

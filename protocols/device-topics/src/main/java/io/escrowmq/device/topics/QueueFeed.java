@@ -11,7 +11,8 @@ import java.util.stream.LongStream;
 final class QueueFeed {
 
   /**
-   * The maximum lag, in messages, at which a session gets priority. A session with more lag waits for the shared catch-up pass.
+   * The maximum lag, in messages, at which a session gets priority. A session with more lag waits
+   * for the shared catch-up pass.
    */
   static final int NEAR_HEAD_MESSAGES = 16_384;
 

@@ -18,14 +18,14 @@ import java.util.stream.Stream;
 /**
  * Tracks the queues that connected sessions read, and the filters of those sessions. A queue has a
  * feed as long as a filter covers its topic. Confined to the session event loop, except for {@link
- * #isSubscribed} and {@link #arrived}.
+ * #isSubscribed} and {@link #onMessageArrived}.
  */
 final class QueueFeedRegistry {
 
   final FilterTree tree = new FilterTree();
 
   /** Feeds that may have new messages. */
-  final Set<QueueFeed> fresh = new LinkedHashSet<>();
+  final Set<QueueFeed> withNewMessages = new LinkedHashSet<>();
 
   private final DeviceLog log;
   private final SessionTaskQueue sessionTaskQueue;
@@ -44,7 +44,7 @@ final class QueueFeedRegistry {
         || (wildcards.get() > 0 && SubscribedTopics.matchesLeadingWildcard(topic));
   }
 
-  void arrived(QueueId queue) {
+  void onMessageArrived(QueueId queue) {
     if (arrivals.add(queue)) {
       sessionTaskQueue.execute(() -> handleArrival(queue));
     }
@@ -55,7 +55,7 @@ final class QueueFeedRegistry {
     if (isSubscribed(queue.topic())) {
       List<QueueFeed> queueFeeds = addMissingFeeds(queue.topic(), true);
       if (queue.queue() < queueFeeds.size()) {
-        fresh.add(queueFeeds.get(queue.queue()));
+        withNewMessages.add(queueFeeds.get(queue.queue()));
       }
     }
   }
@@ -79,7 +79,7 @@ final class QueueFeedRegistry {
       QueueId queue = new QueueId(topic, number);
       more.add(new QueueFeed(queue, level.get(), fromStart ? 0 : log.bounds(queue).max()));
     }
-    fresh.addAll(more.subList(queueFeeds.size(), queues));
+    withNewMessages.addAll(more.subList(queueFeeds.size(), queues));
     byTopic.put(topic, more);
     return more;
   }

@@ -12,7 +12,8 @@ import java.util.Set;
 final class ReadySessions {
 
   /**
-   * The maximum total size, across all sessions, of the messages that wait for row writes. These messages are decompressed, and do not yet count against any connection's memory limit.
+   * The maximum total size, across all sessions, of the messages that wait for row writes. These
+   * messages are decompressed, and do not yet count against any connection's memory limit.
    */
   private static final int MAX_WAITING_BYTES = 16 << 20;
 
@@ -20,7 +21,8 @@ final class ReadySessions {
   final Set<ConnectedSession> woken = new LinkedHashSet<>();
 
   /**
-   * Sessions that wait for a condition whose change triggers no notification. They are woken at the next tick.
+   * Sessions that wait for a condition whose change triggers no notification. They are woken at the
+   * next tick.
    */
   final Set<ConnectedSession> polling = new LinkedHashSet<>();
 

@@ -170,7 +170,8 @@ record SessionAdminView(SessionEventLoop sessionEventLoop) implements DeviceSess
     }
     Map<QueueId, Long> read =
         new HashMap<>(
-            new StoredCursors(sessionEventLoop.sessionContext.sessionWriter()).lowest(readable));
+            new StoredCursorScanner(sessionEventLoop.sessionContext.sessionWriter())
+                .lowest(readable));
     readable.stream()
         .filter(it -> sessionEventLoop.queueFeedRegistry.isSubscribed(it.topic()))
         .forEach(it -> read.putIfAbsent(it, Long.MAX_VALUE));

@@ -78,7 +78,8 @@ record SessionContext(
   }
 
   /**
-   * Stores a message atomically with row changes; the result is false if a precondition failed. Thread-safe; never blocks.
+   * Stores a message atomically with row changes; the result is false if a precondition failed.
+   * Thread-safe; never blocks.
    */
   CompletionStage<Boolean> publish(
       ClientIdentity clientIdentity, long publisher, DeviceMessage message, List<Mutation> rows) {

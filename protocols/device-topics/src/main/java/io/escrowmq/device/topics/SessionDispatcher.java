@@ -204,9 +204,7 @@ final class SessionDispatcher {
     }
   }
 
-  /**
-   * Handles the client's confirmation that it has received a QoS 2 message (PUBREC in MQTT).
-   */
+  /** Handles the client's confirmation that it has received a QoS 2 message (PUBREC in MQTT). */
   void received(ConnectedSession connectedSession, int packetId) {
     InFlightMessages.InFlightMessage inFlightMessage =
         connectedSession.inFlightMessages.find(packetId);
@@ -232,9 +230,7 @@ final class SessionDispatcher {
         () -> connectedSession.deviceConnection.release(inFlightMessage.id));
   }
 
-  /**
-   * Handles the client's confirmation that the packet id is released (PUBCOMP in MQTT).
-   */
+  /** Handles the client's confirmation that the packet id is released (PUBCOMP in MQTT). */
   void completed(ConnectedSession connectedSession, int packetId) {
     InFlightMessages.InFlightMessage inFlightMessage =
         connectedSession.inFlightMessages.find(packetId);
@@ -288,11 +284,13 @@ final class SessionDispatcher {
   }
 
   /**
-   * Sends the retained message that has replaced an unacknowledged one, if its QoS is 0. Such a message is not delivered from its queue, so the client would otherwise get no retained message for the path.
+   * Sends the retained message that has replaced an unacknowledged one, if its QoS is 0. Such a
+   * message is not delivered from its queue, so the client would otherwise get no retained message
+   * for the path.
    */
   private void sendReplacement(
-      ConnectedSession connectedSession, SessionRow.StoredDelivery flight) {
-    if (flight.source() instanceof SessionRow.RetainedAt it
+      ConnectedSession connectedSession, SessionRow.StoredDelivery storedDelivery) {
+    if (storedDelivery.source() instanceof SessionRow.RetainedAt it
         && mayRead(connectedSession, it.path())) {
       sessionContext
           .services()
@@ -300,7 +298,7 @@ final class SessionDispatcher {
           .find(it.path())
           .map(newer -> DeviceMessageCodec.of(newer, it.path()))
           .filter(newer -> newer.deviceMessage().qos() == 0 && !isExpired(newer))
-          .map(newer -> outgoing(connectedSession, newer, 0, true, flight.filterIds()))
+          .map(newer -> outgoing(connectedSession, newer, 0, true, storedDelivery.filterIds()))
           .ifPresent(newer -> {
             boolean _ = send(connectedSession, newer, null, () -> {});
           });
@@ -312,9 +310,9 @@ final class SessionDispatcher {
    * sent to this client.
    */
   private Optional<OutboundPublish> redelivery(
-      ConnectedSession connectedSession, SessionRow.StoredDelivery flight) {
+      ConnectedSession connectedSession, SessionRow.StoredDelivery storedDelivery) {
     Optional<PublishedMessage> found =
-        switch (flight.source()) {
+        switch (storedDelivery.source()) {
           case SessionRow.RetainedAt it -> findUnchangedRetained(it);
           case SessionRow.InQueue it -> readStored(connectedSession, it);
         };
@@ -323,11 +321,11 @@ final class SessionDispatcher {
         .map(it ->
             new OutboundPublish(
                 it.deviceMessage(),
-                flight.qos(),
-                flight.retain(),
-                flight.filterIds(),
+                storedDelivery.qos(),
+                storedDelivery.retain(),
+                storedDelivery.filterIds(),
                 it.secondsLeft(sessionContext.time().nowMs()),
-                flight.packetId(),
+                storedDelivery.packetId(),
                 true))
         .filter(connectedSession.deviceConnection::fits);
   }
@@ -354,7 +352,7 @@ final class SessionDispatcher {
             .read(place.queue(), place.offset(), SINGLE_MESSAGE)
             .messages();
     if (found.isEmpty()) {
-      sessionContext.deviceProblemTracker().missed(connectedSession.identity.key(), 1);
+      sessionContext.deviceProblemTracker().recordMissed(connectedSession.identity.key(), 1);
     }
     return found.stream()
         .findFirst()

@@ -62,7 +62,7 @@ final class SessionEventLoop {
         sessionContext
             .services()
             .log()
-            .watch(queueFeedRegistry::isSubscribed, queueFeedRegistry::arrived)) {
+            .watch(queueFeedRegistry::isSubscribed, queueFeedRegistry::onMessageArrived)) {
       recover();
       while (!stopped) {
         runOnce();

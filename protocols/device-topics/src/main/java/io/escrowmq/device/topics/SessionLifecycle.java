@@ -59,7 +59,7 @@ final class SessionLifecycle {
     boolean writes = admit(request, sessionRegistry.find(key));
     if (sessionRegistry.find(key) instanceof SessionRegistry.Connected old) {
       sessionContext.eventCounters().count(SessionContext.Event.SESSIONS_TAKEN_OVER);
-      sessionContext.deviceProblemTracker().takenOver(key);
+      sessionContext.deviceProblemTracker().recordTakeover(key);
       old.connectedSession()
           .disconnect(
               DeviceConnection.DisconnectReason.TAKEN_OVER,
@@ -91,7 +91,8 @@ final class SessionLifecycle {
   }
 
   /**
-   * Rejects the connect if the session cannot be persisted, and returns whether the connect requires a write.
+   * Rejects the connect if the session cannot be persisted, and returns whether the connect
+   * requires a write.
    */
   private boolean admit(ConnectRequest request, SessionRegistry.@Nullable Entry known) {
     SessionKey key = request.clientIdentity().key();

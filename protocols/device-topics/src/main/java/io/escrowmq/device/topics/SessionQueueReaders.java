@@ -45,19 +45,19 @@ final class SessionQueueReaders {
   }
 
   boolean isBusy() {
-    return !catchingUp.isEmpty() || !queueFeedRegistry.fresh.isEmpty();
+    return !catchingUp.isEmpty() || !queueFeedRegistry.withNewMessages.isEmpty();
   }
 
   /** Reads one page of each queue that has messages to deliver. */
   void step() {
     forEachFeed(catchingUp, this::catchUp);
-    forEachFeed(queueFeedRegistry.fresh, this::readHead);
+    forEachFeed(queueFeedRegistry.withNewMessages, this::readHead);
   }
 
   /** Schedules the failed reads for a retry, and clears the page cache. */
   void retryAndEvict() {
     catchingUp.addAll(failed);
-    queueFeedRegistry.fresh.addAll(failed);
+    queueFeedRegistry.withNewMessages.addAll(failed);
     failed.clear();
     queuePageCache.evictTo(0);
   }
@@ -146,7 +146,7 @@ final class SessionQueueReaders {
   private void recordMissed(CatchUpCursor catchUpCursor, long first) {
     sessionContext
         .deviceProblemTracker()
-        .missed(catchUpCursor.connectedSession.identity.key(), first - catchUpCursor.cursor);
+        .recordMissed(catchUpCursor.connectedSession.identity.key(), first - catchUpCursor.cursor);
     catchUpCursor.cursor = first;
   }
 

@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Recovers the session state that the previous server process left in the store. For sessions that were connected at the time, the reader offsets are copied into the session rows before any reader advances again.
+ * Recovers the session state that the previous server process left in the store. For sessions that
+ * were connected at the time, the reader offsets are copied into the session rows before any reader
+ * advances again.
  */
 record SessionRecovery(
     SessionContext sessionContext, SessionRegistry sessionRegistry, WillPublisher willPublisher) {
@@ -33,7 +35,7 @@ record SessionRecovery(
               () -> sessionWriter.delete(DeviceTable.READERS, new ReaderRow(queue, offset).key()));
         });
     Map<SessionKey, Long> incarnations = new HashMap<>();
-    Map<Duration, Long> tooOld = new HashMap<>();
+    Map<Duration, Long> cutoffsByExpiry = new HashMap<>();
     sessionWriter.scan(
         DeviceTable.SESSIONS,
         Bytes.EMPTY,
@@ -41,7 +43,7 @@ record SessionRecovery(
           SessionKey key = SessionKey.of(row.key());
           SessionRow session = SessionRow.of(row.value());
           incarnations.put(key, session.incarnation());
-          changes.add(session(key, session, readers, remainingExpiryMs(session, tooOld)));
+          changes.add(session(key, session, readers, remainingExpiryMs(session, cutoffsByExpiry)));
         });
     sessionWriter.scan(
         DeviceTable.RECEIVED,
@@ -77,12 +79,12 @@ record SessionRecovery(
         .among(readers.keySet())
         .forEach(topic -> reached.putAll(readers.getOrDefault(topic, Map.of())));
     SessionRow left = row.afterCrash(sessionContext.storeMs(), reached);
-    Bytes lifted = left.value();
+    Bytes withReaderOffsets = left.value();
     // If the row is too large with the reader offsets, they are omitted: the session receives
     // duplicates, but is not lost.
     Bytes value =
-        lifted.size() <= Tables.MAX_VALUE_BYTES
-            ? lifted
+        withReaderOffsets.size() <= Tables.MAX_VALUE_BYTES
+            ? withReaderOffsets
             : row.afterCrash(left.awaySinceMs(), Map.of()).value();
     return () -> {
       sessionContext.sessionWriter().put(DeviceTable.SESSIONS, key.bytes(), value);
@@ -91,14 +93,16 @@ record SessionRecovery(
   }
 
   /**
-   * Returns the time until the session expires. The clock may be wrong at startup, so a session gets its full expiry interval again unless the store's own time shows that it has expired.
+   * Returns the time until the session expires. The clock may be wrong at startup, so a session
+   * gets its full expiry interval again unless the store's own time shows that it has expired.
    */
-  private long remainingExpiryMs(SessionRow row, Map<Duration, Long> tooOld) {
+  private long remainingExpiryMs(SessionRow row, Map<Duration, Long> cutoffsByExpiry) {
     Duration expiry = Duration.ofSeconds(row.expirySeconds());
     if (row.awaySinceMs() == SessionRow.CONNECTED) {
       return expiry.toMillis();
     }
-    long beforeMs = tooOld.computeIfAbsent(expiry, sessionContext.services().rows()::writtenBefore);
+    long beforeMs =
+        cutoffsByExpiry.computeIfAbsent(expiry, sessionContext.services().rows()::writtenBefore);
     return row.awaySinceMs() < beforeMs ? 0 : expiry.toMillis();
   }
 }

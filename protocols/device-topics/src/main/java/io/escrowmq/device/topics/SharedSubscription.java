@@ -58,7 +58,7 @@ final class SharedSubscription {
   private final ActiveSubscription activeSubscription;
   private final SessionContext sessionContext;
   private final SessionDispatcher sessionDispatcher;
-  private final PopServices popping;
+  private final PopServices popServices;
   private final Member member;
   private final Deque<Leased> waiting = new ArrayDeque<>();
   private final Set<Delivery> unacknowledged = new LinkedHashSet<>();
@@ -130,7 +130,7 @@ final class SharedSubscription {
     this.activeSubscription = subscription;
     this.sessionContext = sessionContext;
     this.sessionDispatcher = sessionDispatcher;
-    this.popping =
+    this.popServices =
         sessionContext.services().broker().as(clientIdentity.caller()).consuming().popping();
     TopicFilter topicFilter = subscription.topicFilter;
     this.member =
@@ -143,7 +143,8 @@ final class SharedSubscription {
   }
 
   /**
-   * Delivers and fetches messages while the session has room. Returns false once the subscription is closed and has no unacknowledged messages.
+   * Delivers and fetches messages while the session has room. Returns false once the subscription
+   * is closed and has no unacknowledged messages.
    */
   boolean pump() {
     ConnectedSession connectedSession = activeSubscription.connectedSession;
@@ -251,7 +252,7 @@ final class SharedSubscription {
     sessionContext
         .rights()
         .requireToShare(member.clientIdentity().caller(), member.paths(), member.group());
-    return popping.pop(request);
+    return popServices.pop(request);
   }
 
   private static List<Leased> leased(PopAnswer answer) {
@@ -353,7 +354,7 @@ final class SharedSubscription {
                       .join();
             }
             if (!done.isEmpty()) {
-              var _ = popping.ack(member.group(), done).toCompletableFuture().join();
+              var _ = popServices.ack(member.group(), done).toCompletableFuture().join();
             }
           } catch (RuntimeException e) {
             LOG.debug(

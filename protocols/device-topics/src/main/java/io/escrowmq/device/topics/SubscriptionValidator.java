@@ -63,13 +63,16 @@ record SubscriptionValidator(SessionContext sessionContext, Optional<DeviceClust
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,
           "the filter '" + filter + "' covers all topics, and other brokers have some of them",
-          "Subscribe to each topic separately, with the topic as the first level of the" + " filter.");
+          "Subscribe to each topic separately, with the topic as the first level of the"
+              + " filter.");
     }
     String topic = DevicePaths.topicOf(filter);
     if (cluster.isElsewhere(topic)) {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,
-          "other brokers have topic " + topic + " too, so devices would miss the messages stored there",
+          "other brokers have topic "
+              + topic
+              + " too, so devices would miss the messages stored there",
           "Create topics for devices on the first broker only.");
     }
     // Creates the topic here, because the first producer could otherwise create it on any broker.
@@ -81,6 +84,6 @@ record SubscriptionValidator(SessionContext sessionContext, Optional<DeviceClust
     others.ifPresent(cluster ->
         topics.stream()
             .filter(cluster::isElsewhere)
-            .forEach(sessionContext.deviceProblemTracker()::elsewhere));
+            .forEach(sessionContext.deviceProblemTracker()::recordSplitTopic));
   }
 }

@@ -69,7 +69,7 @@ final class WillPublisher {
     SessionKey key = request.clientIdentity().key();
     Bytes row = Bytes.wrap(key.childKey(sessionContext.random().number()).toArray());
     long delaySeconds = Math.min(will.delaySeconds(), request.expirySeconds());
-    long login =
+    long credentialHash =
         request
             .clientIdentity()
             .caller()
@@ -78,16 +78,17 @@ final class WillPublisher {
             .orElse(0L);
     WillRow value =
         new WillRow(
-            request.clientIdentity().address().getAddress(), login, delaySeconds, will.message());
+            request.clientIdentity().address().getAddress(),
+            credentialHash,
+            delaySeconds,
+            will.message());
     sessionContext.sessionWriter().put(DeviceTable.WILLS, row, value.value());
     bySession
         .computeIfAbsent(key, _ -> new ArrayList<>(1))
         .add(new Pending(key, row, will.delaySeconds()));
   }
 
-  /**
-   * Schedules a will that was recovered from the store at startup.
-   */
+  /** Schedules a will that was recovered from the store at startup. */
   void recovered(Bytes row, long delaySeconds) {
     Pending will = new Pending(SessionKey.of(row), row, delaySeconds);
     will.orphan = true;

@@ -10,12 +10,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message to add.
+ *
  * @param sequence the caller's sequence number of the message, 0 to 1023
  * @param keys a list, or one string with keys separated by spaces
  * @param tags an alias of {@code tag}
  * @param body the body as text; use {@code bodyBase64} for binary data
- * @param deliverAt the earliest time of visibility, in milliseconds since the epoch or as an ISO-8601 string
- * @param delayMs the delay until the message becomes visible; cannot be combined with {@code deliverAt}
+ * @param deliverAt the earliest time of visibility, in milliseconds since the epoch or as an
+ *     ISO-8601 string
+ * @param delayMs the delay until the message becomes visible; cannot be combined with {@code
+ *     deliverAt}
  */
 public record AddMessageRequest(
     @Nullable String group,
@@ -53,7 +56,7 @@ public record AddMessageRequest(
             MessageFields.deliverAtMs(deliveryTime(), delay, nowMs),
             Map.of());
     JsonRequests.requireUnicode("properties", properties);
-    PlainMessage whole = SentProperties.applyTo(message, properties);
+    PlainMessage whole = UserPropertiesMapper.applyTo(message, properties);
     return text("orderingKey", orderingKey)
         .filter(it -> !it.isEmpty())
         .map(whole::withOrderingKey)
@@ -66,7 +69,8 @@ public record AddMessageRequest(
   }
 
   /**
-   * Returns the delivery time as text. An empty string counts as absent, and a negative number means immediate delivery.
+   * Returns the delivery time as text. An empty string counts as absent, and a negative number
+   * means immediate delivery.
    */
   private Optional<String> deliveryTime() {
     String text = String.valueOf(deliverAt).strip();

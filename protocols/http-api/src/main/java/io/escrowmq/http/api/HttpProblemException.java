@@ -5,7 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.escrowmq.spi.protocol.http.Undecided;
 
 /**
- * Thrown to reject an HTTP request. The REST API and the HTTP protocol both send it as problem+json (RFC 9457).
+ * Thrown to reject an HTTP request. The REST API and the HTTP protocol both send it as problem+json
+ * (RFC 9457).
  */
 public class HttpProblemException extends RuntimeException {
 
@@ -29,23 +30,17 @@ public class HttpProblemException extends RuntimeException {
     this.hint = hint;
   }
 
-  /**
-   * Creates the error for a decision that conflicts with the transaction's state.
-   */
+  /** Creates the error for a decision that conflicts with the transaction's state. */
   HttpProblemException(Undecided why) {
     this(409, why.code(), why.detail(), why.hint());
   }
 
-  /**
-   * Returns the error for a parameter, member or header with an invalid value.
-   */
+  /** Returns the error for a parameter, member or header with an invalid value. */
   public static HttpProblemException invalid(String message, String hint) {
     return new HttpProblemException(400, "INVALID_PARAMETER", message, hint);
   }
 
-  /**
-   * Returns the error for a request that lacks a member or a parameter.
-   */
+  /** Returns the error for a request that lacks a member or a parameter. */
   public static HttpProblemException missing(String name) {
     return invalid("The request has no '" + name + "'", JsonRequests.HINT);
   }
@@ -58,9 +53,7 @@ public class HttpProblemException extends RuntimeException {
     return code;
   }
 
-  /**
-   * Returns the message, with any unpaired surrogates quoted from the request replaced.
-   */
+  /** Returns the message, with any unpaired surrogates quoted from the request replaced. */
   public String detail() {
     return new String(String.valueOf(getMessage()).getBytes(UTF_8), UTF_8);
   }

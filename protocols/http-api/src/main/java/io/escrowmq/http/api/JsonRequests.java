@@ -23,7 +23,8 @@ public final class JsonRequests {
       "See docs/http.md and docs/operating/rest.md, or GET /api/v1/openapi.json of the REST API.";
 
   /**
-   * The maximum number of JSON tokens. Each token becomes an object, so many short tokens would take about fifty times the memory of the body.
+   * The maximum number of JSON tokens. Each token becomes an object, so many short tokens would
+   * take about fifty times the memory of the body.
    */
   private static final long MAX_TOKENS = 1_000_000;
 
@@ -49,9 +50,7 @@ public final class JsonRequests {
     }
   }
 
-  /**
-   * Returns the error for a body that could not be bound. The cause is null for an absent body.
-   */
+  /** Returns the error for a body that could not be bound. The cause is null for an absent body. */
   public static HttpProblemException refusal(@Nullable JacksonException cause) {
     return switch (cause) {
       case PropertyBindingException unknown -> unknownMember(unknown);
@@ -84,9 +83,7 @@ public final class JsonRequests {
         HINT);
   }
 
-  /**
-   * Returns the error for a request whose body has the wrong structure.
-   */
+  /** Returns the error for a request whose body has the wrong structure. */
   public static HttpProblemException malformed(String message, String hint) {
     return new HttpProblemException(400, "INVALID_REQUEST", message, hint);
   }

@@ -17,9 +17,7 @@ public final class MessageFields {
 
   private MessageFields() {}
 
-  /**
-   * Returns the tag from {@code tag} or its alias {@code tags}; empty if there is none.
-   */
+  /** Returns the tag from {@code tag} or its alias {@code tags}; empty if there is none. */
   public static String tag(Optional<String> tag, Optional<String> tags) {
     if (tag.isPresent() && tags.isPresent()) {
       throw exclusive("tag", "tags");
@@ -27,9 +25,7 @@ public final class MessageFields {
     return tag.or(() -> tags).orElse("");
   }
 
-  /**
-   * Returns the body, from exactly one of {@code body} and {@code bodyBase64}.
-   */
+  /** Returns the body, from exactly one of {@code body} and {@code bodyBase64}. */
   public static ByteBuffer body(Optional<String> text, Optional<String> base64) {
     if (text.isPresent() && base64.isPresent()) {
       throw exclusive("body", "bodyBase64");
@@ -41,7 +37,8 @@ public final class MessageFields {
     try {
       return ByteBuffer.wrap(Base64.getDecoder().decode(base64.get()));
     } catch (IllegalArgumentException e) {
-      throw HttpProblemException.invalid("'bodyBase64' is not Base64", "Encode the body as Base64, or send text as 'body'.");
+      throw HttpProblemException.invalid(
+          "'bodyBase64' is not Base64", "Encode the body as Base64, or send text as 'body'.");
     }
   }
 

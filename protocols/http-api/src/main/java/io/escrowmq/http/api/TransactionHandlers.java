@@ -25,7 +25,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the routes for multi-message transactions and polled check-backs, on behalf of one caller. Every request may be retried until it gets a response. An invalid request fails with an {@link HttpProblemException}.
+ * Handles the routes for multi-message transactions and polled check-backs, on behalf of one
+ * caller. Every request may be retried until it gets a response. An invalid request fails with an
+ * {@link HttpProblemException}.
+ *
  * @param services the broker's services, restricted to the caller's permissions
  * @param identity the caller's name in audit records
  * @param user the authenticated user, if the server has users
@@ -79,7 +82,7 @@ public record TransactionHandlers(
     }
     String group = required("group", request.group());
     String key = required("key", request.key());
-    return joint()
+    return multiMessage()
         .open(new JointServices.OpenRequest(group, key, identity, immunity))
         .thenApply(it -> new OpenResponse(it.transactionId(), it.repeated()));
   }
@@ -89,14 +92,14 @@ public record TransactionHandlers(
     int sequence = required("sequence", request.sequence());
     String group = required("group", request.group());
     SendRequest message = request.message(nowMs).request(group, identity, address, nowMs);
-    return joint()
+    return multiMessage()
         .add(new JointServices.AddRequest(id, sequence, message))
         .thenApply(it -> new AddResponse(sequence, it.queue(), it.repeated()));
   }
 
   /** {@code GET transactions/ID/messages}. */
   public CompletionStage<JointServices.View> messages(String id, @Nullable String group) {
-    return joint().view(id, required("group", group));
+    return multiMessage().view(id, required("group", group));
   }
 
   /** {@code POST transactions/ID/commit}. */
@@ -116,7 +119,7 @@ public record TransactionHandlers(
   private CompletionStage<EndResponse> end(
       String id, EndRequest request, Decision decision, Optional<SortedSet<Integer>> named) {
     String group = required("group", request.group());
-    return joint()
+    return multiMessage()
         .end(new JointServices.EndRequest(id, group, identity, decision, named, false))
         .thenApply(ended ->
             switch (ended) {
@@ -141,9 +144,7 @@ public record TransactionHandlers(
         page.cursor().orElse(null));
   }
 
-  /**
-   * Returns the error for a parameter {@code limit} that is not an integer.
-   */
+  /** Returns the error for a parameter {@code limit} that is not an integer. */
   public static HttpProblemException invalidLimit() {
     return HttpProblemException.invalid(
         "'limit' must be an integer", "Correct the parameter, or omit it.");
@@ -176,7 +177,7 @@ public record TransactionHandlers(
     };
   }
 
-  private JointServices joint() {
+  private JointServices multiMessage() {
     return services.sending().joint();
   }
 

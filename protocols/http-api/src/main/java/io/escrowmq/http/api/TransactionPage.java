@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One page of a list of transactions.
+ *
  * @param complete false if there may be more; continue with {@code nextCursor}
  */
 public record TransactionPage(

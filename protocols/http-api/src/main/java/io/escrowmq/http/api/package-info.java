@@ -1,5 +1,6 @@
 /**
- * The transaction and check-back routes, which both the REST API and the HTTP protocol serve, with their requests, responses and errors. Start at {@link io.escrowmq.http.api.TransactionHandlers}.
+ * The transaction and check-back routes, which both the REST API and the HTTP protocol serve, with
+ * their requests, responses and errors. Start at {@link io.escrowmq.http.api.TransactionHandlers}.
  */
 @NullMarked
 package io.escrowmq.http.api;

@@ -40,7 +40,7 @@ record CoapContext(
   }
 
   /** Returns the identity of the client that sent a request. */
-  ClientIdentity peerOf(Request request, String clientId) {
+  ClientIdentity identityOf(Request request, String clientId) {
     InetSocketAddress from = request.getSourceContext().getPeerAddress();
     return new ClientIdentity(
         new Caller(UserPskStore.userOf(request), from.getAddress(), _ -> {}), clientId, from);

@@ -17,7 +17,8 @@ import org.eclipse.californium.scandium.dtls.cipher.CipherSuite;
 final class CoapEndpointFactory {
 
   /**
-   * The timeout of a block-wise transfer. It exceeds the time for which a client retransmits a block.
+   * The timeout of a block-wise transfer. It exceeds the time for which a client retransmits a
+   * block.
    */
   static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(100);
 

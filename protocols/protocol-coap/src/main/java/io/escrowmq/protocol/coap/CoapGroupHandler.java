@@ -26,7 +26,7 @@ import org.eclipse.californium.core.network.Exchange;
  * Handles the routes below {@code /g} and {@code /r}, with which a member of a consumer group
  * receives and acknowledges one message. Thread-safe.
  */
-record CoapGroupHandler(CoapContext node) {
+record CoapGroupHandler(CoapContext coapContext) {
 
   private static final String WAIT = "wait";
   private static final String LEASE = "lease";
@@ -45,7 +45,7 @@ record CoapGroupHandler(CoapContext node) {
    * has the permission.
    */
   private record Member(
-      ClientIdentity clientIdentity, CoapContext node, String filter, String group)
+      ClientIdentity clientIdentity, CoapContext coapContext, String filter, String group)
       implements ClientConnection {
 
     @Override
@@ -65,8 +65,8 @@ record CoapGroupHandler(CoapContext node) {
 
     @Override
     public boolean isOpen() {
-      return !node.requests().isClosed()
-          && node.topics().rights().mayShare(clientIdentity.caller(), filter, group);
+      return !coapContext.requests().isClosed()
+          && coapContext.topics().rights().mayShare(clientIdentity.caller(), filter, group);
     }
 
     @Override
@@ -90,10 +90,10 @@ record CoapGroupHandler(CoapContext node) {
     // Checks the permission before the POP, because leasing a message that the client may not read
     // would use up an attempt.
     String filter = level + "/" + DevicePaths.ALL;
-    node.topics().rights().requireToShare(clientIdentity.caller(), filter, group);
+    coapContext.topics().rights().requireToShare(clientIdentity.caller(), filter, group);
     PopRequest request =
         new PopRequest(
-            new Member(clientIdentity, node, filter, group),
+            new Member(clientIdentity, coapContext, filter, group),
             group,
             DevicePaths.topicOf(level),
             PopRequest.ANY_QUEUE,
@@ -109,13 +109,14 @@ record CoapGroupHandler(CoapContext node) {
       // Acknowledges the request, so that the client does not retransmit it while waiting.
       exchange.sendAccept();
     }
-    return CompletableFuture.supplyAsync(() -> next(clientIdentity, request), node.blocking());
+    return CompletableFuture.supplyAsync(
+        () -> next(clientIdentity, request), coapContext.blocking());
   }
 
   private Response next(ClientIdentity clientIdentity, PopRequest request) {
-    PopServices popping = popping(clientIdentity);
+    PopServices popServices = popServices(clientIdentity);
     for (int skipped = 0; skipped < MAX_SKIPPED; skipped++) {
-      try (PopAnswer answer = popping.pop(request).toCompletableFuture().join()) {
+      try (PopAnswer answer = popServices.pop(request).toCompletableFuture().join()) {
         if (answer.messages().isEmpty()) {
           break;
         }
@@ -124,14 +125,17 @@ record CoapGroupHandler(CoapContext node) {
         Delivery delivery = Delivery.of(stored, answer.lease());
         PublishedMessage message =
             DeviceMessageCodec.of(stored, DevicePaths.pathOf(stored).orElseThrow());
-        if (!message.isExpired(node.time().nowMs())) {
+        if (!message.isExpired(coapContext.time().nowMs())) {
           return deliver(
               clientIdentity,
               message.deviceMessage(),
               new CoapReceipt(request.consumerGroup(), delivery));
         }
         var _ =
-            popping.ack(request.consumerGroup(), List.of(delivery)).toCompletableFuture().join();
+            popServices
+                .ack(request.consumerGroup(), List.of(delivery))
+                .toCompletableFuture()
+                .join();
       }
     }
     return new Response(CoAP.ResponseCode.CHANGED);
@@ -143,7 +147,7 @@ record CoapGroupHandler(CoapContext node) {
    */
   private Response deliver(
       ClientIdentity clientIdentity, DeviceMessage message, CoapReceipt coapReceipt) {
-    node.topics().rights().requireToSubscribe(clientIdentity.caller(), message.path());
+    coapContext.topics().rights().requireToSubscribe(clientIdentity.caller(), message.path());
     Response response = CoapResponses.of(CoAP.ResponseCode.CREATED, message);
     if (response.isSuccess()) {
       response.getOptions().addLocationPath(CoapRoutes.RECEIPTS);
@@ -156,8 +160,10 @@ record CoapGroupHandler(CoapContext node) {
   CompletionStage<Response> acknowledge(ClientIdentity clientIdentity, List<String> levels) {
     CoapReceipt coapReceipt = CoapReceipt.of(levels);
     return CompletableFuture.supplyAsync(
-            () -> popping(clientIdentity).ack(coapReceipt.group(), List.of(coapReceipt.delivery())),
-            node.blocking())
+            () ->
+                popServices(clientIdentity)
+                    .ack(coapReceipt.group(), List.of(coapReceipt.delivery())),
+            coapContext.blocking())
         .thenCompose(outcomes -> outcomes)
         .thenApply(outcomes ->
             switch (outcomes.getFirst()) {
@@ -173,7 +179,7 @@ record CoapGroupHandler(CoapContext node) {
             });
   }
 
-  private PopServices popping(ClientIdentity clientIdentity) {
-    return node.services().as(clientIdentity.caller()).consuming().popping();
+  private PopServices popServices(ClientIdentity clientIdentity) {
+    return coapContext.services().as(clientIdentity.caller()).consuming().popping();
   }
 }

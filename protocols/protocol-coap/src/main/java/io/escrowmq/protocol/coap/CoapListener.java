@@ -34,12 +34,13 @@ final class CoapListener implements ProtocolServer {
   private static final long EXPIRY_CHECK_INTERVAL_SECONDS = 10;
 
   /**
-   * The maximum time to wait at shutdown for messages that are being stored. Long polls are answered when the broker stops.
+   * The maximum time to wait at shutdown for messages that are being stored. Long polls are
+   * answered when the broker stops.
    */
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
   private final ScheduledThreadPoolExecutor threads;
-  private final CoapContext node;
+  private final CoapContext coapContext;
   private final CoapRoutes routes;
   private final CoapEndpoint endpoint;
 
@@ -51,7 +52,7 @@ final class CoapListener implements ProtocolServer {
     threads.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
     ThreadFactory tasks = Thread.ofVirtual().name("coap-request-", 0).factory();
     BrokerServices services = context.devices().here().orElseThrow().broker();
-    this.node =
+    this.coapContext =
         new CoapContext(
             services,
             new DeviceTopics(CoapProtocolProvider.ID, context.devices(), context.time(), 0),
@@ -61,13 +62,14 @@ final class CoapListener implements ProtocolServer {
             new OpenRequests(),
             new EventCounters<>(CoapContext.Event.class));
     Configuration configuration = CoapEndpointFactory.configuration(settings);
-    this.routes = new CoapRoutes(node, configuration, settings.observations());
+    this.routes = new CoapRoutes(coapContext, configuration, settings.observations());
     this.endpoint = CoapEndpointFactory.of(settings, configuration, services.authority());
     endpoint.setExecutors(threads, threads);
     endpoint.setMessageDeliverer(routes);
     endpoint.addInterceptor(
         new BlockTransferLimiter(
-            context.time(), () -> node.eventCounters().count(CoapContext.Event.TRANSFERS_DROPPED)));
+            context.time(),
+            () -> coapContext.eventCounters().count(CoapContext.Event.TRANSFERS_DROPPED)));
   }
 
   private void atPeriodEnd(Runnable summary) {
@@ -86,7 +88,7 @@ final class CoapListener implements ProtocolServer {
   }
 
   private void listen(CoapSettings settings, ProtocolContext context) {
-    node.topics().start();
+    coapContext.topics().start();
     try {
       endpoint.start();
     } catch (IOException e) {
@@ -120,20 +122,21 @@ final class CoapListener implements ProtocolServer {
   @Override
   public Map<String, Long> statistics() {
     Map<String, Long> ofTopics = new HashMap<>();
-    node.topics().addTo(ofTopics);
+    coapContext.topics().addTo(ofTopics);
     Map<String, Long> statistics = new LinkedHashMap<>();
     statistics.put("observations", (long) routes.observations());
     statistics.put("messages-stored-total", ofTopics.getOrDefault("messages-stored-total", 0L));
-    node.eventCounters().addTo(statistics);
+    coapContext.eventCounters().addTo(statistics);
     return statistics;
   }
 
   @Override
   public void drain(Duration timeout) {
-    node.requests().close();
+    coapContext.requests().close();
     routes.endObservations();
     try {
-      boolean _ = node.requests().awaitNone(Collections.min(List.of(timeout, DRAIN_TIMEOUT)));
+      boolean _ =
+          coapContext.requests().awaitNone(Collections.min(List.of(timeout, DRAIN_TIMEOUT)));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -141,8 +144,8 @@ final class CoapListener implements ProtocolServer {
 
   @Override
   public void close() {
-    node.requests().close();
-    node.topics().close();
+    coapContext.requests().close();
+    coapContext.topics().close();
     endpoint.destroy();
     threads.shutdownNow();
   }

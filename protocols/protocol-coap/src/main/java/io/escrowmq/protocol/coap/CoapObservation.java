@@ -34,7 +34,7 @@ final class CoapObservation extends CoapResource implements DeviceConnection {
 
   private static final int SEQUENCE_BITS = 0xFF_FFFF;
 
-  private final CoapContext node;
+  private final CoapContext coapContext;
   private final ClientIdentity clientIdentity;
   private final String observed;
   private final Exchange exchange;
@@ -50,18 +50,18 @@ final class CoapObservation extends CoapResource implements DeviceConnection {
    *     observation replaces another
    */
   CoapObservation(
-      CoapContext node,
+      CoapContext coapContext,
       ClientIdentity clientIdentity,
       String path,
       Exchange exchange,
       AtomicInteger sequence) {
     super("observation");
-    this.node = node;
+    this.coapContext = coapContext;
     this.clientIdentity = clientIdentity;
     this.observed = path;
     this.exchange = exchange;
     this.sequence = sequence;
-    this.beganNanos = node.time().nanos();
+    this.beganNanos = coapContext.time().nanos();
     setObservable(true);
     setObserveType(CoAP.Type.CON);
     var _ = session.thenAcceptBoth(ended, (sessionHandle, _) -> sessionHandle.detach(0, false));
@@ -78,15 +78,17 @@ final class CoapObservation extends CoapResource implements DeviceConnection {
         new SubscribeRequest(
             new TopicFilter(observed, 0, false, false, 0), SubscribeRequest.RetainHandling.NEVER);
     var _ =
-        node.topics()
+        coapContext
+            .topics()
             .attach(new ConnectRequest(clientIdentity, true, 0, 1, Optional.empty()), this)
             .thenCompose(sessionHandle -> {
               session.complete(sessionHandle);
               return sessionHandle.subscribe(List.of(request));
             })
-            .thenAcceptAsync(results -> sendInitialResponse(results.getFirst()), node.blocking())
+            .thenAcceptAsync(
+                results -> sendInitialResponse(results.getFirst()), coapContext.blocking())
             .exceptionally(failure -> {
-              finish(node.errorResponse(clientIdentity, failure));
+              finish(coapContext.errorResponse(clientIdentity, failure));
               return null;
             });
   }
@@ -96,7 +98,8 @@ final class CoapObservation extends CoapResource implements DeviceConnection {
       throw result.refusal().get();
     }
     notify(
-        node.topics()
+        coapContext
+            .topics()
             .retained(clientIdentity.caller(), observed)
             .filter(CoapResponses::fits)
             .map(message -> CoapResponses.of(CoAP.ResponseCode.CONTENT, message))
@@ -134,8 +137,10 @@ final class CoapObservation extends CoapResource implements DeviceConnection {
     ObserveRelation relation = exchange.getRelation();
     if (relation != null && relation.isCanceled()) {
       ended.complete(true);
-    } else if (node.time().nanos() - beganNanos > MAX_LIFETIME.toNanos()) {
-      disconnect(DisconnectReason.BEYOND_A_LIMIT, "the observation has reached its maximum lifetime of one day");
+    } else if (coapContext.time().nanos() - beganNanos > MAX_LIFETIME.toNanos()) {
+      disconnect(
+          DisconnectReason.BEYOND_A_LIMIT,
+          "the observation has reached its maximum lifetime of one day");
     }
   }
 

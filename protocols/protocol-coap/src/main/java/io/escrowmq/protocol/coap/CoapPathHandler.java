@@ -18,7 +18,7 @@ import org.eclipse.californium.core.coap.Response;
  * Handles the routes below {@code /t}, which publish to a path and access its retained message.
  * Thread-safe.
  */
-record CoapPathHandler(CoapContext node) {
+record CoapPathHandler(CoapContext coapContext) {
 
   private static final String KEY = "k";
 
@@ -26,7 +26,8 @@ record CoapPathHandler(CoapContext node) {
   static String of(List<String> levels) {
     if (levels.stream().anyMatch(level -> level.contains("/"))) {
       throw CoapResponses.invalid(
-          "a path segment must not contain a slash", "Send each segment as a separate Uri-Path option.");
+          "a path segment must not contain a slash",
+          "Send each segment as a separate Uri-Path option.");
     }
     String path = String.join("/", levels);
     DevicePaths.checkPath(path);
@@ -43,7 +44,8 @@ record CoapPathHandler(CoapContext node) {
       case DELETE -> retain(request, clientIdentity, path, new byte[0], CoAP.ResponseCode.DELETED);
       case GET -> {
         CoapQuery _ = CoapQuery.of(request.getOptions().getUriQuery(), List.of());
-        yield CompletableFuture.supplyAsync(() -> retained(clientIdentity, path), node.blocking());
+        yield CompletableFuture.supplyAsync(
+            () -> retained(clientIdentity, path), coapContext.blocking());
       }
       default ->
           CompletableFuture.completedFuture(
@@ -61,8 +63,9 @@ record CoapPathHandler(CoapContext node) {
     String key = coapQuery.values().get(KEY);
     CompletionStage<?> stored =
         key == null
-            ? node.topics().publish(clientIdentity, message)
-            : node.topics()
+            ? coapContext.topics().publish(clientIdentity, message)
+            : coapContext
+                .topics()
                 .publishOnce(clientIdentity, message, SendServices.SendKey.of(key))
                 .thenApply(SendServices.SentOnce::receiptOrRefusal);
     return stored.thenApply(_ -> new Response(CoAP.ResponseCode.CHANGED));
@@ -76,7 +79,8 @@ record CoapPathHandler(CoapContext node) {
       CoAP.ResponseCode done) {
     CoapQuery coapQuery =
         CoapQuery.of(request.getOptions().getUriQuery(), List.of(CoapQuery.PROPERTY));
-    return node.topics()
+    return coapContext
+        .topics()
         .publish(clientIdentity, message(request, path, payload, coapQuery, true))
         .thenApply(_ -> new Response(done));
   }
@@ -100,12 +104,14 @@ record CoapPathHandler(CoapContext node) {
 
   private Response retained(ClientIdentity clientIdentity, String path) {
     Response response =
-        node.topics()
+        coapContext
+            .topics()
             .retained(clientIdentity.caller(), path)
             .map(message -> CoapResponses.of(CoAP.ResponseCode.CONTENT, message))
             .orElseGet(() ->
                 CoapResponses.text(
-                    CoAP.ResponseCode.NOT_FOUND, "The path has no retained message. Use PUT to store one."));
+                    CoAP.ResponseCode.NOT_FOUND,
+                    "The path has no retained message. Use PUT to store one."));
     // Disables caching, because the retained message may be replaced at any time.
     response.getOptions().setMaxAge(0);
     return response;

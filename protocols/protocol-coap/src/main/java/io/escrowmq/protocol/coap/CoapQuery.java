@@ -30,7 +30,8 @@ record CoapQuery(Map<String, String> values, List<PublishProperties.Property> pr
       String[] pair = option.split("=", 2);
       if (pair.length < 2 || !option.codePoints().allMatch(DevicePaths::isPrintable)) {
         throw CoapResponses.invalid(
-            "a query parameter has no value, or contains a control character", "Use the form NAME=VALUE.");
+            "a query parameter has no value, or contains a control character",
+            "Use the form NAME=VALUE.");
       }
       if (pair[0].startsWith(PROPERTY) && known.contains(PROPERTY)) {
         properties.add(

@@ -35,22 +35,22 @@ final class CoapRoutes extends ServerMessageDeliverer {
   private static final int MAX_OPEN_PER_PEER = 16;
   private static final int MAX_OPEN = 20_000;
 
-  private final CoapContext node;
+  private final CoapContext coapContext;
   private final int maxObservations;
   private final Set<CoapObservation> coapObservations = ConcurrentHashMap.newKeySet();
   private final Map<InetSocketAddress, Integer> openByPeer = new ConcurrentHashMap<>();
   private final AtomicInteger sequence = new AtomicInteger();
   private final AtomicLong observers = new AtomicLong();
 
-  CoapRoutes(CoapContext node, Configuration configuration, int maxObservations) {
+  CoapRoutes(CoapContext coapContext, Configuration configuration, int maxObservations) {
     super(new CoapResource(""), configuration);
-    this.node = node;
+    this.coapContext = coapContext;
     this.maxObservations = maxObservations;
   }
 
   @Override
   protected org.eclipse.californium.core.server.resources.Resource findResource(Exchange exchange) {
-    node.eventCounters().count(CoapContext.Event.REQUESTS);
+    coapContext.eventCounters().count(CoapContext.Event.REQUESTS);
     Request request = exchange.getRequest();
     List<String> levels = request.getOptions().getUriPath();
     boolean readsAPath =
@@ -67,18 +67,19 @@ final class CoapRoutes extends ServerMessageDeliverer {
 
   private CoapResource observation(Exchange exchange, List<String> levels) {
     ClientIdentity clientIdentity =
-        node.peerOf(exchange.getRequest(), "observer-" + observers.incrementAndGet());
+        coapContext.identityOf(exchange.getRequest(), "observer-" + observers.incrementAndGet());
     try {
       requireServing();
       String path = CoapPathHandler.of(levels);
-      node.topics().rights().requireToSubscribe(clientIdentity.caller(), path);
+      coapContext.topics().rights().requireToSubscribe(clientIdentity.caller(), path);
       CoapObservation coapObservation =
-          new CoapObservation(node, clientIdentity, path, exchange, sequence);
+          new CoapObservation(coapContext, clientIdentity, path, exchange, sequence);
       coapObservations.add(coapObservation);
       var _ = coapObservation.ended().thenRun(() -> coapObservations.remove(coapObservation));
       return coapObservation;
     } catch (BrokerException e) {
-      return resourceFor(refused -> refused.sendResponse(node.errorResponse(clientIdentity, e)));
+      return resourceFor(
+          refused -> refused.sendResponse(coapContext.errorResponse(clientIdentity, e)));
     }
   }
 
@@ -92,26 +93,26 @@ final class CoapRoutes extends ServerMessageDeliverer {
   }
 
   private void handle(Exchange exchange) {
-    ClientIdentity clientIdentity = node.peerOf(exchange.getRequest(), "");
-    node.requests().began();
+    ClientIdentity clientIdentity = coapContext.identityOf(exchange.getRequest(), "");
+    coapContext.requests().began();
     int open = openByPeer.merge(clientIdentity.address(), 1, Integer::sum);
     var _ =
         CompletableFuture.completedFuture(exchange)
             .thenCompose(_ -> route(exchange, clientIdentity, open))
-            .exceptionally(failure -> node.errorResponse(clientIdentity, failure))
+            .exceptionally(failure -> coapContext.errorResponse(clientIdentity, failure))
             .thenAccept(response -> {
               openByPeer.computeIfPresent(
                   clientIdentity.address(), (_, count) -> count == 1 ? null : count - 1);
               try {
                 exchange.sendResponse(response);
               } finally {
-                node.requests().ended();
+                coapContext.requests().ended();
               }
             });
   }
 
   private void requireServing() {
-    if (node.requests().isClosed()) {
+    if (coapContext.requests().isClosed()) {
       throw new BrokerException(
           ErrorCode.NOT_SERVING, "the server is shutting down", "Retry when the server is back.");
     }
@@ -120,7 +121,7 @@ final class CoapRoutes extends ServerMessageDeliverer {
   private CompletionStage<Response> route(
       Exchange exchange, ClientIdentity clientIdentity, int open) {
     requireServing();
-    if (open > MAX_OPEN_PER_PEER || node.requests().count() > MAX_OPEN) {
+    if (open > MAX_OPEN_PER_PEER || coapContext.requests().count() > MAX_OPEN) {
       throw new BrokerException(
           ErrorCode.THROTTLED,
           "too many open requests: the limit is "
@@ -134,16 +135,19 @@ final class CoapRoutes extends ServerMessageDeliverer {
     String first = levels.isEmpty() ? "" : levels.getFirst();
     List<String> rest = levels.stream().skip(1).toList();
     if (first.equals(PATHS)) {
-      return new CoapPathHandler(node).handle(request, clientIdentity, rest);
+      return new CoapPathHandler(coapContext).handle(request, clientIdentity, rest);
     }
     return switch (request.getCode() + " " + first) {
-      case "POST " + GROUPS -> new CoapGroupHandler(node).receive(exchange, clientIdentity, rest);
-      case "DELETE " + RECEIPTS -> new CoapGroupHandler(node).acknowledge(clientIdentity, rest);
+      case "POST " + GROUPS ->
+          new CoapGroupHandler(coapContext).receive(exchange, clientIdentity, rest);
+      case "DELETE " + RECEIPTS ->
+          new CoapGroupHandler(coapContext).acknowledge(clientIdentity, rest);
       default ->
           CompletableFuture.completedFuture(
               CoapResponses.text(
                   CoAP.ResponseCode.NOT_FOUND,
-                  "Unknown route. The routes are /t/PATH, POST /g/GROUP/TOPIC and DELETE" + " /r/RECEIPT."));
+                  "Unknown route. The routes are /t/PATH, POST /g/GROUP/TOPIC and DELETE"
+                      + " /r/RECEIPT."));
     };
   }
 

@@ -35,7 +35,7 @@ final class CallLifecycle<Q extends Message, A extends Message> {
       return Optional.of(grpcAuthenticator.caller(call, headers));
     } catch (CallException e) {
       // Rejects before reading the request, so an unauthenticated client uses no memory.
-      finish(call, CallMemory.current(), refusal(e));
+      finish(call, CallMemoryTracker.current(), refusal(e));
       return Optional.empty();
     }
   }
@@ -43,7 +43,10 @@ final class CallLifecycle<Q extends Message, A extends Message> {
   /** Counts a rejection, and converts it to the method's response type. */
   A refusal(@Nullable Throwable reason) {
     traffic.count(TrafficMetric.CALLS_REFUSED_TOTAL);
-    Throwable known = reason == null ? new IllegalStateException("the call completed with neither a result nor an error") : reason;
+    Throwable known =
+        reason == null
+            ? new IllegalStateException("the call completed with neither a result nor an error")
+            : reason;
     return GrpcStatuses.statusResponse(
         prototype, GrpcStatuses.of(method.getFullMethodName(), known));
   }
@@ -54,7 +57,7 @@ final class CallLifecycle<Q extends Message, A extends Message> {
   }
 
   /** Ends the call with its only response. */
-  void finish(ServerCall<?, A> call, CallMemory memory, A response) {
+  void finish(ServerCall<?, A> call, CallMemoryTracker memory, A response) {
     if (!call.isCancelled()) {
       memory.unsent(response.getSerializedSize());
       call.sendHeaders(new Metadata());

@@ -46,7 +46,7 @@ final class GrpcAuthenticator {
    * @throws CallException if the caller cannot be identified
    */
   GrpcCaller caller(ServerCall<?, ?> call, Metadata headers) {
-    CallMemory memory = CallMemory.current();
+    CallMemoryTracker memory = CallMemoryTracker.current();
     memory.requireRoom();
     String clientId = headers.get(CLIENT_ID);
     if (clientId == null || clientId.isBlank() || clientId.length() > MAX_HEADER_CHARS) {

@@ -28,7 +28,7 @@ record GrpcCaller(
     BrokerServices services,
     Routes routes,
     Metadata headers,
-    CallMemory memory) {
+    CallMemoryTracker memory) {
 
   /** Returns the user name; empty if authentication is disabled. */
   String userName() {

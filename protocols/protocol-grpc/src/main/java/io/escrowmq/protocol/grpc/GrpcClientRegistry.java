@@ -23,7 +23,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class GrpcClientRegistry {
 
   /**
-   * The status with which streams end at shutdown. On this status, clients fail over to another server.
+   * The status with which streams end at shutdown. On this status, clients fail over to another
+   * server.
    */
   private static final Status STOPPING = Status.UNAVAILABLE.withDescription("shutting down");
 
@@ -31,7 +32,8 @@ final class GrpcClientRegistry {
   static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(40);
 
   /**
-   * The maximum number of clients without a stream, which bounds their memory. Further clients are removed as soon as their stream ends.
+   * The maximum number of clients without a stream, which bounds their memory. Further clients are
+   * removed as soon as their stream ends.
    */
   private static final int MAX_WITHOUT_STREAM = 10_000;
 
@@ -66,10 +68,10 @@ final class GrpcClientRegistry {
   /** Registers a client that has opened a stream, replacing its previous one. Blocks. */
   void opened(GrpcClientSession grpcClientSession) {
     node.traffic().add(TrafficMetric.CLIENTS, 1);
-    GrpcClientSession before = open.put(Key.of(grpcClientSession.origin()), grpcClientSession);
+    GrpcClientSession before = open.put(Key.of(grpcClientSession.grpcCaller()), grpcClientSession);
     if (!grpcClientSession.isOpen()) {
       // The client had already been closed.
-      open.remove(Key.of(grpcClientSession.origin()), grpcClientSession);
+      open.remove(Key.of(grpcClientSession.grpcCaller()), grpcClientSession);
     }
     if (before != null) {
       closed(before, Status.ABORTED.withDescription("the client opened another stream"));
@@ -87,7 +89,7 @@ final class GrpcClientRegistry {
     } else if (leaves) {
       withoutStream.decrementAndGet();
     }
-    open.remove(Key.of(grpcClientSession.origin()), grpcClientSession);
+    open.remove(Key.of(grpcClientSession.grpcCaller()), grpcClientSession);
     if (leaves) {
       leaveGroups(grpcClientSession);
     }
@@ -101,11 +103,11 @@ final class GrpcClientRegistry {
     grpcClientSession.markSeen(node.context().time().nanos());
     boolean room =
         grpcClientSession.heartbeat().isPresent()
-            && grpcClientSession.describedBytes() <= FrameMemory.SMALL_BYTES
+            && grpcClientSession.settingsBytes() <= FrameMemory.SMALL_BYTES
             && withoutStream.get() < MAX_WITHOUT_STREAM;
     if (!room
         || stopping
-        || find(grpcClientSession.origin()).filter(grpcClientSession::equals).isEmpty()) {
+        || find(grpcClientSession.grpcCaller()).filter(grpcClientSession::equals).isEmpty()) {
       closed(grpcClientSession, status);
     } else if (grpcClientSession.end(status)) {
       withoutStream.incrementAndGet();
@@ -151,7 +153,7 @@ final class GrpcClientRegistry {
 
   /** Registers the client's groups and subscriptions with the broker. Blocks. */
   void register(GrpcClientSession grpcClientSession) {
-    if (grpcClientSession.origin().services().isNameServer()) {
+    if (grpcClientSession.grpcCaller().services().isNameServer()) {
       // Some clients also keep a stream to the name server, in addition to those to the brokers.
       return;
     }
@@ -159,7 +161,7 @@ final class GrpcClientRegistry {
         .heartbeat()
         .ifPresent(beat -> {
           boolean _ =
-              grpcClientSession.origin().services().groups().heartbeat(grpcClientSession, beat);
+              grpcClientSession.grpcCaller().services().groups().heartbeat(grpcClientSession, beat);
         });
   }
 

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 final class GrpcClientSession implements ClientConnection {
 
   /**
-   * The maximum total length of a client's topic names and filters, the same as for the heartbeats of a remoting connection.
+   * The maximum total length of a client's topic names and filters, the same as for the heartbeats
+   * of a remoting connection.
    */
   private static final long MAX_CHARACTERS = 1 << 20;
 
@@ -38,7 +39,7 @@ final class GrpcClientSession implements ClientConnection {
   private final TrafficMetrics traffic;
   private Set<String> producesFor = Set.of();
   private List<Heartbeat.Consumer> consumes = List.of();
-  private boolean described;
+  private boolean hasSettings;
   private @Nullable TelemetryCommand toRepeat;
   private volatile boolean open = true;
   private volatile long requestTimeoutMs = Long.MAX_VALUE;
@@ -52,7 +53,7 @@ final class GrpcClientSession implements ClientConnection {
     this.traffic = traffic;
   }
 
-  GrpcCaller origin() {
+  GrpcCaller grpcCaller() {
     return caller;
   }
 
@@ -72,7 +73,8 @@ final class GrpcClientSession implements ClientConnection {
   }
 
   /**
-   * Returns whether the client is still registered. A client can be open without a stream; it then receives no check-backs.
+   * Returns whether the client is still registered. A client can be open without a stream; it then
+   * receives no check-backs.
    */
   @Override
   public boolean isOpen() {
@@ -131,7 +133,7 @@ final class GrpcClientSession implements ClientConnection {
     left.removeAll(groups(consumers));
     producesFor = produced;
     consumes = consumers;
-    described = true;
+    hasSettings = true;
     return left;
   }
 
@@ -161,7 +163,9 @@ final class GrpcClientSession implements ClientConnection {
     if (number > maxTopics || characters(topics, consumers) > MAX_CHARACTERS) {
       throw new CallException(
           Code.BAD_REQUEST,
-          ("the client exceeds a limit: it has %s topics, including those that it declared" + " earlier. The limits are %s topics (%s.max-subscriptions-per-client) and %s" + " characters of names and filters")
+          ("the client exceeds a limit: it has %s topics, including those that it declared"
+                  + " earlier. The limits are %s topics (%s.max-subscriptions-per-client) and %s"
+                  + " characters of names and filters")
               .formatted(number, maxTopics, GrpcSettings.PREFIX, MAX_CHARACTERS));
     }
   }
@@ -175,7 +179,7 @@ final class GrpcClientSession implements ClientConnection {
   }
 
   /** Returns the memory retained for the client's settings. */
-  synchronized long describedBytes() {
+  synchronized long settingsBytes() {
     int repeated = toRepeat == null ? 0 : toRepeat.getSerializedSize();
     return characters(producesFor, consumes) + repeated;
   }
@@ -186,13 +190,14 @@ final class GrpcClientSession implements ClientConnection {
    * check-backs.
    */
   synchronized Optional<Heartbeat> heartbeat() {
-    return described
+    return hasSettings
         ? Optional.of(new Heartbeat(caller.clientId(), open ? producesFor : Set.of(), consumes))
         : Optional.empty();
   }
 
   /**
-   * Sends only check-backs. Rebalance and offset reset notifications are unnecessary, because for this protocol the server distributes the messages itself.
+   * Sends only check-backs. Rebalance and offset reset notifications are unnecessary, because for
+   * this protocol the server distributes the messages itself.
    */
   @Override
   public boolean push(ServerPush push) {

@@ -35,7 +35,8 @@ final class GrpcEngine {
   private static final int MAX_HEADER_BYTES = 16 * 1024;
 
   /**
-   * The maximum number of stream resets per window; a client that exceeds it is disconnected. Clients normally reset a call when it times out.
+   * The maximum number of stream resets per window; a client that exceeds it is disconnected.
+   * Clients normally reset a call when it times out.
    */
   private static final int MAX_RESETS = 1_000;
 
@@ -46,7 +47,7 @@ final class GrpcEngine {
   private final HandoffServerChannel handoffServerChannel = new HandoffServerChannel();
   private final GrpcAuthenticator grpcAuthenticator;
   private final GrpcClientRegistry grpcClientRegistry;
-  private final LeaseRenewer held;
+  private final LeaseRenewer leaseRenewer;
   private final StreamingCalls<ReceiveMessageRequest, ReceiveMessageResponse> receives;
   private final StreamingCalls<PullMessageRequest, PullMessageResponse> pulls;
   private final Server server;
@@ -55,13 +56,13 @@ final class GrpcEngine {
     this.node = node;
     this.grpcAuthenticator = new GrpcAuthenticator(node);
     this.grpcClientRegistry = new GrpcClientRegistry(node);
-    this.held = new LeaseRenewer(node, grpcClientRegistry);
+    this.leaseRenewer = new LeaseRenewer(node, grpcClientRegistry);
     this.receives =
         new StreamingCalls<>(
             MessagingServiceGrpc.getReceiveMessageMethod(),
             grpcAuthenticator,
             grpcClientRegistry,
-            new ReceiveCalls(held)::receive);
+            new ReceiveCalls(leaseRenewer)::receive);
     this.pulls =
         new StreamingCalls<>(
             MessagingServiceGrpc.getPullMessageMethod(),
@@ -88,7 +89,7 @@ final class GrpcEngine {
             .permitKeepAliveWithoutCalls(true)
             .maxConnectionIdle(limits.idle().toMillis(), TimeUnit.MILLISECONDS)
             .decompressorRegistry(RawGrpcRequest.ENCODINGS)
-            .addStreamTracerFactory(CallMemory.factory(node))
+            .addStreamTracerFactory(CallMemoryTracker.factory(node))
             .addService(service())
             .build();
   }
@@ -105,8 +106,8 @@ final class GrpcEngine {
         node.grpcConnections(),
         GrpcConnections::unsentBytes,
         new UnsentResponseLimiter.Limit(
-            CallMemory.MAX_UNSENT_BYTES, "a quarter of the direct memory"));
-    listener.threads().everyBlocking(LeaseRenewer.RENEW_INTERVAL, engine.held::renew);
+            CallMemoryTracker.MAX_UNSENT_BYTES, "a quarter of the direct memory"));
+    listener.threads().everyBlocking(LeaseRenewer.RENEW_INTERVAL, engine.leaseRenewer::renew);
     return engine;
   }
 
@@ -117,7 +118,7 @@ final class GrpcEngine {
 
   private ServerServiceDefinition service() {
     SendCalls sending = new SendCalls(grpcClientRegistry);
-    ReceiptCalls receipts = new ReceiptCalls(held);
+    ReceiptCalls receipts = new ReceiptCalls(leaseRenewer);
     ServerServiceDefinition.Builder service =
         ServerServiceDefinition.builder(MessagingServiceGrpc.SERVICE_NAME);
     // These calls do not block.
@@ -154,7 +155,7 @@ final class GrpcEngine {
   private NotifyClientTerminationResponse terminateClient(
       NotifyClientTerminationRequest call, GrpcCaller from) {
     grpcClientRegistry.onTermination(from);
-    held.releaseAll(GrpcClientRegistry.Key.of(from));
+    leaseRenewer.releaseAll(GrpcClientRegistry.Key.of(from));
     return NotifyClientTerminationResponse.newBuilder().setStatus(GrpcStatuses.OK).build();
   }
 
@@ -210,7 +211,8 @@ final class GrpcEngine {
   boolean drain(Duration timeout) {
     Server _ = server.shutdown();
     Status nothing =
-        GrpcStatuses.status(Code.MESSAGE_NOT_FOUND, "there is no new message; the server is shutting down");
+        GrpcStatuses.status(
+            Code.MESSAGE_NOT_FOUND, "there is no new message; the server is shutting down");
     receives.endWaiting(nothing);
     pulls.endWaiting(nothing);
     grpcClientRegistry.closeAll();

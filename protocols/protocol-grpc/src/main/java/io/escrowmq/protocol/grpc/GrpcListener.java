@@ -108,7 +108,8 @@ final class GrpcListener implements ProtocolServer {
               if (ready != null) {
                 ready.admit(connection);
               } else {
-                LOG.error("the gRPC server failed to start; closing the client's connection", failure);
+                LOG.error(
+                    "the gRPC server failed to start; closing the client's connection", failure);
                 connection.unsafe().closeForcibly();
               }
             });

@@ -93,7 +93,8 @@ final class GrpcMessageDecoder {
       String tag = system.getTag();
       if (tag.isBlank() || tag.indexOf('|') >= 0 || hasControl(tag)) {
         throw new CallException(
-            Code.ILLEGAL_MESSAGE_TAG, "a tag must not be blank or contain '|' or control characters");
+            Code.ILLEGAL_MESSAGE_TAG,
+            "a tag must not be blank or contain '|' or control characters");
       }
       properties.put(MessageProperties.TAGS, tag);
     }
@@ -125,7 +126,8 @@ final class GrpcMessageDecoder {
   }
 
   /**
-   * Adds the properties of a half message. gRPC clients have no producer groups, so the topic serves as the group, and any producer of the topic can receive the check-back.
+   * Adds the properties of a half message. gRPC clients have no producer groups, so the topic
+   * serves as the group, and any producer of the topic can receive the check-back.
    */
   private static void addTransaction(
       Map<String, String> properties, SystemProperties system, String topic) {

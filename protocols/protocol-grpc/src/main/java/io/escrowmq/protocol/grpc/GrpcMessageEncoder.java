@@ -2,7 +2,7 @@ package io.escrowmq.protocol.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.escrowmq.codec.Packing;
+import io.escrowmq.codec.CompressionFormat;
 import io.escrowmq.protocol.grpc.v2.DeadLetterQueue;
 import io.escrowmq.protocol.grpc.v2.Digest;
 import io.escrowmq.protocol.grpc.v2.DigestType;
@@ -39,7 +39,7 @@ final class GrpcMessageEncoder {
    *
    * @param memory the memory of the call that carries the message
    */
-  static Message.Builder of(io.escrowmq.spi.storage.Message message, CallMemory memory) {
+  static Message.Builder of(io.escrowmq.spi.storage.Message message, CallMemoryTracker memory) {
     Map<String, String> properties = MessageProperties.parse(message.propertiesText());
     Message.Builder builder =
         Message.newBuilder().setTopic(ResourceNames.resource(message.topic()));
@@ -59,7 +59,7 @@ final class GrpcMessageEncoder {
       io.escrowmq.spi.storage.Message message,
       Delivery delivery,
       long invisibleMs,
-      CallMemory memory) {
+      CallMemoryTracker memory) {
     Message.Builder builder = of(message, memory);
     builder
         .getSystemPropertiesBuilder()
@@ -127,10 +127,14 @@ final class GrpcMessageEncoder {
   }
 
   /**
-   * Returns the body, and sets its encoding and digest. Clients treat a body whose digest differs as corrupt. The digest is MD5, as in Apache RocketMQ, because all clients compute it the same way, whereas CRC-32 is decimal in the Node.js client and hexadecimal in others.
+   * Returns the body, and sets its encoding and digest. Clients treat a body whose digest differs
+   * as corrupt. The digest is MD5, as in Apache RocketMQ, because all clients compute it the same
+   * way, whereas CRC-32 is decimal in the Node.js client and hexadecimal in others.
    */
   private static ByteString body(
-      SystemProperties.Builder system, io.escrowmq.spi.storage.Message message, CallMemory memory) {
+      SystemProperties.Builder system,
+      io.escrowmq.spi.storage.Message message,
+      CallMemoryTracker memory) {
     ByteBuffer body = message.body();
     Encoding encoding = Encoding.IDENTITY;
     if ((message.systemFlag() & MessageFormat.FLAG_COMPRESSED) != 0) {
@@ -151,16 +155,16 @@ final class GrpcMessageEncoder {
    * Decompresses a body that a remoting client compressed with zlib, which not every gRPC client
    * can read. Returns null if the body has another format, is corrupt, or is too large.
    */
-  private static @Nullable ByteBuffer inflated(ByteBuffer body, CallMemory memory) {
-    if (!Packing.isZlib(body)) {
+  private static @Nullable ByteBuffer inflated(ByteBuffer body, CallMemoryTracker memory) {
+    if (!CompressionFormat.isZlib(body)) {
       return null;
     }
     try {
-      long length = Packing.ZLIB.length(body, Packing.MAX_BODY_BYTES);
+      long length = CompressionFormat.ZLIB.length(body, CompressionFormat.MAX_BODY_BYTES);
       boolean fits =
           length <= DEFAULT_MAX_BODY_BYTES
-              || (length <= Packing.MAX_BODY_BYTES && memory.hasRoomToRespond(length));
-      return fits ? ByteBuffer.wrap(Packing.ZLIB.unpack(body, (int) length)) : null;
+              || (length <= CompressionFormat.MAX_BODY_BYTES && memory.hasRoomToRespond(length));
+      return fits ? ByteBuffer.wrap(CompressionFormat.ZLIB.decompress(body, (int) length)) : null;
     } catch (IOException _) {
       return null;
     }
@@ -172,7 +176,8 @@ final class GrpcMessageEncoder {
       digest.update(body);
       return HexFormat.of().withUpperCase().formatHex(digest.digest());
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java runtime does not provide MD5, which gRPC clients expect", e);
+      throw new IllegalStateException(
+          "this Java runtime does not provide MD5, which gRPC clients expect", e);
     }
   }
 

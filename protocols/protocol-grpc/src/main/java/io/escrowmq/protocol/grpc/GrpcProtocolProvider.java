@@ -20,9 +20,7 @@ public final class GrpcProtocolProvider implements SecondaryProtocolProvider {
   /** The name of the protocol. */
   static final String ID = GrpcOptions.ID;
 
-  /**
-   * The memory for requests, shared by all listeners of the process.
-   */
+  /** The memory for requests, shared by all listeners of the process. */
   private final FrameMemory requests = new FrameMemory();
 
   private final FrameMemory calls = new FrameMemory();

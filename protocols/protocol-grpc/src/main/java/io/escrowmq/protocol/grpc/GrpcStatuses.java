@@ -40,7 +40,8 @@ final class GrpcStatuses {
         yield status(
             Code.INTERNAL_SERVER_ERROR,
             "the server failed to process the call %s because of an internal error;".formatted(call)
-                + " the outcome is unknown. See the server's log for details; try again or" + " report it");
+                + " the outcome is unknown. See the server's log for details; try again or"
+                + " report it");
       }
     };
   }

@@ -39,7 +39,8 @@ final class LeaseRenewer {
   private static final Duration RENEW_THRESHOLD = Duration.ofSeconds(15);
 
   /**
-   * The maximum total time for which a lease is renewed. A consumer that takes longer has most likely lost the message.
+   * The maximum total time for which a lease is renewed. A consumer that takes longer has most
+   * likely lost the message.
    */
   private static final Duration MAX_RENEWAL_TIME = Duration.ofHours(3);
 

@@ -67,7 +67,8 @@ final class PullCalls {
 
   static UpdateOffsetResponse update(UpdateOffsetRequest call, GrpcCaller from) {
     if (call.getOffset() < 0) {
-      throw new CallException(Code.ILLEGAL_OFFSET, "the offset must not be negative: " + call.getOffset());
+      throw new CallException(
+          Code.ILLEGAL_OFFSET, "the offset must not be negative: " + call.getOffset());
     }
     from.services()
         .offsets()
@@ -104,7 +105,7 @@ final class PullCalls {
   }
 
   private static MessageResponseStream<PullMessageResponse> responseStream(
-      PullAnswer found, CallMemory memory) {
+      PullAnswer found, CallMemoryTracker memory) {
     return new MessageResponseStream<>(
         PullMessageResponse.newBuilder().setStatus(status(found)).build(),
         found.messages(),
@@ -123,7 +124,8 @@ final class PullCalls {
       case OFFSET_MOVED ->
           GrpcStatuses.status(
               Code.ILLEGAL_OFFSET,
-              ("the offset is outside the queue, whose offsets range from %s to %s; continue" + " at the next offset in the response")
+              ("the offset is outside the queue, whose offsets range from %s to %s; continue"
+                      + " at the next offset in the response")
                   .formatted(found.bounds().min(), found.bounds().max()));
     };
   }

@@ -4,7 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
-import io.escrowmq.codec.Packing;
+import io.escrowmq.codec.CompressionFormat;
 import io.escrowmq.protocol.grpc.v2.Code;
 import io.grpc.Codec;
 import io.grpc.Decompressor;
@@ -98,21 +98,24 @@ final class RawGrpcRequest<Q extends Message> {
    *
    * @throws CallException if the request is too large or malformed, or there is no memory
    */
-  Q read(CallMemory memory) {
+  Q read(CallMemoryTracker memory) {
     memory.requireNotRefused();
     try {
       return compressed ? memory.decompressExclusively(() -> parse(memory)) : parse(memory);
-    } catch (RequestSize.ExceededException e) {
-      throw CallMemory.tooLong("" + e.getMessage());
+    } catch (RequestSizeEstimate.ExceededException e) {
+      throw CallMemoryTracker.tooLong("" + e.getMessage());
     } catch (IOException e) {
       throw new CallException(Code.BAD_REQUEST, "the request cannot be read: " + e.getMessage());
     }
   }
 
-  private Q parse(CallMemory memory) throws IOException {
-    RequestSize size = size(memory.maxBytes());
+  private Q parse(CallMemoryTracker memory) throws IOException {
+    RequestSizeEstimate size = size(memory.maxBytes());
     memory.reserve(size.objectBytes() + (compressed ? size.bytes() : 0));
-    byte[] plain = compressed ? Packing.GZIP.unpack(ByteBuffer.wrap(bytes), size.bytes()) : bytes;
+    byte[] plain =
+        compressed
+            ? CompressionFormat.GZIP.decompress(ByteBuffer.wrap(bytes), size.bytes())
+            : bytes;
     CodedInputStream in = UnsafeByteOperations.unsafeWrap(plain).newCodedInput();
     // Avoids copying message bodies.
     in.enableAliasing(true);
@@ -121,13 +124,13 @@ final class RawGrpcRequest<Q extends Message> {
     return request;
   }
 
-  private RequestSize size(int maxBytes) throws IOException {
+  private RequestSizeEstimate size(int maxBytes) throws IOException {
     Descriptor type = prototype.getDescriptorForType();
     if (!compressed) {
-      return RequestSize.of(bytes, type);
+      return RequestSizeEstimate.of(bytes, type);
     }
-    try (InputStream plain = Packing.GZIP.open(ByteBuffer.wrap(bytes))) {
-      return RequestSize.of(plain, type, maxBytes);
+    try (InputStream plain = CompressionFormat.GZIP.open(ByteBuffer.wrap(bytes))) {
+      return RequestSizeEstimate.of(plain, type, maxBytes);
     }
   }
 }

@@ -74,7 +74,8 @@ final class RecallRelay {
           .setStatus(
               GrpcStatuses.status(
                   Code.INTERNAL_SERVER_ERROR,
-                  ("the broker at %s, which may have the message, does not answer (%s), so" + " it is unknown whether the message was recalled. Try again")
+                  ("the broker at %s, which may have the message, does not answer (%s), so"
+                          + " it is unknown whether the message was recalled. Try again")
                       .formatted(broker, e.getStatus().getCode())))
           .build();
     } finally {

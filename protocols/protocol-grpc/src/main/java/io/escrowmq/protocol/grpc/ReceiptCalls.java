@@ -24,10 +24,10 @@ import java.util.concurrent.CompletionStage;
  */
 final class ReceiptCalls {
 
-  private final LeaseRenewer held;
+  private final LeaseRenewer leaseRenewer;
 
-  ReceiptCalls(LeaseRenewer held) {
-    this.held = held;
+  ReceiptCalls(LeaseRenewer leaseRenewer) {
+    this.leaseRenewer = leaseRenewer;
   }
 
   private static PopServices popping(GrpcCaller from) {
@@ -47,7 +47,7 @@ final class ReceiptCalls {
     return popping(from)
         .ack(group, deliveries)
         .thenApply(outcomes -> {
-          deliveries.forEach(delivery -> held.released(group, delivery));
+          deliveries.forEach(delivery -> leaseRenewer.released(group, delivery));
           return acknowledged(call, parsed, outcomes);
         });
   }
@@ -79,7 +79,8 @@ final class ReceiptCalls {
     Status whole =
         done > 0 && done < parsed.size()
             ? GrpcStatuses.status(
-                Code.MULTIPLE_RESULTS, done + " of " + parsed.size() + " messages were acknowledged")
+                Code.MULTIPLE_RESULTS,
+                done + " of " + parsed.size() + " messages were acknowledged")
             : response.getEntries(0).getStatus();
     return response.setStatus(whole).build();
   }
@@ -96,7 +97,8 @@ final class ReceiptCalls {
       case UNKNOWN ->
           GrpcStatuses.status(
               Code.INVALID_RECEIPT_HANDLE,
-              "message %s was never delivered to this group with that handle; send".formatted(messageId)
+              "message %s was never delivered to this group with that handle; send"
+                      .formatted(messageId)
                   + " the handle exactly as it was delivered with the message");
     };
   }
@@ -110,7 +112,7 @@ final class ReceiptCalls {
     return popping(from)
         .changeInvisible(group, delivery, time)
         .thenApply(changed -> {
-          held.released(group, delivery);
+          leaseRenewer.released(group, delivery);
           PopLease lease = changed.lease();
           Delivery now =
               new Delivery(
@@ -131,7 +133,7 @@ final class ReceiptCalls {
         .leases()
         .giveUp(group, delivery)
         .thenApply(outcome -> {
-          held.released(group, delivery);
+          leaseRenewer.released(group, delivery);
           return ForwardMessageToDeadLetterQueueResponse.newBuilder()
               .setStatus(status(call.getMessageId(), outcome))
               .build();

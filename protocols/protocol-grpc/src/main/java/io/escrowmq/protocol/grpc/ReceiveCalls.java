@@ -23,10 +23,10 @@ final class ReceiveCalls {
   private static final long MAX_WAIT_MS = Duration.ofMinutes(1).toMillis();
   private static final long MAX_INVISIBLE_MS = Duration.ofHours(12).toMillis();
 
-  private final LeaseRenewer held;
+  private final LeaseRenewer leaseRenewer;
 
-  ReceiveCalls(LeaseRenewer held) {
-    this.held = held;
+  ReceiveCalls(LeaseRenewer leaseRenewer) {
+    this.leaseRenewer = leaseRenewer;
   }
 
   void receive(ReceiveMessageRequest call, GrpcCaller from, Waiter<ReceiveMessageResponse> waiter) {
@@ -107,11 +107,12 @@ final class ReceiveCalls {
         found.close();
         waiter.refuse(
             new CallException(
-                Code.TOO_MANY_REQUESTS, "no message is available, and too many consumers are waiting"));
+                Code.TOO_MANY_REQUESTS,
+                "no message is available, and too many consumers are waiting"));
       }
       case FOUND -> {
         if (renewed) {
-          held.onDelivered(from, request.consumerGroup(), found);
+          leaseRenewer.onDelivered(from, request.consumerGroup(), found);
         }
         if (!waiter.respond(responseStream(found, from.memory()))) {
           releaseLeases(request, from, found);
@@ -127,7 +128,7 @@ final class ReceiveCalls {
     List<Delivery> deliveries =
         found.messages().stream().map(message -> Delivery.of(message, found.lease())).toList();
     found.close();
-    deliveries.forEach(delivery -> held.released(request.consumerGroup(), delivery));
+    deliveries.forEach(delivery -> leaseRenewer.released(request.consumerGroup(), delivery));
     if (request.ordered() && !request.attemptId().isEmpty()) {
       // The consumer retries with the same attempt id and gets the same messages; until then no
       // other consumer may overtake it.
@@ -142,17 +143,19 @@ final class ReceiveCalls {
             .whenComplete((_, failure) -> {
               if (failure != null) {
                 LOG.debug(
-                    "failed to release undelivered messages; they will be redelivered when" + " their leases expire: {}",
+                    "failed to release undelivered messages; they will be redelivered when"
+                        + " their leases expire: {}",
                     failure.toString());
               }
             });
   }
 
   /**
-   * Builds the streamed response: the status, the messages, and a last part with the delivery timestamp.
+   * Builds the streamed response: the status, the messages, and a last part with the delivery
+   * timestamp.
    */
   private static MessageResponseStream<ReceiveMessageResponse> responseStream(
-      PopAnswer found, CallMemory memory) {
+      PopAnswer found, CallMemoryTracker memory) {
     PopLease lease = found.lease();
     return new MessageResponseStream<>(
         ReceiveMessageResponse.newBuilder().setStatus(GrpcStatuses.OK).build(),

@@ -27,7 +27,8 @@ import java.util.Optional;
 final class RouteCalls {
 
   /**
-   * The template topic, whose route is returned for an unknown topic if sending creates topics automatically.
+   * The template topic, whose route is returned for an unknown topic if sending creates topics
+   * automatically.
    */
   private static final String TEMPLATE = "TBW102";
 
@@ -45,7 +46,7 @@ final class RouteCalls {
       for (int queue = 0; queue < Math.max(topic.readQueues(), topic.writeQueues()); queue++) {
         response.addMessageQueues(
             queue(request.getTopic(), broker, queue, permission(topic, queue))
-                .addAllAcceptMessageTypes(MessageTypes.acceptedBy(topic)));
+                .addAllAcceptMessageTypes(AcceptedMessageTypes.acceptedBy(topic)));
       }
     }
     return response.build();
@@ -121,7 +122,8 @@ final class RouteCalls {
   }
 
   /**
-   * Returns whether the route's broker is served by this listener. The listener may instead be only a name server.
+   * Returns whether the route's broker is served by this listener. The listener may instead be only
+   * a name server.
    */
   private static boolean isHere(Route route, GrpcCaller from) {
     return route

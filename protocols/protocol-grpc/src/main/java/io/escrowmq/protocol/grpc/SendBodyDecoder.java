@@ -1,6 +1,6 @@
 package io.escrowmq.protocol.grpc;
 
-import io.escrowmq.codec.Packing;
+import io.escrowmq.codec.CompressionFormat;
 import io.escrowmq.protocol.grpc.v2.Code;
 import io.escrowmq.protocol.grpc.v2.Encoding;
 import io.escrowmq.protocol.grpc.v2.Message;
@@ -44,7 +44,7 @@ final class SendBodyDecoder {
       allowed = true;
     }
     try {
-      long length = Packing.GZIP.length(body, remainingBytes);
+      long length = CompressionFormat.GZIP.length(body, remainingBytes);
       if (length > remainingBytes) {
         throw new CallException(
             Code.MESSAGE_BODY_TOO_LARGE,
@@ -54,7 +54,7 @@ final class SendBodyDecoder {
       }
       from.memory().reserve(length);
       remainingBytes -= (int) length;
-      return ByteBuffer.wrap(Packing.GZIP.unpack(body, (int) length));
+      return ByteBuffer.wrap(CompressionFormat.GZIP.decompress(body, (int) length));
     } catch (IOException e) {
       throw new CallException(
           Code.MESSAGE_CORRUPTED, "the body is not valid gzip data: " + e.getMessage());

@@ -109,7 +109,7 @@ final class SendCalls {
           from.services()
               .topics()
               .route(topic)
-              .filter(it -> !MessageTypes.acceptedBy(it).contains(type))
+              .filter(it -> !AcceptedMessageTypes.acceptedBy(it).contains(type))
               .isPresent();
       return new CallException(
           conflict ? Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE : Code.BAD_REQUEST,
@@ -200,7 +200,8 @@ final class SendCalls {
               Code.INVALID_TRANSACTION_ID,
               "the server has no record of "
                   + transaction
-                  + ", or it was decided so long ago that the decision is no longer retained;" + " nothing was changed");
+                  + ", or it was decided so long ago that the decision is no longer retained;"
+                  + " nothing was changed");
       case Ended.WrongGroup _ ->
           GrpcStatuses.status(
               Code.INVALID_TRANSACTION_ID,

@@ -93,7 +93,8 @@ final class ServerCertificate {
       }
       selfSigned = made;
       LOG.info(
-          "gRPC clients that use TLS are shown a self-signed certificate; set" + " {}.tls-certificate and tls-key to use a certificate that clients can verify",
+          "gRPC clients that use TLS are shown a self-signed certificate; set"
+              + " {}.tls-certificate and tls-key to use a certificate that clients can verify",
           GrpcSettings.PREFIX);
     }
     return made;

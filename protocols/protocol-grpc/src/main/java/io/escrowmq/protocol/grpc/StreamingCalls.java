@@ -25,15 +25,16 @@ final class StreamingCalls<Q extends Message, A extends Message>
     implements ServerCallHandler<RawGrpcRequest<Q>, A> {
 
   /**
-   * The maximum time by which a long poll ends before the client's deadline, so that the response arrives in time even if both sides are busy.
+   * The maximum time by which a long poll ends before the client's deadline, so that the response
+   * arrives in time even if both sides are busy.
    */
   private static final long MAX_MARGIN_MS = 2_000;
 
-  private final CallLifecycle<Q, A> ends;
+  private final CallLifecycle<Q, A> lifecycle;
   private final GrpcListenerContext node;
   private final GrpcClientRegistry grpcClientRegistry;
   private final Handler<Q, A> handler;
-  private final Set<PendingCall> pendingCall = ConcurrentHashMap.newKeySet();
+  private final Set<PendingCall> pendingCalls = ConcurrentHashMap.newKeySet();
 
   /** The response to all calls once the server is stopping. */
   private volatile @Nullable A shutdownResponse;
@@ -82,7 +83,8 @@ final class StreamingCalls<Q extends Message, A extends Message>
       GrpcAuthenticator grpcAuthenticator,
       GrpcClientRegistry grpcClientRegistry,
       Handler<Q, A> handler) {
-    this.ends = new CallLifecycle<>(method, grpcAuthenticator, grpcClientRegistry.node().traffic());
+    this.lifecycle =
+        new CallLifecycle<>(method, grpcAuthenticator, grpcClientRegistry.node().traffic());
     this.node = grpcClientRegistry.node();
     this.grpcClientRegistry = grpcClientRegistry;
     this.handler = handler;
@@ -90,15 +92,15 @@ final class StreamingCalls<Q extends Message, A extends Message>
 
   /** Completes all waiting and future calls with the given status. */
   void endWaiting(Status status) {
-    A answer = ends.statusResponse(status);
+    A answer = lifecycle.statusResponse(status);
     shutdownResponse = answer;
-    pendingCall.forEach(one -> one.finish(answer));
+    pendingCalls.forEach(one -> one.finish(answer));
   }
 
   @Override
   public ServerCall.Listener<RawGrpcRequest<Q>> startCall(
       ServerCall<RawGrpcRequest<Q>, A> call, Metadata headers) {
-    Optional<GrpcCaller> caller = ends.begin(call, headers);
+    Optional<GrpcCaller> caller = lifecycle.begin(call, headers);
     if (caller.isEmpty()) {
       return new ServerCall.Listener<>() {};
     }
@@ -138,11 +140,11 @@ final class StreamingCalls<Q extends Message, A extends Message>
       if (rawGrpcRequest == null) {
         rawGrpcRequest = message;
       } else {
-        misused("this call takes exactly one request, but received more");
+        closeAsInvalid("this call takes exactly one request, but received more");
       }
     }
 
-    private synchronized void misused(String how) {
+    private synchronized void closeAsInvalid(String how) {
       if (!finished) {
         finished = true;
         call.close(io.grpc.Status.INVALID_ARGUMENT.withDescription(how), new Metadata());
@@ -152,18 +154,18 @@ final class StreamingCalls<Q extends Message, A extends Message>
     /** Returns the request, if it has arrived and the call has not ended. */
     private synchronized @Nullable RawGrpcRequest<Q> receivedRequest() {
       if (rawGrpcRequest == null) {
-        misused("this call takes a request, but received none");
+        closeAsInvalid("this call takes a request, but received none");
       }
       return finished ? null : rawGrpcRequest;
     }
 
     @Override
     public void onHalfClose() {
-      RawGrpcRequest<Q> asked = receivedRequest();
-      if (asked == null) {
+      RawGrpcRequest<Q> request = receivedRequest();
+      if (request == null) {
         return;
       }
-      pendingCall.add(this);
+      pendingCalls.add(this);
       node.traffic().add(TrafficMetric.RECEIVES_WAITING, 1);
       A stopped = shutdownResponse;
       if (stopped != null) {
@@ -173,7 +175,7 @@ final class StreamingCalls<Q extends Message, A extends Message>
       node.blocking()
           .execute(() -> {
             try {
-              handler.handle(asked.read(caller.memory()), caller, this);
+              handler.handle(request.read(caller.memory()), caller, this);
             } catch (Throwable e) {
               // Top-level handler: every failure must result in a response.
               refuse(e);
@@ -212,7 +214,7 @@ final class StreamingCalls<Q extends Message, A extends Message>
 
     @Override
     public void refuse(@Nullable Throwable reason) {
-      finish(ends.refusal(reason));
+      finish(lifecycle.refusal(reason));
     }
 
     /** Ends the call with a single-part response. */
@@ -220,12 +222,12 @@ final class StreamingCalls<Q extends Message, A extends Message>
       if (!finished) {
         finished = true;
         noLongerWaiting();
-        ends.finish(call, caller.memory(), answer);
+        lifecycle.finish(call, caller.memory(), answer);
       }
     }
 
     private void noLongerWaiting() {
-      if (pendingCall.remove(this)) {
+      if (pendingCalls.remove(this)) {
         node.traffic().add(TrafficMetric.RECEIVES_WAITING, -1);
       }
     }

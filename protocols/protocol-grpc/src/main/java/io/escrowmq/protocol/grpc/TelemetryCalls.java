@@ -90,7 +90,7 @@ final class TelemetryCalls
 
     private void respond(RawGrpcRequest<TelemetryCommand> rawGrpcRequest) {
       try {
-        CallMemory memory = grpcClientSession.origin().memory();
+        CallMemoryTracker memory = grpcClientSession.grpcCaller().memory();
         TelemetryCommand command = rawGrpcRequest.read(memory);
         // Any other command is a reply to a request that this server never sends.
         if (command.hasSettings()) {
@@ -98,7 +98,7 @@ final class TelemetryCalls
           TelemetryCalls.respond(
               grpcClientSession, TelemetryCommand.newBuilder().setSettings(answer).build());
         }
-        memory.keep(grpcClientSession.describedBytes());
+        memory.keep(grpcClientSession.settingsBytes());
         call.request(1);
       } catch (Throwable e) {
         // Top-level handler: without a response, the client would keep waiting.
@@ -108,7 +108,7 @@ final class TelemetryCalls
 
     @Override
     public void onReady() {
-      grpcClientSession.origin().memory().unsent(0);
+      grpcClientSession.grpcCaller().memory().unsent(0);
     }
 
     @Override
@@ -127,7 +127,9 @@ final class TelemetryCalls
   }
 
   /**
-   * Sends the settings, and for the Node.js client repeats them later. That client (1.0.8) misses settings that arrive while it is still fetching its topic routes, and then waits for further settings before it starts.
+   * Sends the settings, and for the Node.js client repeats them later. That client (1.0.8) misses
+   * settings that arrive while it is still fetching its topic routes, and then waits for further
+   * settings before it starts.
    */
   private static void respond(GrpcClientSession grpcClientSession, TelemetryCommand settings) {
     if (settings.getSettings().getUserAgent().getLanguage() == Language.NODE_JS) {
@@ -174,7 +176,7 @@ final class TelemetryCalls
         describe(grpcClientSession, Set.of(), List.of(consumer(group, requested)));
         GroupConfig config =
             grpcClientSession
-                .origin()
+                .grpcCaller()
                 .services()
                 .operations()
                 .groups()
@@ -193,7 +195,7 @@ final class TelemetryCalls
       GrpcClientSession grpcClientSession, Set<String> topics, List<Heartbeat.Consumer> consumers) {
     Set<String> left =
         grpcClientSession.describe(topics, consumers, node.settings().limits().subscriptions());
-    GrpcCaller from = grpcClientSession.origin();
+    GrpcCaller from = grpcClientSession.grpcCaller();
     // On a broker, leave the groups that the client no longer names; otherwise the client would
     // stay in every group that it ever named.
     if (from.services().isNameServer()) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class UnaryCalls<Q extends Message, A extends Message>
     implements ServerCallHandler<RawGrpcRequest<Q>, A> {
 
-  private final CallLifecycle<Q, A> ends;
+  private final CallLifecycle<Q, A> lifecycle;
   private final TrafficMetrics traffic;
   private final Executor blocking;
   private final Handler<Q, A> handler;
@@ -34,7 +34,7 @@ final class UnaryCalls<Q extends Message, A extends Message>
       GrpcAuthenticator grpcAuthenticator,
       GrpcListenerContext node,
       Handler<Q, A> handler) {
-    this.ends = new CallLifecycle<>(method, grpcAuthenticator, node.traffic());
+    this.lifecycle = new CallLifecycle<>(method, grpcAuthenticator, node.traffic());
     this.traffic = node.traffic();
     this.blocking = node.blocking();
     this.handler = handler;
@@ -43,7 +43,7 @@ final class UnaryCalls<Q extends Message, A extends Message>
   @Override
   public ServerCall.Listener<RawGrpcRequest<Q>> startCall(
       ServerCall<RawGrpcRequest<Q>, A> call, Metadata headers) {
-    Optional<GrpcCaller> caller = ends.begin(call, headers);
+    Optional<GrpcCaller> caller = lifecycle.begin(call, headers);
     if (caller.isEmpty()) {
       return new ServerCall.Listener<>() {};
     }
@@ -73,7 +73,8 @@ final class UnaryCalls<Q extends Message, A extends Message>
         rawGrpcRequest = message;
       } else if (finished.compareAndSet(false, true)) {
         call.close(
-            io.grpc.Status.INVALID_ARGUMENT.withDescription("this call takes exactly one request, but received more"),
+            io.grpc.Status.INVALID_ARGUMENT.withDescription(
+                "this call takes exactly one request, but received more"),
             new Metadata());
       }
     }
@@ -86,7 +87,8 @@ final class UnaryCalls<Q extends Message, A extends Message>
       RawGrpcRequest<Q> received = rawGrpcRequest;
       if (received == null) {
         call.close(
-            io.grpc.Status.INVALID_ARGUMENT.withDescription("this call takes a request, but received none"),
+            io.grpc.Status.INVALID_ARGUMENT.withDescription(
+                "this call takes a request, but received none"),
             new Metadata());
         return;
       }
@@ -107,13 +109,13 @@ final class UnaryCalls<Q extends Message, A extends Message>
 
     private void refuse(CallException reason) {
       if (finished.compareAndSet(false, true)) {
-        ends.finish(call, caller.memory(), ends.refusal(reason));
+        lifecycle.finish(call, caller.memory(), lifecycle.refusal(reason));
       }
     }
 
     private void onHandled(@Nullable A given, @Nullable Throwable failure) {
       traffic.add(TrafficMetric.CALLS_IN_FLIGHT, -1);
-      ends.finish(call, caller.memory(), given == null ? ends.refusal(failure) : given);
+      lifecycle.finish(call, caller.memory(), given == null ? lifecycle.refusal(failure) : given);
     }
   }
 }

@@ -77,7 +77,7 @@ final class LeaseRenewerTest {
           node.context().services(),
           node.context().routes(),
           new Metadata(),
-          new CallMemory(node));
+          new CallMemoryTracker(node));
 
   /** Services behind which there are only leases. */
   private Object door(Class<?> type) {

@@ -114,7 +114,8 @@ final class LimitsIT {
   void aRequestOfManySmallPartsIsRefused() {
     try (GrpcFixture fixture = with();
         WireClient client = fixture.client("c")) {
-      var parts = Collections.nCopies(RequestSize.MAX_VALUES + 1, Message.getDefaultInstance());
+      var parts =
+          Collections.nCopies(RequestSizeEstimate.MAX_VALUES + 1, Message.getDefaultInstance());
       SendMessageRequest request = SendMessageRequest.newBuilder().addAllMessages(parts).build();
       assertThat(client.calls().sendMessage(request).getStatus().getCode())
           .isEqualTo(Code.PAYLOAD_TOO_LARGE);

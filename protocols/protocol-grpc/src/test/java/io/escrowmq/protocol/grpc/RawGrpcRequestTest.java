@@ -49,7 +49,7 @@ final class RawGrpcRequestTest {
   private static final int MOST_BYTES = 64 * 1024;
   private static final List<Message> KINDS = kinds();
 
-  private final CallMemory memory = new CallMemory(node());
+  private final CallMemoryTracker memory = new CallMemoryTracker(node());
 
   private static GrpcListenerContext node() {
     Map<String, String> options = Map.of("max-frame-size", Integer.toString(MOST_BYTES));
@@ -104,8 +104,8 @@ final class RawGrpcRequestTest {
       byte[] plain = filled(kind, random).toByteArray();
       // As the library reads it: of two properties with one name there is one.
       Message request = kind.getParserForType().parseFrom(plain);
-      assertThat(RequestSize.of(plain, kind.getDescriptorForType()))
-          .isEqualTo(new RequestSize(plain.length, values(request)));
+      assertThat(RequestSizeEstimate.of(plain, kind.getDescriptorForType()))
+          .isEqualTo(new RequestSizeEstimate(plain.length, values(request)));
       assertThat(new RawGrpcRequest<>(kind, plain, false).read(memory)).isEqualTo(request);
       assertThat(new RawGrpcRequest<>(kind, packed(plain), true).read(memory)).isEqualTo(request);
     }
@@ -177,9 +177,9 @@ final class RawGrpcRequestTest {
   @Test
   void aCallTakesItsPlaceUntilItIsOver() {
     GrpcListenerContext node = node();
-    CallMemory first = begun(node);
+    CallMemoryTracker first = begun(node);
     first.requireRoom();
-    CallMemory second = begun(node);
+    CallMemoryTracker second = begun(node);
     assertThatThrownBy(second::requireRoom)
         .isInstanceOfSatisfying(
             CallException.class, e -> assertThat(e.code()).isEqualTo(Code.TOO_MANY_REQUESTS));
@@ -198,8 +198,8 @@ final class RawGrpcRequestTest {
             CallException.class, e -> assertThat(e.code()).isEqualTo(Code.PAYLOAD_TOO_LARGE));
   }
 
-  private static CallMemory begun(GrpcListenerContext node) {
-    CallMemory memory = new CallMemory(node);
+  private static CallMemoryTracker begun(GrpcListenerContext node) {
+    CallMemoryTracker memory = new CallMemoryTracker(node);
     memory.serverCallStarted(
         new ServerStreamTracer.ServerCallInfo<Object, Object>() {
           @Override

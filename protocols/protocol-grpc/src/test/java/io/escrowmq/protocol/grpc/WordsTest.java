@@ -3,7 +3,7 @@ package io.escrowmq.protocol.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.escrowmq.codec.Packing;
+import io.escrowmq.codec.CompressionFormat;
 import io.escrowmq.protocol.grpc.v2.Code;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.TransactionHandle;
@@ -47,7 +47,8 @@ final class WordsTest {
   void whatIsPackedIsMeasuredAndUnpackedAndNeverMore() throws IOException {
     Random random = new Random(Seeds.seed("WordsTest"));
     for (int i = 0; i < 200; i++) {
-      Packing how = random.nextBoolean() ? Packing.GZIP : Packing.ZLIB;
+      CompressionFormat how =
+          random.nextBoolean() ? CompressionFormat.GZIP : CompressionFormat.ZLIB;
       byte[] plain = new byte[random.nextInt(2 * MOST_BYTES)];
       // Half of it packs well.
       random.nextBytes(plain);
@@ -58,15 +59,15 @@ final class WordsTest {
         assertThat(length).isGreaterThan(MOST_BYTES);
       } else {
         assertThat(length).isEqualTo(plain.length);
-        assertThat(how.unpack(packed, (int) length)).isEqualTo(plain);
+        assertThat(how.decompress(packed, (int) length)).isEqualTo(plain);
       }
     }
   }
 
-  private static byte[] packed(Packing how, byte[] plain) throws IOException {
+  private static byte[] packed(CompressionFormat how, byte[] plain) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (OutputStream packing =
-        how == Packing.GZIP ? new GZIPOutputStream(out) : new DeflaterOutputStream(out)) {
+        how == CompressionFormat.GZIP ? new GZIPOutputStream(out) : new DeflaterOutputStream(out)) {
       packing.write(plain);
     }
     return out.toByteArray();
@@ -87,12 +88,12 @@ final class WordsTest {
     } catch (CallException expected) {
       Assertions.assertEquals(Code.INVALID_TRANSACTION_ID, expected.code());
     }
-    for (Packing how : Packing.values()) {
+    for (CompressionFormat how : CompressionFormat.values()) {
       try {
         ByteBuffer packed = ByteBuffer.wrap(bytes);
         long length = how.length(packed, MOST_BYTES);
         if (length <= MOST_BYTES) {
-          Assertions.assertEquals(length, how.unpack(packed, (int) length).length);
+          Assertions.assertEquals(length, how.decompress(packed, (int) length).length);
         }
       } catch (IOException expected) {
         // It is not what anybody packed.

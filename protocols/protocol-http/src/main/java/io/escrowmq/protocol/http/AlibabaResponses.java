@@ -2,12 +2,12 @@ package io.escrowmq.protocol.http;
 
 import io.escrowmq.protocol.http.ProblemResponses.Problem;
 import io.escrowmq.protocol.http.alibaba.AlibabaError;
+import io.escrowmq.protocol.http.alibaba.AlibabaPropertyCodec;
 import io.escrowmq.protocol.http.alibaba.AlibabaSendRequest;
-import io.escrowmq.protocol.http.alibaba.BodyText;
 import io.escrowmq.protocol.http.alibaba.HalfMessagePoller;
-import io.escrowmq.protocol.http.alibaba.PropertyText;
 import io.escrowmq.protocol.http.alibaba.ReceiptFault;
 import io.escrowmq.protocol.http.alibaba.ReceivedMessage;
+import io.escrowmq.protocol.http.alibaba.XmlMessageBody;
 import io.escrowmq.spi.protocol.PopAnswer;
 import io.escrowmq.spi.protocol.PopLease;
 import io.escrowmq.spi.protocol.SendReceipt;
@@ -52,7 +52,8 @@ final class AlibabaResponses implements ReceiveRoutes.ResponseFormat {
   }
 
   /**
-   * Uses the time as the request id. The SDKs show the id to their users, and an operator can then find the matching log lines.
+   * Uses the time as the request id. The SDKs show the id to their users, and an operator can then
+   * find the matching log lines.
    */
   private static String requestId(long nowMs) {
     return Instant.ofEpochMilli(nowMs).toString();
@@ -84,10 +85,8 @@ final class AlibabaResponses implements ReceiveRoutes.ResponseFormat {
             .toList());
   }
 
-  /**
-   * Returns the response with the half messages that their producer must commit or roll back.
-   */
-  RouteResponse half(List<HalfMessagePoller.Half> found, String broker) {
+  /** Returns the response with the half messages that their producer must commit or roll back. */
+  RouteResponse half(List<HalfMessagePoller.DueHalfMessage> found, String broker) {
     PopLease lease = new PopLease(time.nowMs(), HalfMessagePoller.LEASE_DURATION.toMillis(), 0);
     BodyDecompressor bodyDecompressor = new BodyDecompressor();
     return found.isEmpty()
@@ -106,12 +105,13 @@ final class AlibabaResponses implements ReceiveRoutes.ResponseFormat {
 
   private static ReceivedMessage received(
       Message stored, PopLease lease, String broker, BodyDecompressor bodyDecompressor) {
-    DeliveredMessageBody message = DeliveredMessageBody.of(stored, lease, broker, bodyDecompressor);
+    DeliveredMessageJson message = DeliveredMessageJson.of(stored, lease, broker, bodyDecompressor);
     Map<String, String> properties = new LinkedHashMap<>(message.properties());
-    properties.put(PropertyText.KEYS, String.join(" ", message.keys()));
-    properties.put(PropertyText.ORDERING_KEY, message.orderingKey());
+    properties.put(AlibabaPropertyCodec.KEYS, String.join(" ", message.keys()));
+    properties.put(AlibabaPropertyCodec.ORDERING_KEY, message.orderingKey());
     properties.put(
-        PropertyText.DELIVER_AT, stored.property(MessageProperties.DELIVER_AT_MS).orElse(""));
+        AlibabaPropertyCodec.DELIVER_AT,
+        stored.property(MessageProperties.DELIVER_AT_MS).orElse(""));
     String text = message.body();
     return new ReceivedMessage(
         message.uniqueId(),
@@ -119,8 +119,8 @@ final class AlibabaResponses implements ReceiveRoutes.ResponseFormat {
         message.tag(),
         properties,
         text == null
-            ? new BodyText(Objects.requireNonNullElse(message.bodyBase64(), ""), true)
-            : BodyText.of(text),
+            ? new XmlMessageBody(Objects.requireNonNullElse(message.bodyBase64(), ""), true)
+            : XmlMessageBody.of(text),
         new ReceivedMessage.DeliveryTimes(
             stored.bornTimeMs(),
             firstMs(stored, lease),

@@ -2,7 +2,7 @@ package io.escrowmq.protocol.http;
 
 import io.escrowmq.http.api.HttpProblemException;
 import io.escrowmq.protocol.http.alibaba.AlibabaSendRequest;
-import io.escrowmq.protocol.http.alibaba.HalfDecisions;
+import io.escrowmq.protocol.http.alibaba.HalfMessageDecider;
 import io.escrowmq.protocol.http.alibaba.HalfMessagePoller;
 import io.escrowmq.protocol.http.alibaba.ReceiptFault;
 import io.escrowmq.protocol.http.alibaba.SignedLogin;
@@ -41,7 +41,7 @@ final class AlibabaRoutes {
   private final ReceiveRoutes receiveRoutes;
   private final ReceiptRoutes receiptRoutes;
   private final HalfMessagePoller halfMessagePoller;
-  private final AlibabaResponses answers;
+  private final AlibabaResponses responses;
 
   AlibabaRoutes(
       HttpListenerContext node, ReceiveRoutes receiveRoutes, ReceiptRoutes receiptRoutes) {
@@ -49,7 +49,7 @@ final class AlibabaRoutes {
     this.receiveRoutes = receiveRoutes;
     this.receiptRoutes = receiptRoutes;
     this.halfMessagePoller = new HalfMessagePoller(node.context().time(), node.blocking());
-    this.answers = new AlibabaResponses(node.context().time());
+    this.responses = new AlibabaResponses(node.context().time());
   }
 
   /** Returns whether the request is for one of these routes. */
@@ -74,7 +74,7 @@ final class AlibabaRoutes {
         .send(
             message.request(
                 caller.identity(), caller.remoteAddress(), node.context().time().nowMs()))
-        .thenApply(receipt -> answers.sent(message, receipt));
+        .thenApply(receipt -> responses.sent(message, receipt));
   }
 
   /** Returns messages to a consumer, or half messages to their producer. */
@@ -90,9 +90,9 @@ final class AlibabaRoutes {
       case "", "order" ->
           receiveRoutes.receive(
               routedRequest,
-              answers,
+              responses,
               caller -> pop(routedRequest, caller, maxMessages, wait, !kind.isEmpty()));
-      case "pop" -> half(routedRequest, maxMessages, wait);
+      case "pop" -> pollHalfMessages(routedRequest, maxMessages, wait);
       default -> throw unknown(kind);
     };
   }
@@ -100,7 +100,8 @@ final class AlibabaRoutes {
   private static HttpProblemException unknown(String kind) {
     return HttpProblemException.invalid(
         "'trans' is '" + kind + "', which is not supported",
-        "Consumers omit 'trans' or set it to 'order'; producers set it to 'pop', 'commit'" + " or 'rollback'.");
+        "Consumers omit 'trans' or set it to 'order'; producers set it to 'pop', 'commit'"
+            + " or 'rollback'.");
   }
 
   private static PopRequest pop(
@@ -133,7 +134,7 @@ final class AlibabaRoutes {
         .orElseThrow(() -> HttpProblemException.missing("consumer"));
   }
 
-  private CompletionStage<RouteResponse> half(
+  private CompletionStage<RouteResponse> pollHalfMessages(
       RoutedRequest routedRequest, int maxMessages, Duration wait) {
     HttpCaller caller = routedRequest.caller();
     BrokerServices services = caller.services();
@@ -145,17 +146,20 @@ final class AlibabaRoutes {
         new HalfMessagePoller.PollRequest(
             services.operations().transactionDesk().pullChecks(), topic, maxMessages);
     CompletableFuture<RouteResponse> response = new CompletableFuture<>();
-    receiveRoutes.registerLongPoll(response, answers);
+    receiveRoutes.registerLongPoll(response, responses);
     var _ =
         halfMessagePoller
             .await(query, wait, () -> caller.isOpen() && !response.isDone())
-            .thenApply(found -> answers.half(found, services.identity().name()))
+            .thenApply(found -> responses.half(found, services.identity().name()))
             .whenComplete((given, failure) -> {
               if (given != null) {
                 response.complete(given);
               } else {
                 response.completeExceptionally(
-                    failure == null ? new IllegalStateException("the operation completed with neither a result nor an error") : failure);
+                    failure == null
+                        ? new IllegalStateException(
+                            "the operation completed with neither a result nor an error")
+                        : failure);
               }
             });
     return response;
@@ -176,13 +180,13 @@ final class AlibabaRoutes {
           case "rollback" -> decide(routedRequest, Decision.ROLLBACK, receiptHandles);
           default -> throw unknown(kind);
         };
-    return faults.thenApply(answers::settled);
+    return faults.thenApply(responses::settled);
   }
 
   private static CompletionStage<List<ReceiptFault>> decide(
       RoutedRequest routedRequest, Decision decision, List<String> handles) {
     HttpCaller caller = routedRequest.caller();
-    return new HalfDecisions(
+    return new HalfMessageDecider(
             caller.services().sending().transactions(),
             routedRequest.pathVariable("topic"),
             caller.identity())

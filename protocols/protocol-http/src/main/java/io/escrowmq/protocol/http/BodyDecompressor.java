@@ -1,6 +1,6 @@
 package io.escrowmq.protocol.http;
 
-import io.escrowmq.codec.Packing;
+import io.escrowmq.codec.CompressionFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -17,17 +17,17 @@ final class BodyDecompressor {
 
   /** Returns the decompressed body; null if it is too large or not valid zlib data. */
   @Nullable ByteBuffer decompress(ByteBuffer body) {
-    if (!Packing.isZlib(body)) {
+    if (!CompressionFormat.isZlib(body)) {
       return null;
     }
-    long limit = Math.min(remainingBytes, Packing.MAX_BODY_BYTES);
+    long limit = Math.min(remainingBytes, CompressionFormat.MAX_BODY_BYTES);
     try {
-      long length = Packing.ZLIB.length(body, limit);
+      long length = CompressionFormat.ZLIB.length(body, limit);
       if (length > limit) {
         return null;
       }
       remainingBytes -= length;
-      return ByteBuffer.wrap(Packing.ZLIB.unpack(body, (int) length));
+      return ByteBuffer.wrap(CompressionFormat.ZLIB.decompress(body, (int) length));
     } catch (IOException _) {
       return null;
     }
@@ -35,6 +35,6 @@ final class BodyDecompressor {
 
   /** Returns the name of a body's compression format. */
   static String formatName(ByteBuffer body) {
-    return Packing.isZlib(body) ? "zlib" : Packing.unsupportedFormat(body);
+    return CompressionFormat.isZlib(body) ? "zlib" : CompressionFormat.unsupportedFormat(body);
   }
 }

@@ -39,6 +39,7 @@ final class Http1Shutdown {
 
   /**
    * Closes the connection once the client has read all written data, however long that takes.
+   *
    * @param time how long the client may continue sending after it has read the data
    */
   static void close(ChannelHandlerContext context, Duration time) {

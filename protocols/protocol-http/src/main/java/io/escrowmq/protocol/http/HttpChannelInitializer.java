@@ -36,14 +36,16 @@ final class HttpChannelInitializer extends ChannelInitializer<Channel> {
   private static final int MAX_STREAMS = 100;
 
   /**
-   * The stream limit until the client acknowledges the server's settings. {@link #MAX_STREAMS} applies only after that acknowledgement, which the client may delay.
+   * The stream limit until the client acknowledges the server's settings. {@link #MAX_STREAMS}
+   * applies only after that acknowledgement, which the client may delay.
    */
   private static final int MAX_UNCONFIRMED_STREAMS = 1_000;
 
   private static final int WINDOW_BYTES = 1024 * 1024;
 
   /**
-   * The maximum number of stream resets per window; a client that exceeds it is disconnected. Clients normally reset a request when it times out.
+   * The maximum number of stream resets per window; a client that exceeds it is disconnected.
+   * Clients normally reset a request when it times out.
    */
   private static final int MAX_RESETS = 1_000;
 
@@ -55,7 +57,7 @@ final class HttpChannelInitializer extends ChannelInitializer<Channel> {
   private final HttpListenerContext node;
   private final @Nullable ReloadingSslContext reloadingSslContext;
   private final RequestRouter requestRouter;
-  private final PipelineTailHandler last;
+  private final PipelineTailHandler tailHandler;
 
   HttpChannelInitializer(
       HttpListenerContext node,
@@ -64,7 +66,7 @@ final class HttpChannelInitializer extends ChannelInitializer<Channel> {
     this.node = node;
     this.reloadingSslContext = reloadingSslContext;
     this.requestRouter = new RequestRouter(node, routes);
-    this.last = new PipelineTailHandler(node);
+    this.tailHandler = new PipelineTailHandler(node);
   }
 
   /** Configures TLS for both HTTP versions; the client chooses through ALPN. */
@@ -92,12 +94,12 @@ final class HttpChannelInitializer extends ChannelInitializer<Channel> {
                 !node.settings().port().plain(),
                 node.faults(),
                 HttpSettings.PREFIX))
-        .addLast("version", new VersionDetector(new VersionPipelines(connection)))
-        .addLast(LAST, last);
+        .addLast("version", new HttpVersionDetector(new VersionPipelines(connection)))
+        .addLast(LAST, tailHandler);
   }
 
   /** Adds the version-specific handlers of one connection. */
-  private final class VersionPipelines implements VersionDetector.Versions {
+  private final class VersionPipelines implements HttpVersionDetector.PipelineConfigurer {
 
     private final HttpConnection connection;
 
@@ -161,7 +163,7 @@ final class HttpChannelInitializer extends ChannelInitializer<Channel> {
           .pipeline()
           .addLast("http", new Http2StreamFrameToHttpObjectCodec(true))
           .addLast("exchanges", new HttpRequestHandler(node, requestRouter, connection))
-          .addLast(LAST, last);
+          .addLast(LAST, tailHandler);
     }
   }
 }

@@ -52,7 +52,7 @@ final class HttpConnection {
     return unsentBytes.get();
   }
 
-  void unsent(long delta) {
+  void addUnsentBytes(long delta) {
     unsentBytes.addAndGet(delta);
   }
 

@@ -9,23 +9,24 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The listener rules of {@link SecondaryListenerRules}, with one more default: browsers may use the same host names as for the operator console.
+ * The listener rules of {@link SecondaryListenerRules}, with one more default: browsers may use the
+ * same host names as for the operator console.
  */
 final class HttpListenerRules implements ListenerRules {
 
-  private static final SecondaryListenerRules LATER =
+  private static final SecondaryListenerRules SECONDARY =
       new SecondaryListenerRules(HttpProtocolProvider.ID);
 
   @Override
   public Map<String, String> options(ListenerPlace place, ServerPlan plan) {
-    Map<String, String> options = LATER.options(place, plan);
+    Map<String, String> options = SECONDARY.options(place, plan);
     options.putIfAbsent(PortSettings.ALLOWED_HOSTS, String.join(",", plan.hostNames()));
     return options;
   }
 
   @Override
   public Optional<String> notice(ServerPlan plan) {
-    return LATER.lacksPort(plan)
+    return SECONDARY.lacksPort(plan)
         ? Optional.of(
             "HTTP is off: this server appears to its clients as several brokers; set"
                 + " escrowmq.http.port to serve applications over HTTP too")

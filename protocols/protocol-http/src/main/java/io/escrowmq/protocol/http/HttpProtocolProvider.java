@@ -21,9 +21,7 @@ public final class HttpProtocolProvider implements SecondaryProtocolProvider {
   /** The name of the protocol. */
   static final String ID = "http";
 
-  /**
-   * The memory for request bodies, shared by all listeners of the process.
-   */
+  /** The memory for request bodies, shared by all listeners of the process. */
   private final FrameMemory requests = new FrameMemory();
 
   /** For {@link java.util.ServiceLoader}. */

@@ -44,9 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
 
-  /**
-   * The time limit for a response, which is shorter than the usual timeout of clients.
-   */
+  /** The time limit for a response, which is shorter than the usual timeout of clients. */
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(12);
 
   /**
@@ -117,7 +115,8 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Returns whether the next input must be queued. A request waits until the previous one has been answered and the connection is writable.
+   * Returns whether the next input must be queued. A request waits until the previous one has been
+   * answered and the connection is writable.
    */
   private boolean hasToWait(ChannelHandlerContext context, HttpObject next) {
     return isResponding() || (next instanceof HttpRequest && !context.channel().isWritable());
@@ -251,8 +250,11 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
   }
 
   private RouteResponse problem(IncomingRequest incomingRequest, @Nullable Throwable failure) {
-    return ProblemResponses.answer(
-        failure == null ? new IllegalStateException("the operation completed with neither a result nor an error") : failure,
+    return ProblemResponses.toResponse(
+        failure == null
+            ? new IllegalStateException(
+                "the operation completed with neither a result nor an error")
+            : failure,
         incomingRequest.head(),
         node.context().time().nowMs());
   }
@@ -270,7 +272,7 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
               ? WebSocketHandler.open(context, incomingRequest.head())
               : ServerSentEvents.open(context);
     } catch (HttpProblemException e) {
-      send(context, incomingRequest, ProblemResponses.answer(e));
+      send(context, incomingRequest, ProblemResponses.toResponse(e));
       return;
     }
     StreamingResponse begun =
@@ -312,13 +314,13 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
     FullHttpResponse response = routeResponse.response(incomingRequest.wantsBody());
     HttpUtil.setKeepAlive(response.headers(), incomingRequest.head().protocolVersion(), keepAlive);
     int bytes = response.content().readableBytes();
-    connection.unsent(bytes);
+    connection.addUnsentBytes(bytes);
     node.traffic().add(TrafficMetric.ANSWERS_UNSENT_BYTES, bytes);
     ChannelFuture written =
         context
             .writeAndFlush(response)
             .addListener(sent -> {
-              connection.unsent(-bytes);
+              connection.addUnsentBytes(-bytes);
               node.traffic().add(TrafficMetric.ANSWERS_UNSENT_BYTES, -bytes);
               if (!sent.isSuccess()) {
                 routeResponse.lost();
@@ -414,7 +416,7 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
           case TooLongHttpHeaderException _ -> unreadable(431, "its headers are too long");
           default -> unreadable(400, reason);
         };
-    FullHttpResponse response = ProblemResponses.answer(httpRequestException).response(true);
+    FullHttpResponse response = ProblemResponses.toResponse(httpRequestException).response(true);
     HttpUtil.setKeepAlive(response, false);
     var _ = context.writeAndFlush(response);
     closeConnection(context);
@@ -425,7 +427,8 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
         status,
         "INVALID_REQUEST",
         "The request cannot be read: " + reason,
-        "The request line and the headers are each limited to 16 KiB. Send longer values in" + " a JSON body.");
+        "The request line and the headers are each limited to 16 KiB. Send longer values in"
+            + " a JSON body.");
   }
 
   @Override

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 final class HttpServer implements ProtocolServer {
 
   /**
-   * The name under which this listener's endpoint is reported; {@code http} is already used by the operators' REST API.
+   * The name under which this listener's endpoint is reported; {@code http} is already used by the
+   * operators' REST API.
    */
   static final String ROLE = "httpMessages";
 
@@ -144,7 +145,7 @@ final class HttpServer implements ProtocolServer {
   /** Stops accepting, and ends long polls and streaming responses. */
   private void stopServing() {
     listener.stopAccepting();
-    receiveRoutes.endWaiting();
+    receiveRoutes.completeLongPolls();
     pushRoutes.end();
   }
 

@@ -18,6 +18,7 @@ final class IdempotencyKeyHeader {
 
   /**
    * Returns the request's idempotency key, if it has one.
+   *
    * @throws HttpProblemException if the key is invalid, or the route does not support keys
    */
   static Optional<SendKey> of(HttpHeaders headers, HttpRoute httpRoute) {
@@ -27,20 +28,26 @@ final class IdempotencyKeyHeader {
     }
     if (!httpRoute.takesKey()) {
       throw HttpProblemException.invalid(
-          "Only requests that send messages can have an " + HEADER + "; the request was not processed",
-          "Omit the header: transaction, receipt and decision requests can be retried" + " without it.");
+          "Only requests that send messages can have an "
+              + HEADER
+              + "; the request was not processed",
+          "Omit the header: transaction, receipt and decision requests can be retried"
+              + " without it.");
     }
     String text = all.getFirst().strip();
     if (all.size() > 1 || !text.chars().allMatch(it -> it >= ' ' && it <= '~')) {
       throw HttpProblemException.invalid(
-          "The " + HEADER + " header occurs more than once, or has characters that are not printable ASCII",
+          "The "
+              + HEADER
+              + " header occurs more than once, or has characters that are not printable ASCII",
           "Send a single key, for example a UUID.");
     }
     return Optional.of(SendKey.of(unquote(text)));
   }
 
   /**
-   * Removes the quotes and escapes, if there are any. The draft requires a quoted string with backslash escapes, but most clients send the key unquoted.
+   * Removes the quotes and escapes, if there are any. The draft requires a quoted string with
+   * backslash escapes, but most clients send the key unquoted.
    */
   private static String unquote(String text) {
     boolean quoted = text.length() > 1 && text.startsWith("\"") && text.endsWith("\"");

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class IncomingRequest {
 
   /**
-   * The maximum number of bytes that are discarded after a rejection. A client that sends more is disconnected.
+   * The maximum number of bytes that are discarded after a rejection. A client that sends more is
+   * disconnected.
    */
   private static final int MAX_DROPPED_BYTES = 8 << 20;
 
@@ -91,7 +92,10 @@ final class IncomingRequest {
   }
 
   /**
-   * Returns whether a client that expects 100 Continue is sent the rejection instead. Alibaba's Java SDK is an exception: it always expects 100 Continue, and after an early rejection it sometimes reports only that the connection closed. That SDK may therefore send a short body first, and is rejected afterwards.
+   * Returns whether a client that expects 100 Continue is sent the rejection instead. Alibaba's
+   * Java SDK is an exception: it always expects 100 Continue, and after an early rejection it
+   * sometimes reports only that the connection closed. That SDK may therefore send a short body
+   * first, and is rejected afterwards.
    */
   boolean isRefusedAtOnce() {
     return refusal != null

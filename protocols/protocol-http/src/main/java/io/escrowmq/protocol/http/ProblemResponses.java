@@ -31,7 +31,7 @@ final class ProblemResponses {
   /** The error that is sent to the client. */
   record Problem(int status, String code, String detail, String hint) {}
 
-  static RouteResponse answer(Throwable failure) {
+  static RouteResponse toResponse(Throwable failure) {
     Throwable cause = cause(failure);
     Problem problem = of(cause);
     return RouteResponse.json(problem.status(), TYPE, problem, headers(cause));
@@ -42,10 +42,10 @@ final class ProblemResponses {
    *
    * @param nowMs milliseconds since the epoch
    */
-  static RouteResponse answer(Throwable failure, HttpRequest head, long nowMs) {
+  static RouteResponse toResponse(Throwable failure, HttpRequest head, long nowMs) {
     return AlibabaRoutes.isFor(head)
         ? AlibabaResponses.refusal(of(failure), nowMs)
-        : answer(failure);
+        : toResponse(failure);
   }
 
   /** Describes a failure, for embedding in a larger response. */
@@ -65,8 +65,11 @@ final class ProblemResponses {
           new Problem(
               503,
               "OUTCOME_UNKNOWN",
-              "The store did not respond in time: the request may have been carried out, or" + " may still be",
-              "It is safe to retry transaction, receipt and decision requests, and sends" + " with an Idempotency-Key. Any other message that is sent again may arrive" + " twice.");
+              "The store did not respond in time: the request may have been carried out, or"
+                  + " may still be",
+              "It is safe to retry transaction, receipt and decision requests, and sends"
+                  + " with an Idempotency-Key. Any other message that is sent again may arrive"
+                  + " twice.");
       default -> {
         LOG.error("A request failed inside the server", failure);
         yield new Problem(
@@ -95,7 +98,8 @@ final class ProblemResponses {
   }
 
   /**
-   * Returns the failure's message with unpaired surrogates replaced. The message may quote client input, and JSON cannot contain such characters.
+   * Returns the failure's message with unpaired surrogates replaced. The message may quote client
+   * input, and JSON cannot contain such characters.
    */
   private static String text(Throwable failure) {
     String text = Objects.requireNonNullElse(failure.getMessage(), failure.toString());

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 final class PushCreditTracker {
 
   private final TimeSource time;
-  private final Map<LeasedMessage, Lease> leasedMessage = new ConcurrentHashMap<>();
+  private final Map<LeasedMessage, Lease> leases = new ConcurrentHashMap<>();
 
   /** A push consumer. */
   @FunctionalInterface
@@ -30,7 +30,7 @@ final class PushCreditTracker {
   private record LeasedMessage(String group, Delivery delivery) {
 
     /** Returns a key that is equal for all messages of a queue that were delivered together. */
-    LeasedMessage handover() {
+    LeasedMessage batchKey() {
       return new LeasedMessage(
           group, new Delivery(delivery.queue(), 0, delivery.popTimeMs(), delivery.generation()));
     }
@@ -45,7 +45,7 @@ final class PushCreditTracker {
 
   /** Records that a message is leased to the consumer for the given time. */
   void spend(Consumer consumer, String group, Delivery delivery, Duration lease) {
-    leasedMessage.put(
+    leases.put(
         new LeasedMessage(group, delivery), new Lease(consumer, time.nanos() + lease.toNanos()));
   }
 
@@ -59,14 +59,14 @@ final class PushCreditTracker {
     long end = time.nanos() + lease.toNanos();
     Set<LeasedMessage> longer =
         deliveries.stream()
-            .map(delivery -> new LeasedMessage(group, delivery).handover())
+            .map(delivery -> new LeasedMessage(group, delivery).batchKey())
             .collect(Collectors.toSet());
-    leasedMessage.replaceAll((message, before) ->
-        longer.contains(message.handover()) ? new Lease(before.consumer(), end) : before);
+    leases.replaceAll((message, before) ->
+        longer.contains(message.batchKey()) ? new Lease(before.consumer(), end) : before);
   }
 
   private void returnCredit(LeasedMessage message) {
-    Lease lease = leasedMessage.remove(message);
+    Lease lease = leases.remove(message);
     if (lease != null) {
       lease.consumer().credit();
     }
@@ -75,7 +75,7 @@ final class PushCreditTracker {
   /** Returns the credits of messages whose leases have expired. Call periodically. */
   void expireLeases() {
     long now = time.nanos();
-    leasedMessage.forEach((message, lease) -> {
+    leases.forEach((message, lease) -> {
       if (lease.endNanos() - now <= 0) {
         returnCredit(message);
       }
@@ -86,6 +86,6 @@ final class PushCreditTracker {
    * Stops tracking a disconnected consumer. Its messages are redelivered when their leases expire.
    */
   void remove(Consumer consumer) {
-    leasedMessage.values().removeIf(lease -> lease.consumer().equals(consumer));
+    leases.values().removeIf(lease -> lease.consumer().equals(consumer));
   }
 }

@@ -150,7 +150,7 @@ final class PushRoutes {
     @Override
     public void deliver(PushedMessage message) {
       pushCreditTracker.spend(this, spec.consumerGroup(), message.delivery(), spec.lease());
-      streamingResponse.message(DeliveredMessageBody.of(message, broker));
+      streamingResponse.message(DeliveredMessageJson.of(message, broker));
     }
 
     @Override

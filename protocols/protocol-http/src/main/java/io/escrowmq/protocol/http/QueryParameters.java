@@ -21,9 +21,7 @@ import java.util.TreeSet;
  */
 final class QueryParameters {
 
-  /**
-   * The maximum number of parameters. A request that needs more must use JSON.
-   */
+  /** The maximum number of parameters. A request that needs more must use JSON. */
   private static final int MAX_PARAMETERS = 256;
 
   private final Map<String, List<String>> values;
@@ -34,6 +32,7 @@ final class QueryParameters {
 
   /**
    * Parses a query string.
+   *
    * @param text the raw query string, with one character per byte
    * @throws HttpProblemException if the query string is malformed or has too many parameters
    */
@@ -99,7 +98,8 @@ final class QueryParameters {
     return HttpProblemException.invalid(
         "The URL has a part that cannot be decoded: "
             + text.substring(0, Math.min(text.length(), 80)),
-        "Use UTF-8, and percent-encode all characters other than letters and digits; curl" + " does that with --url-query.");
+        "Use UTF-8, and percent-encode all characters other than letters and digits; curl"
+            + " does that with --url-query.");
   }
 
   boolean has(String name) {
@@ -146,8 +146,7 @@ final class QueryParameters {
   boolean flag(String name) {
     String text = one(name).orElse("false");
     if (!text.equals("true") && !text.equals("false")) {
-      throw HttpProblemException.invalid(
-          "'" + name + "' is '" + text + "'", "Use true or false.");
+      throw HttpProblemException.invalid("'" + name + "' is '" + text + "'", "Use true or false.");
     }
     return text.equals("true");
   }

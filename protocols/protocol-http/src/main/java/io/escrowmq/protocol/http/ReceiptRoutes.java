@@ -149,10 +149,7 @@ final class ReceiptRoutes {
   private static ReceiptBatch batchOf(HttpCaller caller, String group, List<String> receipts) {
     if (receipts.isEmpty() || receipts.size() > MAX_RECEIPTS) {
       throw HttpProblemException.invalid(
-          "The request has "
-              + receipts.size()
-              + " 'receipts', but must have 1 to "
-              + MAX_RECEIPTS,
+          "The request has " + receipts.size() + " 'receipts', but must have 1 to " + MAX_RECEIPTS,
           "Send the receipts exactly as they were delivered with the messages.");
     }
     String broker = caller.services().identity().name();

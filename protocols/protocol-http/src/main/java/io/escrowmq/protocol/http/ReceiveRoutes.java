@@ -54,7 +54,7 @@ final class ReceiveRoutes {
                   new Received(
                       found.messages().stream()
                           .map(message ->
-                              DeliveredMessageBody.of(
+                              DeliveredMessageJson.of(
                                   message, found.lease(), broker, bodyDecompressor))
                           .toList())));
         }
@@ -68,7 +68,7 @@ final class ReceiveRoutes {
   }
 
   /** The messages leased to the consumer; empty if none arrived. */
-  record Received(List<DeliveredMessageBody> messages) {}
+  record Received(List<DeliveredMessageJson> messages) {}
 
   /** Formats the result of a poll. */
   interface ResponseFormat {
@@ -191,7 +191,8 @@ final class ReceiveRoutes {
               .whenComplete((_, failure) -> {
                 if (failure != null) {
                   LOG.debug(
-                      "failed to release undelivered messages; they will be redelivered" + " when their leases expire: {}",
+                      "failed to release undelivered messages; they will be redelivered"
+                          + " when their leases expire: {}",
                       failure.toString());
                 }
               });
@@ -205,7 +206,10 @@ final class ReceiveRoutes {
       CompletableFuture<RouteResponse> routeResponse) {
     if (found == null) {
       routeResponse.completeExceptionally(
-          failure == null ? new IllegalStateException("the operation completed with neither a result nor an error") : failure);
+          failure == null
+              ? new IllegalStateException(
+                  "the operation completed with neither a result nor an error")
+              : failure);
       return;
     }
     try (found) {
@@ -241,7 +245,7 @@ final class ReceiveRoutes {
   }
 
   /** Completes all long polls without messages. */
-  void endWaiting() {
+  void completeLongPolls() {
     waiting.forEach(waiter -> waiter.routeResponse.complete(waiter.responseFormat.nothing()));
   }
 

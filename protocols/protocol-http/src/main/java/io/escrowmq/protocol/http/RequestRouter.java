@@ -37,17 +37,18 @@ final class RequestRouter {
   private final HttpListenerContext node;
   private final RouteTable routes;
   private final PageRules pages;
-  private final LoginPace pace;
+  private final LoginPace loginThrottle;
 
   RequestRouter(HttpListenerContext node, RouteTable routes) {
     this.node = node;
     this.routes = routes;
     this.pages = node.settings().port().pages(node.context().services().authority().enforced());
-    this.pace = new LoginPace(node.context().time());
+    this.loginThrottle = new LoginPace(node.context().time());
   }
 
   /**
    * Authenticates and validates the request, and finds its route.
+   *
    * @param open false once the client no longer waits for the response
    * @throws HttpProblemException if the request is rejected
    */
@@ -58,7 +59,7 @@ final class RequestRouter {
           .with("Retry-After", "5");
     }
     refuseMalformed(head);
-    refusePages(head);
+    checkBrowserRequest(head);
     HttpCaller caller = caller(head, connection, open);
     RoutedRequest routedRequest = routes.find(head.method().name(), head.uri(), caller);
     Optional<SendKey> key = IdempotencyKeyHeader.of(head.headers(), routedRequest.httpRoute());
@@ -96,7 +97,7 @@ final class RequestRouter {
         .allMatch(HttpHeaderValues.CHUNKED::contentEqualsIgnoreCase);
   }
 
-  private void refusePages(HttpRequest head) {
+  private void checkBrowserRequest(HttpRequest head) {
     BrowserRequest browserRequest = new BrowserRequest(head);
     Optional<PageRules.Refusal> refusal =
         pages.ofHost(browserRequest).or(() -> pages.ofPage(browserRequest));
@@ -119,7 +120,8 @@ final class RequestRouter {
     }
 
     /**
-     * Hides the header {@code Sec-Fetch-Mode}, so that navigations get no exemption. This port serves no page that a link could lead to, so a navigation must come from a foreign site.
+     * Hides the header {@code Sec-Fetch-Mode}, so that navigations get no exemption. This port
+     * serves no page that a link could lead to, so a navigation must come from a foreign site.
      */
     @Override
     public @Nullable String header(String name) {
@@ -188,10 +190,11 @@ final class RequestRouter {
   }
 
   /**
-   * Completes a login, subject to the rate limit on failed logins. The limit also applies to a correct secret; otherwise an immediate success would reveal that the secret is correct.
+   * Completes a login, subject to the rate limit on failed logins. The limit also applies to a
+   * correct secret; otherwise an immediate success would reveal that the secret is correct.
    */
   private Principal login(String name, Optional<Principal> user, InetSocketAddress from) {
-    Duration pause = name.isEmpty() ? Duration.ZERO : pace.pause(from.getAddress(), name);
+    Duration pause = name.isEmpty() ? Duration.ZERO : loginThrottle.pause(from.getAddress(), name);
     if (pause.isPositive()) {
       long seconds = pause.toSeconds() + 1;
       throw new HttpRequestException(
@@ -202,11 +205,11 @@ final class RequestRouter {
           .with("Retry-After", Long.toString(seconds));
     }
     if (user.isPresent()) {
-      pace.accepted(from.getAddress(), name);
+      loginThrottle.accepted(from.getAddress(), name);
       return user.get();
     }
     if (!name.isEmpty()) {
-      pace.refused(from.getAddress(), name);
+      loginThrottle.refused(from.getAddress(), name);
     }
     report(
         from,

@@ -21,7 +21,9 @@ final class RouteTable {
 
   /**
    * Finds the route that matches a request.
-   * @param address the request target: path and query string, optionally preceded by scheme and host
+   *
+   * @param address the request target: path and query string, optionally preceded by scheme and
+   *     host
    * @throws HttpProblemException if there is no such route
    */
   RoutedRequest find(String method, String address, HttpCaller caller) {
@@ -67,7 +69,8 @@ final class RouteTable {
         404,
         "NO_SUCH_ROUTE",
         "No route matches the path " + path.substring(0, Math.min(path.length(), 200)),
-        "See docs/http.md for the routes of this port. The REST API for operators is on a" + " different port.");
+        "See docs/http.md for the routes of this port. The REST API for operators is on a"
+            + " different port.");
   }
 
   private static HttpRequestException otherMethod(String method, Set<String> methods) {

@@ -93,7 +93,8 @@ final class SendRoutes {
   }
 
   /**
-   * Builds the response to an array of messages. A partial failure gets a distinct status, so that a client that checks only the status does not mistake it for success.
+   * Builds the response to an array of messages. A partial failure gets a distinct status, so that
+   * a client that checks only the status does not mistake it for success.
    */
   private static RouteResponse batchResponse(List<Object> results) {
     List<Problem> problems =
@@ -156,7 +157,8 @@ final class SendRoutes {
               "This key was already used for a different message, with the unique id "
                   + other.uniqueKey()
                   + "; this message was not stored",
-              "Use a new key for a new message. To retry an earlier message, send it" + " exactly as before.");
+              "Use a new key for a new message. To retry an earlier message, send it"
+                  + " exactly as before.");
       case SentOnce.Deleted _ ->
           throw new HttpRequestException(
               409,

@@ -31,9 +31,7 @@ final class ServerSentEvents implements StreamingResponse.Encoder {
     return new ServerSentEvents();
   }
 
-  /**
-   * Encodes one event. The JSON must not contain line breaks, which would end the event.
-   */
+  /** Encodes one event. The JSON must not contain line breaks, which would end the event. */
   @Override
   public ByteBufHolder encode(String event, String id, byte[] json) {
     String fields =

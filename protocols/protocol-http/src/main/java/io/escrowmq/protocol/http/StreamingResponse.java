@@ -90,35 +90,35 @@ final class StreamingResponse {
   }
 
   /** Sends a message. */
-  void message(DeliveredMessageBody message) {
-    say("", message.receipt(), HttpJson.write(message));
+  void message(DeliveredMessageJson message) {
+    sendEvent("", message.receipt(), HttpJson.write(message));
   }
 
   /** Sends the response to a command of the consumer. */
   void answer(RouteResponse routeResponse) {
-    say("answer", "", routeResponse.json());
+    sendEvent("answer", "", routeResponse.json());
   }
 
   /** Sends an error and ends the stream. */
   void fail(Problem reason) {
-    say("problem", "", HttpJson.write(reason));
+    sendEvent("problem", "", HttpJson.write(reason));
     end();
   }
 
-  private void say(String event, String id, byte[] json) {
+  private void sendEvent(String event, String id, byte[] json) {
     ByteBufHolder written = encoder.encode(event, id, json);
     context.executor().execute(() -> write(written));
   }
 
   private void write(ByteBufHolder written) {
     int bytes = written.content().readableBytes();
-    connection.unsent(bytes);
+    connection.addUnsentBytes(bytes);
     traffic.add(TrafficMetric.ANSWERS_UNSENT_BYTES, bytes);
     var _ =
         context
             .writeAndFlush(written)
             .addListener(_ -> {
-              connection.unsent(-bytes);
+              connection.addUnsentBytes(-bytes);
               traffic.add(TrafficMetric.ANSWERS_UNSENT_BYTES, -bytes);
             });
   }

@@ -48,7 +48,7 @@ final class WebSocketCommands {
       return RouteResponse.json(200, Map.of(CREDITS, more));
     } catch (RuntimeException e) {
       // Top-level handler: every failure must result in a response.
-      return ProblemResponses.answer(e);
+      return ProblemResponses.toResponse(e);
     }
   }
 
@@ -65,6 +65,10 @@ final class WebSocketCommands {
     }
     throw HttpProblemException.invalid(
         "The frame contains no known command",
-        "Supported commands: " + String.join(", ", new TreeSet<>(routes.keySet())) + ", " + CREDITS + ".");
+        "Supported commands: "
+            + String.join(", ", new TreeSet<>(routes.keySet()))
+            + ", "
+            + CREDITS
+            + ".");
   }
 }

@@ -75,6 +75,7 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
 
   /**
    * Performs the WebSocket handshake and returns the frame encoder.
+   *
    * @throws HttpProblemException if the request is not a version 13 WebSocket upgrade over HTTP/1.1
    */
   static StreamingResponse.Encoder open(ChannelHandlerContext context, HttpRequest head) {

@@ -254,7 +254,7 @@ final class StreamTest {
                 RoutedRequest routedRequest = REAL_ROUTES.find(parts[0], parts[1], WITHOUT_RIGHTS);
                 return routedRequest.httpRoute().handler().handle(routedRequest, body);
               })
-              .exceptionally(ProblemResponses::answer)
+              .exceptionally(ProblemResponses::toResponse)
               .join()
               .response(true);
       int status = answer.status().code();

@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
 final class InboundByteCounter extends ChannelInboundHandlerAdapter {
 
   /**
-   * The maximum number of bytes buffered before authentication: enough for a CONNECT and the handshakes before it.
+   * The maximum number of bytes buffered before authentication: enough for a CONNECT and the
+   * handshakes before it.
    */
   private static final int MAX_UNAUTHENTICATED_BYTES = 2 * PacketDecoder.MAX_CONNECT_BYTES;
 
-  private final MqttContext node;
+  private final MqttContext mqttContext;
   private final FrameMemory.ListenerView memory;
   private final MqttClientState mqttClientState;
   private final PacketDecoder decoder;
@@ -32,12 +33,12 @@ final class InboundByteCounter extends ChannelInboundHandlerAdapter {
   private long waiting;
 
   InboundByteCounter(
-      MqttContext node,
+      MqttContext mqttContext,
       FrameMemory.ListenerView memory,
       MqttClientState mqttClientState,
       PacketDecoder decoder,
       MqttConnection mqttConnection) {
-    this.node = node;
+    this.mqttContext = mqttContext;
     this.memory = memory;
     this.mqttClientState = mqttClientState;
     this.decoder = decoder;
@@ -46,7 +47,7 @@ final class InboundByteCounter extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object bytes) {
-    mqttClientState.lastReadNanos = node.time().nanos();
+    mqttClientState.lastReadNanos = mqttContext.time().nanos();
     long packets = decoder.packets();
     unfinished += ((ByteBuf) bytes).readableBytes();
     context.fireChannelRead(bytes);

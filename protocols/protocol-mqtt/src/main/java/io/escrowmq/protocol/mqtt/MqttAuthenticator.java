@@ -26,7 +26,7 @@ import java.util.Optional;
  * @param maxExpirySeconds the maximum session expiry
  */
 record MqttAuthenticator(
-    Authority authority, LoginPace pace, DeviceRandomness random, long maxExpirySeconds) {
+    Authority authority, LoginPace loginThrottle, DeviceRandomness random, long maxExpirySeconds) {
 
   private static final int ASSIGNED_BYTES = 10;
 
@@ -56,18 +56,18 @@ record MqttAuthenticator(
           ReasonCode.NOT_AUTHORIZED,
           "this server requires authentication: send a user name and a password");
     }
-    if (pace.pause(from, name).isPositive()) {
+    if (loginThrottle.pause(from, name).isPositive()) {
       throw new MqttException(
           ReasonCode.CONNECTION_RATE_EXCEEDED,
           "too many logins of this user have failed; retry in a few seconds");
     }
     Optional<Principal> user = authority.principal(name).filter(it -> it.knows(connect.password()));
     if (user.isEmpty()) {
-      pace.refused(from, name);
+      loginThrottle.refused(from, name);
       throw new MqttException(
           ReasonCode.BAD_LOGIN, "the user does not exist, or the password is wrong");
     }
-    pace.accepted(from, name);
+    loginThrottle.accepted(from, name);
     return user;
   }
 

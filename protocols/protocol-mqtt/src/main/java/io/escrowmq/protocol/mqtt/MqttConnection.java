@@ -45,7 +45,7 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(MqttConnection.class);
   private static final byte[] NOTHING = {};
 
-  private final MqttContext node;
+  private final MqttContext mqttContext;
   private final Channel channel;
   private final MqttClientState mqttClientState;
   private final MqttWriteQueue mqttWriteQueue;
@@ -61,11 +61,11 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
   private record Connected(
       SessionHandle session, PublishHandler publishHandler, long expirySeconds) {}
 
-  MqttConnection(MqttContext node, Channel channel, MqttClientState mqttClientState) {
-    this.node = node;
+  MqttConnection(MqttContext mqttContext, Channel channel, MqttClientState mqttClientState) {
+    this.mqttContext = mqttContext;
     this.channel = channel;
     this.mqttClientState = mqttClientState;
-    this.mqttWriteQueue = new MqttWriteQueue(node, channel, this);
+    this.mqttWriteQueue = new MqttWriteQueue(mqttContext, channel, this);
   }
 
   @Override
@@ -90,15 +90,17 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
             ? failure.getCause()
             : failure;
     if (cause instanceof SSLException) {
-      node.faults()
+      mqttContext
+          .faults()
           .report(
               PeerFaultLog.Kind.TLS,
               mqttClientState.address,
               cause.getClass().getSimpleName() + " in TLS");
     } else if (failure instanceof DecoderException
         || failure instanceof WebSocketHandshakeException) {
-      node.traffic().count(TrafficMetric.CONNECTIONS_MALFORMED_CLOSED_TOTAL);
-      node.faults()
+      mqttContext.traffic().count(TrafficMetric.CONNECTIONS_MALFORMED_CLOSED_TOTAL);
+      mqttContext
+          .faults()
           .report(PeerFaultLog.Kind.MALFORMED, mqttClientState.address, failure.getMessage());
     } else if (!(cause instanceof IOException)) {
       LOG.error("Unexpected failure on the connection of {}", mqttClientState.address, failure);
@@ -173,7 +175,7 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
       case MqttPacket.Disconnect it -> disconnect(it);
       case MqttPacket.Malformed it -> {
         if (connected == null) {
-          mqttWriteQueue.writeWith(PacketWriter.of(it.mqttVersion()));
+          mqttWriteQueue.setWriter(PacketWriter.of(it.mqttVersion()));
         }
         closeForViolation(it.mqttException());
       }
@@ -203,15 +205,16 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
 
   private void connect(MqttPacket.Connect connect) {
     MqttPacket.ConnectProperties connectProperties = connect.connectProperties();
-    mqttWriteQueue.writeWith(
+    mqttWriteQueue.setWriter(
         new PacketWriter(
             connect.mqttVersion(),
             connectProperties.maxPacketBytes(),
             connectProperties.wantsReasons()));
-    ConnectRequest request = node.mqttAuthenticator().admit(connect, mqttClientState.address);
+    ConnectRequest request =
+        mqttContext.mqttAuthenticator().admit(connect, mqttClientState.address);
     mqttClientState.caller = request.clientIdentity().caller();
     await(
-        node.topics().attach(request, mqttWriteQueue),
+        mqttContext.topics().attach(request, mqttWriteQueue),
         session -> onAttached(connect, request, session));
   }
 
@@ -223,8 +226,9 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
       return;
     }
     connected =
-        new Connected(session, new PublishHandler(node, this, mqttWriteQueue, session), expiry);
-    mqttClientState.lastReadNanos = node.time().nanos();
+        new Connected(
+            session, new PublishHandler(mqttContext, this, mqttWriteQueue, session), expiry);
+    mqttClientState.lastReadNanos = mqttContext.time().nanos();
     mqttClientState.idleTimeoutNanos =
         TimeUnit.MILLISECONDS.toNanos(connect.keepAliveSeconds() * 1_500L);
     mqttWriteQueue.respond(
@@ -238,7 +242,7 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
                         ? OptionalLong.of(expiry)
                         : OptionalLong.empty(),
                     PublishHandler.RECEIVE_MAXIMUM,
-                    node.settings().limits().packetBytes(),
+                    mqttContext.settings().limits().packetBytes(),
                     PublishHandler.TOPIC_ALIAS_MAXIMUM)));
     session.resumeDelivery();
   }
@@ -275,7 +279,9 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
 
   /** Logs a rejection; MQTT 3.1.1 cannot report the reason to the client. Thread-safe. */
   void report(BrokerException refusal) {
-    node.faults().report(PeerFaultLog.Kind.ACCESS, mqttClientState.address, refusal.describe());
+    mqttContext
+        .faults()
+        .report(PeerFaultLog.Kind.ACCESS, mqttClientState.address, refusal.describe());
   }
 
   /** Closes the connection because a request of the client has failed. */
@@ -309,11 +315,11 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
           default -> PeerFaultLog.Kind.MALFORMED;
         };
     if (kind == PeerFaultLog.Kind.MALFORMED) {
-      node.traffic().count(TrafficMetric.CONNECTIONS_MALFORMED_CLOSED_TOTAL);
+      mqttContext.traffic().count(TrafficMetric.CONNECTIONS_MALFORMED_CLOSED_TOTAL);
     } else if (kind == PeerFaultLog.Kind.ACCESS && connected == null) {
-      node.traffic().count(TrafficMetric.LOGINS_REFUSED_TOTAL);
+      mqttContext.traffic().count(TrafficMetric.LOGINS_REFUSED_TOTAL);
     }
-    node.faults().report(kind, mqttClientState.address, mqttException.text());
+    mqttContext.faults().report(kind, mqttClientState.address, mqttException.text());
     end(mqttException.reasonCode(), mqttException.text());
   }
 
@@ -352,7 +358,8 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
       long wanted = expirySeconds.orElse(connected.expirySeconds());
       connected
           .session()
-          .detach(Math.min(wanted, node.mqttAuthenticator().maxExpirySeconds()), publishWill);
+          .detach(
+              Math.min(wanted, mqttContext.mqttAuthenticator().maxExpirySeconds()), publishWill);
     }
     mqttWriteQueue.close(last);
   }
@@ -365,20 +372,23 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
     long idleTimeout = mqttClientState.idleTimeoutNanos;
     Caller caller = mqttClientState.caller;
     if (idleTimeout < 0
-        ? nowNanos - mqttClientState.connectedNanos > node.settings().limits().connect().toNanos()
+        ? nowNanos - mqttClientState.connectedNanos
+            > mqttContext.settings().limits().connect().toNanos()
         : idleTimeout > 0 && nowNanos - mqttClientState.lastReadNanos > idleTimeout) {
       runOnEventLoop(this::onIdle);
-    } else if (caller != null && !node.topics().rights().isKnown(caller)) {
+    } else if (caller != null && !mqttContext.topics().rights().isKnown(caller)) {
       onSessionDisconnect(
           DeviceConnection.DisconnectReason.NOT_AUTHORIZED,
           "the user was deleted or disabled, or its secret has changed");
     } else if (mqttWriteQueue.isStalled()) {
-      node.traffic().count(TrafficMetric.CONNECTIONS_UNREAD_CLOSED_TOTAL);
-      node.faults()
+      mqttContext.traffic().count(TrafficMetric.CONNECTIONS_UNREAD_CLOSED_TOTAL);
+      mqttContext
+          .faults()
           .report(
               PeerFaultLog.Kind.LIMIT,
               mqttClientState.address,
-              "the client is not reading its messages, and other connections are waiting" + " for memory ("
+              "the client is not reading its messages, and other connections are waiting"
+                  + " for memory ("
                   + MqttSettings.PREFIX
                   + ".max-unsent-size)");
       var _ = channel.close();
@@ -388,9 +398,9 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
   private void onIdle() {
     if (connected != null && !backlog.isEmpty() && mqttWriteQueue.acceptsResponses()) {
       // The client is not idle: the server has suspended reading.
-      mqttClientState.lastReadNanos = node.time().nanos();
+      mqttClientState.lastReadNanos = mqttContext.time().nanos();
     } else if (!ended) {
-      node.traffic().count(TrafficMetric.CONNECTIONS_IDLE_CLOSED_TOTAL);
+      mqttContext.traffic().count(TrafficMetric.CONNECTIONS_IDLE_CLOSED_TOTAL);
       end(
           connected == null ? ReasonCode.UNAVAILABLE : ReasonCode.KEEP_ALIVE_TIMEOUT,
           "the client was idle for too long");

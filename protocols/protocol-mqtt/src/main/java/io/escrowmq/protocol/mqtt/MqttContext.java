@@ -5,9 +5,7 @@ import io.escrowmq.protocol.net.PeerFaultLog;
 import io.escrowmq.protocol.net.TrafficMetrics;
 import io.escrowmq.spi.storage.TimeSource;
 
-/**
- * The settings and services that all connections of an MQTT listener share.
- */
+/** The settings and services that all connections of an MQTT listener share. */
 record MqttContext(
     MqttSettings settings,
     TimeSource time,

@@ -14,12 +14,12 @@ import java.util.Optional;
  */
 final class MqttListenerRules implements ListenerRules {
 
-  private static final SecondaryListenerRules LATER =
+  private static final SecondaryListenerRules SECONDARY_RULES =
       new SecondaryListenerRules(MqttProtocolProvider.ID);
 
   @Override
   public Map<String, String> options(ListenerPlace place, ServerPlan plan) {
-    Map<String, String> options = LATER.options(place, plan);
+    Map<String, String> options = SECONDARY_RULES.options(place, plan);
     options.putIfAbsent(PortSettings.ALLOWED_HOSTS, String.join(",", plan.hostNames()));
     if (place.broker() > 0) {
       options.put(ENABLED, "false");
@@ -29,7 +29,7 @@ final class MqttListenerRules implements ListenerRules {
 
   @Override
   public Optional<String> notice(ServerPlan plan) {
-    return LATER.lacksPort(plan)
+    return SECONDARY_RULES.lacksPort(plan)
         ? Optional.of(
             "MQTT is off: this server appears to its clients as several brokers; set"
                 + " escrowmq.mqtt.port to serve devices too")

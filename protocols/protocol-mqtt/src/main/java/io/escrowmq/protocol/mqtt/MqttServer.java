@@ -42,7 +42,7 @@ final class MqttServer implements ProtocolServer {
       AttributeKey.valueOf(MqttConnection.class, "connection");
 
   private final TcpListener listener;
-  private final MqttContext node;
+  private final MqttContext mqttContext;
   private final FrameMemory.ListenerView packets;
   private final @Nullable ReloadingSslContext reloadingSslContext;
   private final PageRules pages;
@@ -65,7 +65,7 @@ final class MqttServer implements ProtocolServer {
     DeviceTopics topics =
         new DeviceTopics(
             MqttProtocolProvider.ID, place, context.time(), settings.limits().sessionsPerUser());
-    this.node =
+    this.mqttContext =
         new MqttContext(
             settings,
             context.time(),
@@ -92,14 +92,14 @@ final class MqttServer implements ProtocolServer {
   }
 
   private void listen(ProtocolContext context) {
-    PortSettings port = node.settings().port();
+    PortSettings port = mqttContext.settings().port();
     listener.advertise(
         context, listener.bind(MqttProtocolProvider.ID, "port", port.number(), this::serve));
     listener.threads().every(HEALTH_CHECK_INTERVAL, this::checkConnections);
     if (relayKey.isPresent()) {
-      listener.threads().everyBlocking(CLUSTER_POLL_INTERVAL, node.topics()::watchCluster);
+      listener.threads().everyBlocking(CLUSTER_POLL_INTERVAL, mqttContext.topics()::watchCluster);
     }
-    node.topics().start();
+    mqttContext.topics().start();
     if (reloadingSslContext != null) {
       reloadingSslContext.scheduleRefresh(listener.threads());
     }
@@ -108,31 +108,33 @@ final class MqttServer implements ProtocolServer {
   }
 
   private void serve(Channel channel) {
-    MqttSettings settings = node.settings();
+    MqttSettings settings = mqttContext.settings();
     MqttClientState mqttClientState =
-        new MqttClientState((InetSocketAddress) channel.remoteAddress(), node.time().nanos());
+        new MqttClientState(
+            (InetSocketAddress) channel.remoteAddress(), mqttContext.time().nanos());
     PacketDecoder decoder = new PacketDecoder(settings.limits().packetBytes());
-    MqttConnection mqttConnection = new MqttConnection(node, channel, mqttClientState);
+    MqttConnection mqttConnection = new MqttConnection(mqttContext, channel, mqttClientState);
     channel.attr(CONNECTION).set(mqttConnection);
     ChannelPipeline pipeline = channel.pipeline();
     relayKey.ifPresent(key ->
         pipeline.addLast(
-            new RelayAuthenticator(key, random, node.faults(), mqttClientState::relayedFrom)));
+            new RelayAuthenticator(
+                key, random, mqttContext.faults(), mqttClientState::relayedFrom)));
     pipeline.addLast(
-        new InboundByteCounter(node, packets, mqttClientState, decoder, mqttConnection),
+        new InboundByteCounter(mqttContext, packets, mqttClientState, decoder, mqttConnection),
         new TlsDetector(
             reloadingSslContext == null ? null : reloadingSslContext::current,
             !settings.port().plain(),
-            node.faults(),
+            mqttContext.faults(),
             MqttSettings.PREFIX,
             settings.limits().connect()),
-        new WebSocketDetector(pages, node),
+        new WebSocketDetector(pages, mqttContext),
         decoder,
         mqttConnection);
   }
 
   private void checkConnections() {
-    long now = node.time().nanos();
+    long now = mqttContext.time().nanos();
     for (Channel channel : listener.connections()) {
       channel.attr(CONNECTION).get().checkHealth(now);
     }
@@ -154,7 +156,7 @@ final class MqttServer implements ProtocolServer {
             TrafficMetric.LOGINS_REFUSED_TOTAL,
             TrafficMetric.MESSAGES_REFUSED_TOTAL);
     statistics.put("unfinished-bytes", packets.heldBytes());
-    node.topics().addTo(statistics);
+    mqttContext.topics().addTo(statistics);
     return statistics;
   }
 
@@ -167,7 +169,7 @@ final class MqttServer implements ProtocolServer {
   @Override
   public void close() {
     listener.stopAccepting();
-    node.topics().close();
+    mqttContext.topics().close();
     for (Channel channel : listener.connections()) {
       channel
           .attr(CONNECTION)

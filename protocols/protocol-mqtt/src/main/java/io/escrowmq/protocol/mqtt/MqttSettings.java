@@ -93,7 +93,9 @@ record MqttSettings(PortSettings port, int eventLoops, Limits limits) {
 
   /**
    * Returns the settings of the TCP listener.
-   * @param relayed whether the connections are relayed by other servers, which enforce the per-address limit themselves
+   *
+   * @param relayed whether the connections are relayed by other servers, which enforce the
+   *     per-address limit themselves
    */
   TcpListener.ListenerConfig listener(boolean relayed) {
     return new TcpListener.ListenerConfig(

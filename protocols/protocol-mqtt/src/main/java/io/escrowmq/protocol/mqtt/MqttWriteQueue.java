@@ -37,7 +37,7 @@ final class MqttWriteQueue implements DeviceConnection {
   private static final int PACKET_BYTES = 16;
   private static final int CHECKS_UNTIL_STALLED = 10;
 
-  private final MqttContext node;
+  private final MqttContext mqttContext;
   private final Channel channel;
   private final MqttConnection mqttConnection;
   private final Queue<Item> queued = new ConcurrentLinkedQueue<>();
@@ -52,8 +52,8 @@ final class MqttWriteQueue implements DeviceConnection {
   /** A message, or the encoded bytes of any other packet. */
   private record Item(@Nullable OutboundPublish message, ByteBuffer packet, int weight) {}
 
-  MqttWriteQueue(MqttContext node, Channel channel, MqttConnection mqttConnection) {
-    this.node = node;
+  MqttWriteQueue(MqttContext mqttContext, Channel channel, MqttConnection mqttConnection) {
+    this.mqttContext = mqttContext;
     this.channel = channel;
     this.mqttConnection = mqttConnection;
   }
@@ -62,7 +62,7 @@ final class MqttWriteQueue implements DeviceConnection {
     return writer;
   }
 
-  void writeWith(PacketWriter chosen) {
+  void setWriter(PacketWriter chosen) {
     writer = chosen;
   }
 
@@ -81,8 +81,8 @@ final class MqttWriteQueue implements DeviceConnection {
   }
 
   private boolean isNodeFull() {
-    return node.traffic().value(TrafficMetric.UNSENT_BYTES)
-        >= node.settings().limits().unsentBytes();
+    return mqttContext.traffic().value(TrafficMetric.UNSENT_BYTES)
+        >= mqttContext.settings().limits().unsentBytes();
   }
 
   boolean acceptsResponses() {
@@ -141,7 +141,7 @@ final class MqttWriteQueue implements DeviceConnection {
 
   private void count(long bytes, int responses) {
     unsentBytes.addAndGet(bytes);
-    node.traffic().add(TrafficMetric.UNSENT_BYTES, bytes);
+    mqttContext.traffic().add(TrafficMetric.UNSENT_BYTES, bytes);
     unsentResponses.addAndGet(responses);
   }
 

@@ -33,7 +33,7 @@ final class PublishHandler {
 
   private static final byte[] NO_RESPONSE = {};
 
-  private final MqttContext node;
+  private final MqttContext mqttContext;
   private final MqttConnection mqttConnection;
   private final MqttWriteQueue mqttWriteQueue;
   private final SessionHandle session;
@@ -43,18 +43,19 @@ final class PublishHandler {
   private volatile boolean failed;
 
   PublishHandler(
-      MqttContext node,
+      MqttContext mqttContext,
       MqttConnection mqttConnection,
       MqttWriteQueue mqttWriteQueue,
       SessionHandle session) {
-    this.node = node;
+    this.mqttContext = mqttContext;
     this.mqttConnection = mqttConnection;
     this.mqttWriteQueue = mqttWriteQueue;
     this.session = session;
   }
 
   boolean hasRoom() {
-    return pendingResponses.size() < RECEIVE_MAXIMUM && !node.traffic().requests().isClosed();
+    return pendingResponses.size() < RECEIVE_MAXIMUM
+        && !mqttContext.traffic().requests().isClosed();
   }
 
   /**
@@ -84,7 +85,8 @@ final class PublishHandler {
     }
     if (packet.alias() > TOPIC_ALIAS_MAXIMUM) {
       throw new MqttException(
-          ReasonCode.ALIAS_INVALID, "the topic alias exceeds the maximum of " + TOPIC_ALIAS_MAXIMUM);
+          ReasonCode.ALIAS_INVALID,
+          "the topic alias exceeds the maximum of " + TOPIC_ALIAS_MAXIMUM);
     }
     String path = message.path();
     if (!path.isEmpty()) {
@@ -108,7 +110,7 @@ final class PublishHandler {
    */
   private CompletionStage<byte[]> onRejected(
       String path, int qos, int id, BrokerException refusal) {
-    node.traffic().count(TrafficMetric.MESSAGES_REFUSED_TOTAL);
+    mqttContext.traffic().count(TrafficMetric.MESSAGES_REFUSED_TOTAL);
     if (!BrokerFailures.isPermanent(refusal)) {
       return CompletableFuture.failedFuture(refusal);
     }
@@ -133,7 +135,7 @@ final class PublishHandler {
   private void await(CompletionStage<byte[]> response) {
     CompletableFuture<byte[]> future = response.toCompletableFuture();
     pendingResponses.add(future);
-    node.traffic().requests().began();
+    mqttContext.traffic().requests().began();
     var _ =
         future.whenComplete((_, failure) -> {
           if (failure != null) {
@@ -142,7 +144,7 @@ final class PublishHandler {
           if (!scheduled.getAndSet(true)) {
             mqttConnection.runOnEventLoop(this::sendResponses);
           }
-          node.traffic().requests().ended();
+          mqttContext.traffic().requests().ended();
         });
   }
 

@@ -19,11 +19,11 @@ final class WebSocketDetector extends ByteToMessageDecoder {
   private static final int MAX_HEADER_BYTES = 16 * 1024;
 
   private final PageRules pages;
-  private final MqttContext node;
+  private final MqttContext mqttContext;
 
-  WebSocketDetector(PageRules pages, MqttContext node) {
+  WebSocketDetector(PageRules pages, MqttContext mqttContext) {
     this.pages = pages;
-    this.node = node;
+    this.mqttContext = mqttContext;
   }
 
   @Override
@@ -36,7 +36,7 @@ final class WebSocketDetector extends ByteToMessageDecoder {
               .setMaxHeaderSize(MAX_HEADER_BYTES);
       pipeline.addAfter(context.name(), "http", new HttpServerCodec(limits));
       pipeline.addAfter("http", "request", new HttpObjectAggregator(0));
-      pipeline.addAfter("request", "socket", new WebSocketStreamAdapter(pages, node));
+      pipeline.addAfter("request", "socket", new WebSocketStreamAdapter(pages, mqttContext));
     }
     pipeline.remove(this);
   }

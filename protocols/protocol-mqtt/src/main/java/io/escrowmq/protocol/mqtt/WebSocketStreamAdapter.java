@@ -42,13 +42,13 @@ final class WebSocketStreamAdapter extends ChannelDuplexHandler {
   private static final String SUBPROTOCOL = "mqtt";
 
   private final PageRules pages;
-  private final MqttContext node;
+  private final MqttContext mqttContext;
   private boolean open;
   private boolean closed;
 
-  WebSocketStreamAdapter(PageRules pages, MqttContext node) {
+  WebSocketStreamAdapter(PageRules pages, MqttContext mqttContext) {
     this.pages = pages;
-    this.node = node;
+    this.mqttContext = mqttContext;
   }
 
   @Override
@@ -102,11 +102,12 @@ final class WebSocketStreamAdapter extends ChannelDuplexHandler {
       refuse(
           context,
           HttpResponseStatus.BAD_REQUEST,
-          "This port serves only MQTT: open a WebSocket (version 13) with the subprotocol" + " mqtt.");
+          "This port serves only MQTT: open a WebSocket (version 13) with the subprotocol"
+              + " mqtt.");
     } else {
       WebSocketDecoderConfig frames =
           WebSocketDecoderConfig.newBuilder()
-              .maxFramePayloadLength(node.settings().limits().packetBytes())
+              .maxFramePayloadLength(mqttContext.settings().limits().packetBytes())
               .build();
       var _ =
           new WebSocketServerHandshaker13(request.uri(), SUBPROTOCOL, frames)
@@ -124,7 +125,9 @@ final class WebSocketStreamAdapter extends ChannelDuplexHandler {
   }
 
   private void refuse(ChannelHandlerContext context, HttpResponseStatus status, String text) {
-    node.faults().report(PeerFaultLog.Kind.MALFORMED, context.channel().remoteAddress(), text);
+    mqttContext
+        .faults()
+        .report(PeerFaultLog.Kind.MALFORMED, context.channel().remoteAddress(), text);
     FullHttpResponse answer =
         new DefaultFullHttpResponse(
             HttpVersion.HTTP_1_1, status, Unpooled.copiedBuffer(text + "\n", UTF_8));

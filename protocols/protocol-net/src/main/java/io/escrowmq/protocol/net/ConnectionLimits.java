@@ -57,7 +57,8 @@ public final class ConnectionLimits extends ChannelInboundHandlerAdapter {
       faults.report(
           PeerFaultLog.Kind.LIMIT,
           channel.remoteAddress(),
-          ("%s connections are open, %s of them from this address; to allow more, raise" + " %s.max-connections or max-connections-per-address")
+          ("%s connections are open, %s of them from this address; to allow more, raise"
+                  + " %s.max-connections or max-connections-per-address")
               .formatted(now - 1, here - 1, prefix));
       var _ = context.close();
       return;

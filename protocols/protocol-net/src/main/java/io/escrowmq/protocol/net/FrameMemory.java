@@ -58,25 +58,25 @@ public final class FrameMemory {
     /**
      * Creates the reservation of a new connection.
      *
-     * @param known whether the connection has been authenticated
+     * @param authenticated whether the connection has been authenticated
      */
-    public Reservation newReservation(InetAddress from, BooleanSupplier known) {
-      return new Reservation(this, from, known);
+    public Reservation newReservation(InetAddress from, BooleanSupplier authenticated) {
+      return new Reservation(this, from, authenticated);
     }
   }
 
   /** The memory reserved by one connection or call. For one thread at a time. */
   public final class Reservation {
-    private final ListenerView viewWithLimit;
+    private final ListenerView view;
     private final InetAddress from;
-    private final BooleanSupplier known;
+    private final BooleanSupplier authenticated;
     private long held;
     private boolean countedAsUnauthenticated;
 
-    private Reservation(ListenerView viewWithLimit, InetAddress from, BooleanSupplier known) {
-      this.viewWithLimit = viewWithLimit;
+    private Reservation(ListenerView view, InetAddress from, BooleanSupplier authenticated) {
+      this.view = view;
       this.from = from;
-      this.known = known;
+      this.authenticated = authenticated;
     }
 
     /**
@@ -106,7 +106,7 @@ public final class FrameMemory {
       if (countedAsUnauthenticated) {
         unauthenticated.add(from, bytes);
       }
-      viewWithLimit.held.addAndGet(bytes);
+      view.held.addAndGet(bytes);
     }
   }
 
@@ -123,8 +123,8 @@ public final class FrameMemory {
     long before = reservation.held;
     boolean wasUnauthenticated = reservation.countedAsUnauthenticated;
     reservation.add(-before);
-    reservation.countedAsUnauthenticated = !reservation.known.getAsBoolean();
-    long maxBytes = reservation.viewWithLimit.maxBytes;
+    reservation.countedAsUnauthenticated = !reservation.authenticated.getAsBoolean();
+    long maxBytes = reservation.view.maxBytes;
     boolean fits =
         bytes <= before
             || (all.fits(reservation.from, bytes, maxBytes)

@@ -28,6 +28,7 @@ public final class ListenerThreads implements AutoCloseable {
 
   /**
    * Creates the event loops and the executor for blocking tasks.
+   *
    * @param protocol the prefix of the thread names
    */
   ListenerThreads(int eventLoops, String protocol) {

@@ -70,11 +70,12 @@ public final class ReloadingSslContext {
   public void refresh() {
     switch (contexts.refresh()) {
       case SAME -> {}
-      case RENEWED ->
-          LOG.info("Reloaded the changed TLS certificate from {}", files.certificate());
+      case RENEWED -> LOG.info("Reloaded the changed TLS certificate from {}", files.certificate());
       case REFUSED ->
           LOG.warn(
-              "The changed TLS certificate {} or its key {} cannot be used ({}); new" + " connections still use the previous certificate. Provide a matching pair of" + " PEM files, with the key in PKCS#8 without a password",
+              "The changed TLS certificate {} or its key {} cannot be used ({}); new"
+                  + " connections still use the previous certificate. Provide a matching pair of"
+                  + " PEM files, with the key in PKCS#8 without a password",
               files.certificate(),
               files.key(),
               contexts.problem().orElse(""));

@@ -50,7 +50,9 @@ public record SecondaryListenerRules(String protocol) {
   }
 
   /**
-   * Returns whether the server appears as several brokers and this protocol has no configured port. The protocol is then off: if one broker's default port were in use, clients would miss that broker's part of each topic.
+   * Returns whether the server appears as several brokers and this protocol has no configured port.
+   * The protocol is then off: if one broker's default port were in use, clients would miss that
+   * broker's part of each topic.
    */
   public boolean lacksPort(ServerPlan plan) {
     return plan.isOn(protocol) && plan.severalBrokers() && port(plan).isEmpty();

@@ -179,7 +179,9 @@ public final class TcpListener implements AutoCloseable {
   }
 
   /**
-   * Periodically closes connections while the total size of their unsent responses exceeds the limit.
+   * Periodically closes connections while the total size of their unsent responses exceeds the
+   * limit.
+   *
    * @param unsentBytes returns the unsent bytes of one of the given connections
    */
   public UnsentResponseLimiter limitUnsentBytes(

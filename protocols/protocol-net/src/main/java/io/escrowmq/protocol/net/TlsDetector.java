@@ -72,7 +72,8 @@ public final class TlsDetector extends ByteToMessageDecoder {
               + ".tls-certificate and tls-key, or turn TLS off in the client");
       return;
     } else if (required) {
-      refuse(context, in, "the client does not use TLS, which " + prefix + ".tls=enforced requires");
+      refuse(
+          context, in, "the client does not use TLS, which " + prefix + ".tls=enforced requires");
       return;
     }
     context.pipeline().remove(this);

@@ -98,7 +98,8 @@ public final class UnsentResponseLimiter {
     faults.report(
         PeerFaultLog.Kind.LIMIT,
         backlog.channel().remoteAddress(),
-        ("the client has not read %s bytes of responses, and the unsent responses of all" + " connections exceed %s bytes (%s)")
+        ("the client has not read %s bytes of responses, and the unsent responses of all"
+                + " connections exceed %s bytes (%s)")
             .formatted(backlog.bytes(), limit.maxBytes(), limit.source()));
     var _ = backlog.channel().close();
   }

@@ -108,7 +108,12 @@ final class AclJsonCodec {
         pattern(entry.text("resource")),
         actions,
         entry.texts("sourceIps").stream()
-            .map(it -> parseOrReject(it, AddressRange::parse, "source", "an IP address or a range such as 10.0.0.0/8"))
+            .map(it ->
+                parseOrReject(
+                    it,
+                    AddressRange::parse,
+                    "source",
+                    "an IP address or a range such as 10.0.0.0/8"))
             .toList(),
         parseEnum(entry.text("decision"), Decision.values(), Decision::label, "decision"));
   }
@@ -130,7 +135,8 @@ final class AclJsonCodec {
         text,
         ResourcePattern::parse,
         "resource",
-        "* or TYPE:NAME, where TYPE is Cluster, Topic or Group, and NAME is a name, a" + " prefix followed by *, or *");
+        "* or TYPE:NAME, where TYPE is Cluster, Topic or Group, and NAME is a name, a"
+            + " prefix followed by *, or *");
   }
 
   private static <T> T parseOrReject(

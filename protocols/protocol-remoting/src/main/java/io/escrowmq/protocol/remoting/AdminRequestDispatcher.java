@@ -29,7 +29,7 @@ final class AdminRequestDispatcher {
   private final BrokerServices services;
   private final List<Handler> handlers;
   private final BrokerAdminHandler broker;
-  private final StatsAdminHandler flow;
+  private final StatsAdminHandler stats;
 
   /** Handles one family of admin requests, and returns null for all others. */
   @FunctionalInterface
@@ -48,11 +48,12 @@ final class AdminRequestDispatcher {
             new ConsumerAdminHandler(services)::handle,
             new AclAdminHandler(services)::handle);
     this.broker = new BrokerAdminHandler(services, time);
-    this.flow = new StatsAdminHandler(services);
+    this.stats = new StatsAdminHandler(services);
   }
 
   /**
-   * Requires at least one of the given permissions on the cluster. For requests whose permission no broker service checks.
+   * Requires at least one of the given permissions on the cluster. For requests whose permission no
+   * broker service checks.
    */
   static void requireClusterPermission(BrokerServices services, Action... anyOf) {
     Resource cluster = Resource.cluster(services.identity().cluster());
@@ -85,7 +86,7 @@ final class AdminRequestDispatcher {
       case RequestCodes.GET_BROKER_RUNTIME_INFO -> broker.runtime();
       case RequestCodes.GET_BROKER_CONFIG -> broker.config();
       case RequestCodes.VIEW_BROKER_STATS_DATA ->
-          flow.handle(request.text("statsName"), request.text("statsKey"));
+          stats.handle(request.text("statsName"), request.text("statsKey"));
       case RequestCodes.RESUME_CHECK_HALF_MESSAGE ->
           resumeChecks(request.text("topic"), request.text("msgId"), user.orElse("a tool"));
       default -> null;

@@ -7,6 +7,7 @@ import io.escrowmq.spi.protocol.ClientSoftware;
 
 /**
  * The identity and software that the client has reported.
+ *
  * @param authenticated whether a known user has signed a request, or authentication is disabled
  */
 record ClientProfile(

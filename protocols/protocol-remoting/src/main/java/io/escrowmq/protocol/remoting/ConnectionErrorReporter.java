@@ -15,7 +15,8 @@ final class ConnectionErrorReporter {
 
   private ConnectionErrorReporter() {}
 
-  static void report(RemotingNode node, InetSocketAddress remoteAddress, Throwable reason) {
+  static void report(
+      RemotingServerContext node, InetSocketAddress remoteAddress, Throwable reason) {
     switch (reason) {
       case ProtocolException malformed -> {
         node.traffic().count(TrafficMetric.FRAMES_MALFORMED_TOTAL);

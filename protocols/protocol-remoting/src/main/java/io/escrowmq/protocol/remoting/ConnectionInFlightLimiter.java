@@ -35,7 +35,7 @@ final class ConnectionInFlightLimiter {
   }
 
   /** Whether a limit is reached, so that reading should pause. */
-  boolean full() {
+  boolean isFull() {
     return requests.get() >= limits.inFlight() || bodyBytes.get() >= limits.inFlightBytes();
   }
 

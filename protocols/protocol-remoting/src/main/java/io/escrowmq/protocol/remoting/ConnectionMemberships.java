@@ -28,7 +28,7 @@ final class ConnectionMemberships {
    * The size of a membership in the broker: the number of entries (the group and its subscriptions)
    * and their text length.
    */
-  private record Size(int number, long characters) {}
+  private record Size(int entries, long characters) {}
 
   /**
    * Registers the memberships of a heartbeat.
@@ -77,12 +77,12 @@ final class ConnectionMemberships {
     return new Size(1 + consumer.subscriptions().size(), characters);
   }
 
-  private static long number(Collection<Size> sizes) {
-    return sizes.stream().mapToLong(Size::number).sum();
+  private static long countEntries(Collection<Size> sizes) {
+    return sizes.stream().mapToLong(Size::entries).sum();
   }
 
   private static boolean fits(Collection<Size> sizes, int maxEntries) {
-    return number(sizes) <= maxEntries
+    return countEntries(sizes) <= maxEntries
         && sizes.stream().mapToLong(Size::characters).sum() <= MAX_CHARACTERS;
   }
 
@@ -92,7 +92,7 @@ final class ConnectionMemberships {
           ErrorCode.INVALID_PARAMETER,
           ("client %s has %s groups and subscriptions on its connection, which exceeds the"
                   + " limit of %s entries or %s characters")
-              .formatted(clientId, number(sizes), maxEntries, MAX_CHARACTERS),
+              .formatted(clientId, countEntries(sizes), maxEntries, MAX_CHARACTERS),
           "Spread them over several clients, or raise"
               + " escrowmq.remoting.max-subscriptions-per-client");
     }

@@ -88,8 +88,8 @@ final class ConsumerAdminHandler {
     if (message.get().topic().equals("%DLQ%" + group)
         && response.code() == ResponseCodes.SUCCESS
         && text(response.body()).contains(CONSUMED)) {
-      Letter letter = new Letter(message.get().queue(), message.get().queueOffset());
-      services.operations().messageDesk().deadLetters().consumed(group, letter, "a tool");
+      Letter deadLetter = new Letter(message.get().queue(), message.get().queueOffset());
+      services.operations().messageDesk().deadLetters().consumed(group, deadLetter, "a tool");
     }
     return response;
   }
@@ -118,7 +118,7 @@ final class ConsumerAdminHandler {
         if (reply.code() != ResponseCodes.SUCCESS) {
           return reply;
         }
-        table.put(clientId, ObjectKeyedJson.member(text(reply.body()), "messageQueueTable"));
+        table.put(clientId, ObjectKeyedJsonReader.member(text(reply.body()), "messageQueueTable"));
       }
     }
     return table.isEmpty()

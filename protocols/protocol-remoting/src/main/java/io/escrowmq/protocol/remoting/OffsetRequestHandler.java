@@ -51,7 +51,8 @@ final class OffsetRequestHandler {
   }
 
   /**
-   * Returns the committed offset. A member that takes over a queue first waits for the previous owner; other requests on the connection are not delayed by this wait.
+   * Returns the committed offset. A member that takes over a queue first waits for the previous
+   * owner; other requests on the connection are not delayed by this wait.
    */
   private CompletionStage<RemotingResponse> committed(
       RequestFields request, RemotingConnection from) {
@@ -140,7 +141,8 @@ final class OffsetRequestHandler {
     if (found.isEmpty()) {
       return RemotingResponse.error(
           ResponseCodes.QUERY_NOT_FOUND,
-          ("can not find message, maybe time range not correct: no visible message of %s has" + " this %s in the requested time range")
+          ("can not find message, maybe time range not correct: no visible message of %s has"
+                  + " this %s in the requested time range")
               .formatted(query.topic(), byId ? "id" : "key"));
     }
     Message newest = found.getFirst();

@@ -63,14 +63,14 @@ final class PopRequestHandler {
       case RequestCodes.PEEK_MESSAGE -> {
         PopRequest peek =
             request(header, header.number("maxMsgNums"), PEEK_INVISIBLE_MS, 0, false, from);
-        yield from.runConcurrently(() -> popping().peek(peek))
+        yield from.runConcurrently(() -> popServices().peek(peek))
             .thenCompose(shown -> shown)
             .thenApply(PopRequestHandler::peekResponse);
       }
       case RequestCodes.NOTIFICATION -> {
         PopRequest peek =
             request(header, 1, PEEK_INVISIBLE_MS, header.longNumber("pollTime"), true, from);
-        yield from.runConcurrently(() -> popping().hasMessages(peek))
+        yield from.runConcurrently(() -> popServices().hasMessages(peek))
             .thenCompose(waiting -> waiting)
             .thenApply(has ->
                 RemotingResponse.success(Map.of("hasMsg", has.toString(), "pollingFull", "false")));
@@ -82,7 +82,7 @@ final class PopRequestHandler {
       case RequestCodes.POLLING_INFO ->
           from.runConcurrently(() -> {
             int waiting =
-                popping()
+                popServices()
                     .waiting(
                         header.text("consumerGroup"),
                         header.text("topic"),
@@ -97,7 +97,7 @@ final class PopRequestHandler {
     };
   }
 
-  private PopServices popping() {
+  private PopServices popServices() {
     return services.consuming().popping();
   }
 
@@ -110,7 +110,7 @@ final class PopRequestHandler {
             header.longNumber("pollTime"),
             header.number("initMode") == INIT_FROM_END,
             from);
-    return from.runConcurrently(() -> popping().pop(request))
+    return from.runConcurrently(() -> popServices().pop(request))
         .thenCompose(waiting -> waiting)
         .thenApply(found -> answer(found, request.ordered()));
   }
@@ -158,9 +158,7 @@ final class PopRequestHandler {
         : emptyResponse(found, ResponseCodes.PULL_NOT_FOUND);
   }
 
-  /**
-   * Returns the response header fields, which the client reads regardless of the outcome.
-   */
+  /** Returns the response header fields, which the client reads regardless of the outcome. */
   private static Map<String, String> fields(PopLease lease, long rest) {
     Map<String, String> fields = HashMap.newHashMap(7);
     fields.put("popTime", Long.toString(lease.popTimeMs()));
@@ -216,7 +214,7 @@ final class PopRequestHandler {
 
   private CompletionStage<RemotingResponse> ack(
       String group, Delivery message, RemotingConnection from) {
-    return from.runConcurrently(() -> popping().ack(group, List.of(message)))
+    return from.runConcurrently(() -> popServices().ack(group, List.of(message)))
         .thenCompose(done -> done)
         .thenApply(outcomes -> outcomeResponse(message, outcomes.getFirst(), Map.of()));
   }
@@ -251,7 +249,7 @@ final class PopRequestHandler {
             () -> {
               List<CompletableFuture<List<Delivery.Outcome>>> running = new ArrayList<>();
               byGroup.forEach((group, deliveries) ->
-                  running.add(popping().ack(group, deliveries).toCompletableFuture()));
+                  running.add(popServices().ack(group, deliveries).toCompletableFuture()));
               return running;
             })
         .thenCompose(running ->
@@ -276,7 +274,7 @@ final class PopRequestHandler {
     String group = header.text("consumerGroup");
     Delivery message = PopHandleParser.of(header);
     long invisibleMs = header.longNumber("invisibleTime");
-    return from.runConcurrently(() -> popping().changeInvisible(group, message, invisibleMs))
+    return from.runConcurrently(() -> popServices().changeInvisible(group, message, invisibleMs))
         .thenCompose(done -> done)
         .thenApply(
             changed -> outcomeResponse(message, changed.outcome(), fields(changed.lease(), 0)));

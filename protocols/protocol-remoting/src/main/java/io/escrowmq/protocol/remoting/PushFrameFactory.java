@@ -88,7 +88,7 @@ final class PushFrameFactory {
     fields.put("commitLogOffset", position);
     fields.put("msgId", message.uniqueKey().orElse(check.transactionId()));
     fields.put("transactionId", check.transactionId());
-    fields.put("offsetMsgId", OffsetId.of(self.address(), check.handle().commitLogOffset()));
+    fields.put("offsetMsgId", OffsetMessageId.of(self.address(), check.handle().commitLogOffset()));
     fields.put("bname", self.name());
     return fields;
   }

@@ -103,28 +103,28 @@ final class QueueAssignmentHandler {
     if (members.isEmpty() || !(roundRobin || strategy.equals(STRATEGY_AVERAGE))) {
       return null;
     }
-    int self = members.indexOf(clientId);
+    int memberIndex = members.indexOf(clientId);
     if (!pops) {
-      return allocate(roundRobin, all, self, members.size());
+      return allocate(roundRobin, all, memberIndex, members.size());
     }
     return shared <= 0 || shared >= members.size() - 1
         ? anyQueuePerBroker(found, topic)
-        : withNeighbours(roundRobin, all, self, members.size(), shared);
+        : withNeighbours(roundRobin, all, memberIndex, members.size(), shared);
   }
 
   private static List<QueueRef> withNeighbours(
-      boolean roundRobin, List<QueueRef> all, int self, int members, int shared) {
-    if (self < 0) {
+      boolean roundRobin, List<QueueRef> all, int memberIndex, int members, int shared) {
+    if (memberIndex < 0) {
       return List.of();
     }
     if (members > all.size()) {
-      return List.of(all.get(self % all.size()));
+      return List.of(all.get(memberIndex % all.size()));
     }
-    Set<QueueRef> several = new LinkedHashSet<>();
+    Set<QueueRef> queuesOfNeighbours = new LinkedHashSet<>();
     for (int i = 0; i <= shared; i++) {
-      several.addAll(allocate(roundRobin, all, (self + i) % members, members));
+      queuesOfNeighbours.addAll(allocate(roundRobin, all, (memberIndex + i) % members, members));
     }
-    return List.copyOf(several);
+    return List.copyOf(queuesOfNeighbours);
   }
 
   private static List<QueueRef> allQueues(List<Route> found, String topic) {
@@ -147,21 +147,21 @@ final class QueueAssignmentHandler {
 
   /** Allocates queues in the same way as the client's AVG and AVG_BY_CIRCLE strategies. */
   private static List<QueueRef> allocate(
-      boolean roundRobin, List<QueueRef> all, int self, int members) {
-    if (self < 0) {
+      boolean roundRobin, List<QueueRef> all, int memberIndex, int members) {
+    if (memberIndex < 0) {
       return List.of();
     }
     if (roundRobin) {
-      List<QueueRef> every = new ArrayList<>();
-      for (int i = self; i < all.size(); i += members) {
-        every.add(all.get(i));
+      List<QueueRef> assigned = new ArrayList<>();
+      for (int i = memberIndex; i < all.size(); i += members) {
+        assigned.add(all.get(i));
       }
-      return every;
+      return assigned;
     }
     int perMember = all.size() / members;
     int remainder = all.size() % members;
-    int from = self * perMember + Math.min(self, remainder);
-    return all.subList(from, from + perMember + (self < remainder ? 1 : 0));
+    int from = memberIndex * perMember + Math.min(memberIndex, remainder);
+    return all.subList(from, from + perMember + (memberIndex < remainder ? 1 : 0));
   }
 
   private RequestModes modes() {

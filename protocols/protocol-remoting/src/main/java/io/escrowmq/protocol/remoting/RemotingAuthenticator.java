@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * of the authenticated user. Confined to the connection's event loop, except for {@link #caller}.
  */
 final class RemotingAuthenticator {
-  private final RemotingNode node;
+  private final RemotingServerContext node;
   private final InetSocketAddress from;
   private final boolean enforced;
   private final AclSignatureVerifier aclSignatureVerifier;
@@ -33,7 +33,7 @@ final class RemotingAuthenticator {
   /** The dispatcher with the permissions of the current caller. */
   private RequestDispatcher dispatcher;
 
-  RemotingAuthenticator(RemotingNode node, InetSocketAddress from) {
+  RemotingAuthenticator(RemotingServerContext node, InetSocketAddress from) {
     Authority authority = node.services().authority();
     this.node = node;
     this.from = from;

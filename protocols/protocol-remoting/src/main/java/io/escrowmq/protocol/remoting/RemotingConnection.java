@@ -50,7 +50,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
 
   private final Channel channel;
   private final InetSocketAddress remoteAddress;
-  private final RemotingNode node;
+  private final RemotingServerContext node;
   private final RemotingWriteQueue writeQueue;
   private final ConnectionSerialExecutor ordered;
   private final RemotingAuthenticator authenticator;
@@ -61,7 +61,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
   private volatile boolean paused;
   private boolean closing;
 
-  RemotingConnection(Channel channel, RemotingNode node) {
+  RemotingConnection(Channel channel, RemotingServerContext node) {
     super(false);
     this.channel = channel;
     this.remoteAddress = (InetSocketAddress) channel.remoteAddress();
@@ -299,7 +299,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
   private void rejectUnauthenticated(RemotingCommand command, RemotingResponse refusal) {
     node.traffic().count(TrafficMetric.REQUESTS_REFUSED_TOTAL);
     send(command, refusal);
-    if (!authenticated() && writeQueue.drainIfLong() && !channel.isWritable()) {
+    if (!authenticated() && writeQueue.drainPeriodically() && !channel.isWritable()) {
       node.faults()
           .report(
               PeerFaultLog.Kind.LIMIT,
@@ -360,7 +360,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     }
     node.traffic().requests().began();
     inFlight.requestBegan(bodyBytes);
-    if (inFlight.full()) {
+    if (inFlight.isFull()) {
       updateReading();
     }
   }
@@ -427,14 +427,14 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     if (closing) {
       return;
     }
-    boolean read = !inFlight.full() && channel.isWritable();
+    boolean read = !inFlight.isFull() && channel.isWritable();
     if (read == paused) {
       paused = !read;
       if (paused) {
         node.traffic().count(TrafficMetric.READING_PAUSES_TOTAL);
       }
       channel.config().setAutoRead(read);
-      if (paused && !inFlight.full()) {
+      if (paused && !inFlight.isFull()) {
         // A request may have completed between the check and setting the flag, so check again.
         writeQueue.scheduleDrain();
       }

@@ -36,7 +36,7 @@ final class RemotingServer implements ProtocolServer {
   private static final WriteBufferWaterMark UNAUTHENTICATED_WATER_MARK =
       new WriteBufferWaterMark(32 * 1024, 64 * 1024);
 
-  private final RemotingNode node;
+  private final RemotingServerContext node;
   private final FrameMemory.ListenerView frames;
   private final @Nullable ReloadingSslContext tls;
   private final TcpListener listener;
@@ -66,7 +66,7 @@ final class RemotingServer implements ProtocolServer {
             new UnsentResponseLimiter.Limit(
                 settings.limits().unsentBytes(), RemotingSettings.PREFIX + ".max-unsent-size"));
     this.node =
-        new RemotingNode(
+        new RemotingServerContext(
             settings,
             context.services(),
             new RequestParser(settings.frames()),

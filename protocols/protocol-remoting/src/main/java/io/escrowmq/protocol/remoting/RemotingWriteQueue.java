@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * acknowledgements that complete together are sent together.
  */
 final class RemotingWriteQueue {
-  private static final int PACK_BYTES = 32 * 1024;
+  private static final int WRITE_BUFFER_BYTES = 32 * 1024;
 
   /**
-   * The number of {@link #drainIfLong} calls between drains, which bounds how many small frames
-   * accumulate in memory.
+   * The number of {@link #drainPeriodically} calls between drains, which bounds how many small
+   * frames accumulate in memory.
    */
   private static final int CALLS_PER_DRAIN = 64;
 
@@ -77,7 +77,7 @@ final class RemotingWriteQueue {
    * Drains the queue once every {@link #CALLS_PER_DRAIN} calls and returns whether it did. For
    * callers that add one frame per call. Must be called on the event loop.
    */
-  boolean drainIfLong() {
+  boolean drainPeriodically() {
     callsSinceDrain++;
     if (callsSinceDrain < CALLS_PER_DRAIN) {
       return false;
@@ -94,14 +94,14 @@ final class RemotingWriteQueue {
       releaseAll();
       return;
     }
-    ByteBuf pack = null;
+    ByteBuf buffer = null;
     boolean wrote = false;
     for (Outbound frame = queued.poll(); frame != null; frame = queued.poll()) {
-      pack = append(pack, frame);
+      buffer = append(buffer, frame);
       wrote = true;
     }
-    if (pack != null) {
-      var _ = channel.write(pack, channel.voidPromise());
+    if (buffer != null) {
+      var _ = channel.write(buffer, channel.voidPromise());
     }
     if (wrote) {
       channel.flush();
@@ -109,16 +109,16 @@ final class RemotingWriteQueue {
     afterDrain.run();
   }
 
-  private ByteBuf append(@Nullable ByteBuf pack, Outbound frame) {
+  private ByteBuf append(@Nullable ByteBuf buffer, Outbound frame) {
     int bytes = FrameEncoder.HEADER_ESTIMATE_BYTES + FrameEncoder.bodyBytes(frame.body());
-    ByteBuf out = pack;
+    ByteBuf out = buffer;
     if (out != null && out.writableBytes() < bytes) {
       var _ = channel.write(out, channel.voidPromise());
       out = null;
     }
     if (out == null) {
       boolean more = !queued.isEmpty();
-      out = channel.alloc().ioBuffer(more ? Math.max(PACK_BYTES, bytes) : bytes);
+      out = channel.alloc().ioBuffer(more ? Math.max(WRITE_BUFFER_BYTES, bytes) : bytes);
     }
     try {
       FrameEncoder.encode(frame.command(), frame.body(), out);

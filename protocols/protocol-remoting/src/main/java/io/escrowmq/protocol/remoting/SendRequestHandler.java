@@ -1,6 +1,6 @@
 package io.escrowmq.protocol.remoting;
 
-import io.escrowmq.protocol.remoting.request.BatchBody;
+import io.escrowmq.protocol.remoting.request.BatchBodyDecoder;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.Send;
 import io.escrowmq.protocol.remoting.request.RequestFields;
 import io.escrowmq.protocol.remoting.wire.ProtocolException;
@@ -55,7 +55,7 @@ final class SendRequestHandler {
               .thenApply(this::receipt);
       case BATCH -> {
         List<BatchSendRequest.Entry> entries =
-            BatchBody.decode(send.body()).stream()
+            BatchBodyDecoder.decode(send.body()).stream()
                 .map(entry ->
                     new BatchSendRequest.Entry(entry.flag(), entry.properties(), entry.body()))
                 .toList();
@@ -114,10 +114,10 @@ final class SendRequestHandler {
 
   private static String messageIds(BrokerIdentity self, List<Long> positions) {
     if (positions.size() == 1) {
-      return OffsetId.of(self.address(), positions.getFirst());
+      return OffsetMessageId.of(self.address(), positions.getFirst());
     }
     return positions.stream()
-        .map(position -> OffsetId.of(self.address(), position))
+        .map(position -> OffsetMessageId.of(self.address(), position))
         .collect(Collectors.joining(","));
   }
 

@@ -66,7 +66,8 @@ final class TopicRouteHandler {
   }
 
   /**
-   * Whether the route's broker has queues. A broker without queues is in the route only so that admin tools can query it.
+   * Whether the route's broker has queues. A broker without queues is in the route only so that
+   * admin tools can query it.
    */
   private static boolean hasQueues(Route route) {
     return route.topic().readQueues() > 0 || route.topic().writeQueues() > 0;

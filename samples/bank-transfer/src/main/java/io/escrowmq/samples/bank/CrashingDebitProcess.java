@@ -26,7 +26,7 @@ record CrashingDebitProcess(DemoProcess program, int transfers) implements AutoC
         new ArrayList<>(
             List.of(
                 settings.nameServer(), settings.topic(), settings.group(), settings.instance()));
-    plan.forEach(planned -> arguments.add(planned.fate() + " " + planned.transfer().toLine()));
+    plan.forEach(planned -> arguments.add(planned.scenario() + " " + planned.transfer().toLine()));
     DemoProcess demoProcess =
         DemoProcess.start(
             Path.of(System.getProperty("java.home"), "bin", "java"),
@@ -48,14 +48,15 @@ record CrashingDebitProcess(DemoProcess program, int transfers) implements AutoC
         program.awaitLines(CrashingDebitInstance.AT_CRASH_POINT, transfers, CRASH_POINT_TIMEOUT);
     program.kill();
     if (!reached) {
-      long there =
+      long reachedCount =
           program.lines().stream()
               .filter(line -> line.startsWith(CrashingDebitInstance.AT_CRASH_POINT))
               .count();
       throw new DemoFailure(
           ("The second instance of the debit service did not reach its crash points: %s"
                   + " transfers are missing after %s s. Its last lines:\n  %s")
-              .formatted(transfers - there, CRASH_POINT_TIMEOUT.toSeconds(), program.lastLines()),
+              .formatted(
+                  transfers - reachedCount, CRASH_POINT_TIMEOUT.toSeconds(), program.lastLines()),
           "Read its log, kept at " + program.log() + "; it could not start or could not send.");
     }
     for (String line : program.lines()) {

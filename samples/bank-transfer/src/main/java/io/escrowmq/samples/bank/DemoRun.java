@@ -178,13 +178,13 @@ final class DemoRun implements DemoCommand.Run {
       ClientSettings settings, String databaseUrl, TransferSenders transferSenders, ProgressBar bar)
       throws IOException, InterruptedException {
     List<PlannedTransfer> doomedPlan =
-        plan.stream().filter(planned -> planned.fate().killsItsSender()).toList();
+        plan.stream().filter(planned -> planned.scenario().killsItsSender()).toList();
     ClientSettings second =
         new ClientSettings(settings.nameServer(), settings.topic(), settings.group(), "debit-2");
     try (CrashingDebitProcess doomed =
         CrashingDebitProcess.start(second, databaseUrl, workDir, doomedPlan)) {
-      List<PlannedTransfer> living = survivorTransfers();
-      TransferSenders.await(transferSenders.submit(living.subList(0, living.size() / 2)));
+      List<PlannedTransfer> survivors = survivorTransfers();
+      TransferSenders.await(transferSenders.submit(survivors.subList(0, survivors.size() / 2)));
       doomed.killAtCrashPoints(transferTracker);
     }
     bar.printLine(
@@ -196,8 +196,8 @@ final class DemoRun implements DemoCommand.Run {
 
   private void secondHalf(TransferSenders transferSenders, ProgressBar bar)
       throws InterruptedException {
-    List<PlannedTransfer> living = survivorTransfers();
-    List<PlannedTransfer> half = living.subList(living.size() / 2, living.size());
+    List<PlannedTransfer> survivors = survivorTransfers();
+    List<PlannedTransfer> half = survivors.subList(survivors.size() / 2, survivors.size());
     if (demoServers.isEmpty() || !options.kill()) {
       TransferSenders.await(transferSenders.submit(half));
       return;
@@ -221,7 +221,8 @@ final class DemoRun implements DemoCommand.Run {
     running.leader(); // waits for a leader before starting the load
     int beforeKill = load.size() * 3 / 4;
     int killAfter = transferTracker.attemptedSoFar() + load.size() / 4;
-    List<Future<?>> orders = new ArrayList<>(transferSenders.submit(load.subList(0, beforeKill)));
+    List<Future<?>> pendingTransfers =
+        new ArrayList<>(transferSenders.submit(load.subList(0, beforeKill)));
     transferTracker.await(
         () -> transferTracker.attemptedSoFar() >= killAfter, SEND_TIMEOUT, running::checkAlive);
     ServerProcess leader = running.leader(); // the leader may have changed
@@ -229,7 +230,7 @@ final class DemoRun implements DemoCommand.Run {
     running.kill(leader);
     transferTracker.killed(killedMs, clock.millis());
     String killed = " with SIGKILL after " + transferTracker.attemptedSoFar() + " sends. ";
-    orders.addAll(transferSenders.submit(load.subList(beforeKill, load.size())));
+    pendingTransfers.addAll(transferSenders.submit(load.subList(beforeKill, load.size())));
     if (options.cluster()) {
       bar.printLine("Killed the leader" + killed + "The other servers take over.");
       awaitSuccessor(running.kills());
@@ -239,7 +240,7 @@ final class DemoRun implements DemoCommand.Run {
     }
     running.restart(leader);
     bar.printLine("The server is back.");
-    TransferSenders.await(orders);
+    TransferSenders.await(pendingTransfers);
   }
 
   private void awaitSuccessor(int kills) throws InterruptedException {
@@ -254,7 +255,7 @@ final class DemoRun implements DemoCommand.Run {
   }
 
   private List<PlannedTransfer> survivorTransfers() {
-    return plan.stream().filter(planned -> !planned.fate().killsItsSender()).toList();
+    return plan.stream().filter(planned -> !planned.scenario().killsItsSender()).toList();
   }
 
   private void awaitSettled() throws InterruptedException {
@@ -281,35 +282,36 @@ final class DemoRun implements DemoCommand.Run {
   }
 
   private boolean report(Jdbi debitSide, Jdbi creditSide) {
-    Audit audit = Audit.of(debitSide, creditSide, 2L * options.accounts() * OPENING_BALANCE_CENTS);
-    Set<String> strays = new HashSet<>(transferTracker.delivered());
-    strays.removeAll(Audit.committedMessages(debitSide));
+    MoneyAudit moneyAudit =
+        MoneyAudit.of(debitSide, creditSide, 2L * options.accounts() * OPENING_BALANCE_CENTS);
+    Set<String> deliveredButRolledBack = new HashSet<>(transferTracker.delivered());
+    deliveredButRolledBack.removeAll(MoneyAudit.committedMessages(debitSide));
     ResultTable table =
         new ResultTable()
             .row("transfers", plan.size())
-            .row("committed", audit.debits())
-            .row("rolled back", (long) plan.size() - audit.debits())
+            .row("committed", moneyAudit.debits())
+            .row("rolled back", (long) plan.size() - moneyAudit.debits())
             .row("settled by check-back", transferTracker.settledByCheckBack())
             .row("duplicates filtered", transferTracker.duplicates())
             .row("server kills (SIGKILL)", demoServers.map(DemoServers::kills).orElse(0));
     if (options.cluster()) {
       table
           .row("next message accepted after", seconds(transferTracker.failoverTimes()))
-          .row("rolled back but delivered", strays.size());
+          .row("rolled back but delivered", deliveredButRolledBack.size());
     }
     out.println();
     out.print(
         table
             .row("seconds", Duration.between(begin, clock.instant()).toSeconds())
-            .row("money before", MoneyFormat.text(audit.moneyBeforeCents()))
-            .row("money after", MoneyFormat.text(audit.moneyAfterCents()))
-            .row("money conserved", audit.conserved() ? "yes" : "NO"));
-    if (!audit.conserved()) {
+            .row("money before", MoneyFormat.text(moneyAudit.moneyBeforeCents()))
+            .row("money after", MoneyFormat.text(moneyAudit.moneyAfterCents()))
+            .row("money conserved", moneyAudit.conserved() ? "yes" : "NO"));
+    if (!moneyAudit.conserved()) {
       out.println();
       out.println("What is wrong:");
-      audit.summary().forEach(line -> out.println("  " + line));
+      moneyAudit.summary().forEach(line -> out.println("  " + line));
     }
-    return audit.conserved() && (strays.isEmpty() || !options.cluster());
+    return moneyAudit.conserved() && (deliveredButRolledBack.isEmpty() || !options.cluster());
   }
 
   private static String seconds(List<Duration> times) {

@@ -129,7 +129,8 @@ final class DemoServers implements AutoCloseable {
   void checkAlive() {
     for (ServerProcess member : members) {
       if (!member.isAlive()) {
-        throw failure(member, "The server stopped unexpectedly with exit code " + member.exitCode());
+        throw failure(
+            member, "The server stopped unexpectedly with exit code " + member.exitCode());
       }
     }
   }

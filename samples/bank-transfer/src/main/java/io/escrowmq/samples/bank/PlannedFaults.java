@@ -24,7 +24,7 @@ final class PlannedFaults implements DebitFaults, CreditFaults {
 
   private static Set<String> ids(List<PlannedTransfer> plan, TransferScenario transferScenario) {
     return plan.stream()
-        .filter(planned -> planned.fate() == transferScenario)
+        .filter(planned -> planned.scenario() == transferScenario)
         .map(planned -> planned.transfer().id())
         .collect(Collectors.toUnmodifiableSet());
   }

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 
 /** A transfer and its planned scenario. */
-record PlannedTransfer(Transfer transfer, TransferScenario fate) {
+record PlannedTransfer(Transfer transfer, TransferScenario scenario) {
   private static final int MAX_AMOUNT_CENTS = 200_00;
 
   /**
@@ -22,7 +22,7 @@ record PlannedTransfer(Transfer transfer, TransferScenario fate) {
     List<PlannedTransfer> plan = new ArrayList<>(transfers);
     int killed = 0;
     for (int i = 0; i < transfers; i++) {
-      TransferScenario transferScenario = fate(i % 20);
+      TransferScenario transferScenario = scenario(i % 20);
       if (transferScenario.killsItsSender() && ++killed > MAX_KILLED) {
         transferScenario = TransferScenario.PLAIN;
       }
@@ -43,7 +43,7 @@ record PlannedTransfer(Transfer transfer, TransferScenario fate) {
    * Of every twenty transfers, two are rejected, one loses its outcome, one loses its
    * acknowledgement, and two have their sender killed.
    */
-  private static TransferScenario fate(int slot) {
+  private static TransferScenario scenario(int slot) {
     return switch (slot) {
       case 3, 13 -> TransferScenario.REFUSED;
       case 5 -> TransferScenario.OUTCOME_UNKNOWN;

@@ -32,11 +32,11 @@ final class TransferSenders implements AutoCloseable {
 
   /** Submits the transfers and returns immediately. */
   List<Future<?>> submit(List<PlannedTransfer> transfers) {
-    List<Future<?>> orders = new ArrayList<>(transfers.size());
+    List<Future<?>> pendingTransfers = new ArrayList<>(transfers.size());
     for (PlannedTransfer planned : transfers) {
-      orders.add(threads.submit(() -> make(planned.transfer())));
+      pendingTransfers.add(threads.submit(() -> make(planned.transfer())));
     }
-    return orders;
+    return pendingTransfers;
   }
 
   private Void make(Transfer transfer) throws TransferFailedException, InterruptedException {
@@ -49,8 +49,8 @@ final class TransferSenders implements AutoCloseable {
   }
 
   /** Waits until all submitted transfers have finished. */
-  static void await(List<Future<?>> orders) throws InterruptedException {
-    for (Future<?> order : orders) {
+  static void await(List<Future<?>> pendingTransfers) throws InterruptedException {
+    for (Future<?> order : pendingTransfers) {
       try {
         order.get();
       } catch (ExecutionException e) {

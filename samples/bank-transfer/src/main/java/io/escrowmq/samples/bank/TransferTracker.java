@@ -15,7 +15,7 @@ import org.apache.rocketmq.common.message.MessageClientIDSetter;
 
 /**
  * Tracks the events that the two services have reported. Thread-safe. Used only for display and for
- * waiting: {@link Audit} verifies the money from the databases.
+ * waiting: {@link MoneyAudit} verifies the money from the databases.
  */
 final class TransferTracker implements CreditObserver, CheckObserver {
   private static final long POLL_INTERVAL_MS = 200;
@@ -30,32 +30,32 @@ final class TransferTracker implements CreditObserver, CheckObserver {
   private final Set<String> delivered = new HashSet<>();
   private final List<Duration> failoverTimes = new ArrayList<>();
   private long killedMs;
-  private long goneMs = Long.MAX_VALUE;
+  private long exitedMs = Long.MAX_VALUE;
 
   TransferTracker(List<PlannedTransfer> plan, Clock clock) {
     this.clock = clock;
     total = plan.size();
     for (PlannedTransfer planned : plan) {
       open.add(planned.transfer().id());
-      if (planned.fate().killsItsSender()) {
+      if (planned.scenario().killsItsSender()) {
         sentByKilledInstance.add(planned.transfer().id());
       }
     }
   }
 
   /** Records when the leader was sent SIGKILL, and when its process had exited. */
-  synchronized void killed(long killedAtMs, long goneAtMs) {
+  synchronized void killed(long killedAtMs, long exitedAtMs) {
     killedMs = killedAtMs;
-    goneMs = goneAtMs;
+    exitedMs = exitedAtMs;
   }
 
   /** Records that a server has stored the message of a transfer. */
   synchronized void accepted(String txId) {
     // The id contains the send time. A message sent before the kill may be reported after it, and
     // must not count.
-    if (MessageClientIDSetter.getNearlyTimeFromID(txId).toInstant().toEpochMilli() > goneMs) {
+    if (MessageClientIDSetter.getNearlyTimeFromID(txId).toInstant().toEpochMilli() > exitedMs) {
       failoverTimes.add(Duration.ofMillis(clock.millis() - killedMs));
-      goneMs = Long.MAX_VALUE;
+      exitedMs = Long.MAX_VALUE;
       notifyAll();
     }
   }

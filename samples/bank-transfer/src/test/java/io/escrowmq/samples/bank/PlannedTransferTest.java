@@ -19,7 +19,7 @@ final class PlannedTransferTest {
   void theSmallestPlanHasEveryFate() {
     Set<TransferScenario> transferScenarios =
         PlannedTransfer.plan(DemoOptions.MIN_TRANSFERS, 5, 1).stream()
-            .map(PlannedTransfer::fate)
+            .map(PlannedTransfer::scenario)
             .collect(Collectors.toSet());
 
     assertThat(transferScenarios).containsExactlyInAnyOrder(TransferScenario.values());
@@ -29,7 +29,7 @@ final class PlannedTransferTest {
   void theInstanceThatIsKilledHoldsABoundedNumberOfTransfers() {
     List<PlannedTransfer> plan = PlannedTransfer.plan(10_000, 5, 1);
 
-    assertThat(plan).filteredOn(planned -> planned.fate().killsItsSender()).hasSize(40);
+    assertThat(plan).filteredOn(planned -> planned.scenario().killsItsSender()).hasSize(40);
   }
 
   @Test

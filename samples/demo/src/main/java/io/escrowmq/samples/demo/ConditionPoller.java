@@ -7,7 +7,8 @@ import java.util.function.BooleanSupplier;
 public final class ConditionPoller {
 
   /**
-   * The default timeout. It is shorter than the grace period in the streams demo, so that the demo fails before a payment could count as late.
+   * The default timeout. It is shorter than the grace period in the streams demo, so that the demo
+   * fails before a payment could count as late.
    */
   private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(3);
 

@@ -23,9 +23,9 @@ record CheckedAuditLog(AuditLog log, PermissionChecker permissionChecker) implem
   }
 
   @Override
-  public void note(String action, String subject, Map<String, ?> what) {
+  public void note(String action, String subject, Map<String, ?> details) {
     permissionChecker.requireRole(Role.ADMIN, "write to the audit log");
-    log.note(action, subject, what);
+    log.note(action, subject, details);
   }
 
   private Optional<String> denial(AuditEntry entry) {

@@ -52,9 +52,9 @@ record CheckedConsuming(
     }
     int allowed = 0;
     Optional<String> refusal = Optional.empty();
-    MessagePermissions rights = permissionChecker.messages(PermissionChecker.SUB);
+    MessagePermissions permissions = permissionChecker.messages(PermissionChecker.SUB);
     while (refusal.isEmpty() && allowed < messages.size()) {
-      refusal = rights.refusal(messages.get(allowed));
+      refusal = permissions.refusal(messages.get(allowed));
       allowed += refusal.isEmpty() ? 1 : 0;
     }
     if (refusal.isEmpty()) {

@@ -26,14 +26,16 @@ record CheckedDevices(DeviceDesk desk, PermissionChecker permissionChecker) impl
   }
 
   /**
-   * Ending a session discards its pending messages, so the call is rejected if an ACL entry denies the caller any topic.
+   * Ending a session discards its pending messages, so the call is rejected if an ACL entry denies
+   * the caller any topic.
    */
   @Override
   public boolean end(String user, String clientId) {
     permissionChecker.requireRole(Role.OPERATE, "end the session of a device");
-    if (permissionChecker.isDeniedTopics()) {
+    if (permissionChecker.hasDeniedTopics()) {
       throw permissionChecker.rejection(
-          ("user %s may not end the session of a device: a session may subscribe to any" + " topic, and an ACL entry denies the user access to some topics")
+          ("user %s may not end the session of a device: a session may subscribe to any"
+                  + " topic, and an ACL entry denies the user access to some topics")
               .formatted(permissionChecker.user().name()));
     }
     return permissionChecker.asAuthor(() -> desk.end(user, clientId));

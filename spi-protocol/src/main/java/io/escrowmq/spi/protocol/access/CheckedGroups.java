@@ -19,7 +19,11 @@ record CheckedGroups(GroupServices groups, PermissionChecker permissionChecker)
     Principal user = permissionChecker.user();
     if (connection.caller().flatMap(it -> it.user()).filter(user::isSameLogin).isEmpty()) {
       throw new IllegalStateException(
-          "connection " + connection.id() + " has no login that matches user " + user.name() + "'s");
+          "connection "
+              + connection.id()
+              + " has no login that matches user "
+              + user.name()
+              + "'s");
     }
     for (Heartbeat.Consumer consumer : heartbeat.consumers()) {
       permissionChecker.requireGroup(consumer.group(), PermissionChecker.SUB);

@@ -28,10 +28,10 @@ record CheckedMessages(BrokerServices broker, MessageDesk desk, PermissionChecke
       permissionChecker.requireCluster(PermissionChecker.GET);
     }
     DelayedPage page = desk.delayed(topic, cursor, limit);
-    MessagePermissions rights = permissionChecker.messages(PermissionChecker.GET);
+    MessagePermissions permissions = permissionChecker.messages(PermissionChecker.GET);
     List<DelayedMessage> allowed =
         permissionChecker.filterAllowed(
-            page.messages(), it -> rights.refusal(it.topic(), it.origins()));
+            page.messages(), it -> permissions.refusal(it.topic(), it.origins()));
     return new DelayedPage(page.total(), page.scanned(), allowed, page.cursor());
   }
 
@@ -69,7 +69,7 @@ record CheckedMessages(BrokerServices broker, MessageDesk desk, PermissionChecke
     @Override
     public Outcome resend(Order order) {
       permissionChecker.requireGroup(order.consumerGroup(), PermissionChecker.UPDATE);
-      if (permissionChecker.isDeniedTopics()) {
+      if (permissionChecker.hasDeniedTopics()) {
         order.letters().forEach(letter -> requireToSend(order.consumerGroup(), letter));
       }
       return desk.resend(order);

@@ -17,10 +17,10 @@ record CheckedOffsets(OffsetServices offsets, PermissionChecker permissionChecke
     implements OffsetServices {
 
   @Override
-  public OptionalLong committed(String consumerGroup, QueueId queue, boolean zeroIfYoung) {
+  public OptionalLong committed(String consumerGroup, QueueId queue, boolean zeroIfUntrimmed) {
     permissionChecker.requireTopic(queue.topic(), PermissionChecker.DESCRIBE);
     permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
-    return offsets.committed(consumerGroup, queue, zeroIfYoung);
+    return offsets.committed(consumerGroup, queue, zeroIfUntrimmed);
   }
 
   @Override
@@ -83,8 +83,9 @@ record CheckedOffsets(OffsetServices offsets, PermissionChecker permissionChecke
   public MessageIndex.Answer find(MessageIndex.Query query) {
     permissionChecker.requireMessages(query.topic(), PermissionChecker.READ);
     MessageIndex.Answer answer = offsets.find(query);
-    MessagePermissions rights = permissionChecker.messages(PermissionChecker.READ);
-    List<Message> allowed = permissionChecker.filterAllowed(answer.messages(), rights::refusal);
+    MessagePermissions permissions = permissionChecker.messages(PermissionChecker.READ);
+    List<Message> allowed =
+        permissionChecker.filterAllowed(answer.messages(), permissions::refusal);
     if (allowed.isEmpty() && !answer.messages().isEmpty() && answer.continuation().isEmpty()) {
       permissionChecker.requireMessage(answer.messages().getFirst(), PermissionChecker.READ);
     }

@@ -21,12 +21,12 @@ record CheckedOperations(
 
   @Override
   public GroupDirectory groups() {
-    return new CheckedDirectory(broker, operations.groups(), permissionChecker);
+    return new CheckedGroupDirectory(broker, operations.groups(), permissionChecker);
   }
 
   @Override
   public NamedValues values() {
-    return new CheckedValues(operations.values(), permissionChecker);
+    return new CheckedNamedValues(operations.values(), permissionChecker);
   }
 
   @Override

@@ -94,7 +94,7 @@ record CheckedPopping(PopServices popping, PermissionChecker permissionChecker)
 
   @Override
   public RequestModes modes() {
-    return new CheckedModes(popping.modes(), permissionChecker);
+    return new CheckedRequestModes(popping.modes(), permissionChecker);
   }
 
   @Override

@@ -10,13 +10,11 @@ record CheckedRules(CheckRulesDesk rules, PermissionChecker permissionChecker)
     implements CheckRulesDesk {
 
   private void requireViewRole() {
-    permissionChecker.requireRole(
-        Role.LOOK, "view check-back rules");
+    permissionChecker.requireRole(Role.LOOK, "view check-back rules");
   }
 
   private void requireToSettle(Scope scope, String name) {
-    permissionChecker.requireRole(
-        Role.SETTLE, "change check-back rules");
+    permissionChecker.requireRole(Role.SETTLE, "change check-back rules");
     if (scope == Scope.TOPIC) {
       permissionChecker.requireNotDenied(Resource.topic(name), PermissionChecker.PUB);
     }
@@ -38,9 +36,10 @@ record CheckedRules(CheckRulesDesk rules, PermissionChecker permissionChecker)
   public void put(Scope scope, String name, Rules wanted, String operator) {
     requireToSettle(scope, name);
     if (wanted.onGiveUp().filter(OnGiveUp.ROLLBACK::equals).isPresent()
-        && permissionChecker.isDeniedTopics()) {
+        && permissionChecker.hasDeniedTopics()) {
       throw permissionChecker.rejection(
-          ("user %s may not enable automatic rollback for the transactions of group %s: they" + " may involve a topic to which an ACL entry denies the user access")
+          ("user %s may not enable automatic rollback for the transactions of group %s: they"
+                  + " may involve a topic to which an ACL entry denies the user access")
               .formatted(permissionChecker.user().name(), name));
     }
     rules.put(scope, name, wanted, operator);

@@ -23,7 +23,8 @@ import java.util.Set;
 record CheckedSagas(SagaDesk desk, PermissionChecker permissionChecker) implements SagaDesk {
 
   /**
-   * Rejects a saga start or a composed command if the caller may not send to one of its step topics.
+   * Rejects a saga start or a composed command if the caller may not send to one of its step
+   * topics.
    */
   static void requireStepTopics(
       BrokerServices broker, PermissionChecker permissionChecker, SendRequest request) {
@@ -67,8 +68,9 @@ record CheckedSagas(SagaDesk desk, PermissionChecker permissionChecker) implemen
   @Override
   public Verdict steer(String id, SagaWish wish, String operator, String reason) {
     permissionChecker.requireRole(
-        wish.kind() == SagaWish.Kind.RETRY ? Role.OPERATE : Role.SETTLE, "perform this action on sagas");
-    if (permissionChecker.isDeniedTopics()) {
+        wish.kind() == SagaWish.Kind.RETRY ? Role.OPERATE : Role.SETTLE,
+        "perform this action on sagas");
+    if (permissionChecker.hasDeniedTopics()) {
       desk.find(id)
           .map(SagaDetails::entry)
           .ifPresent(saga ->

@@ -137,7 +137,10 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
   }
 
   /**
-   * Sends a message to a retry topic. Consumers treat such a message as coming from the origin topic that the message names. To prevent forgery, the request is stored as sent only if the sender may send to the origin topic; otherwise its contents are replaced by those of the stored original message.
+   * Sends a message to a retry topic. Consumers treat such a message as coming from the origin
+   * topic that the message names. To prevent forgery, the request is stored as sent only if the
+   * sender may send to the origin topic; otherwise its contents are replaced by those of the stored
+   * original message.
    */
   private CompletionStage<SendReceipt> sendToRetry(SendRequest request, Resource group) {
     List<String> origins = origins(request);
@@ -153,7 +156,8 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
     if (origins.isEmpty()) {
       return CompletableFuture.failedFuture(
           permissionChecker.rejection(
-              ("the message for retry topic %s does not name its origin topic (property %s)," + " and user %s may not Pub %s")
+              ("the message for retry topic %s does not name its origin topic (property %s),"
+                      + " and user %s may not Pub %s")
                   .formatted(
                       request.topic(),
                       MessageProperties.RETRY_TOPIC,
@@ -178,7 +182,8 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
 
   private RuntimeException notStored(String origin, Need publishPermissions) {
     return permissionChecker.rejection(
-        ("the message that was sent back is not stored in its origin topic %s, and user %s" + " may not Pub %s")
+        ("the message that was sent back is not stored in its origin topic %s, and user %s"
+                + " may not Pub %s")
             .formatted(
                 origin, permissionChecker.user().name(), publishPermissions.resource().text()));
   }
@@ -211,7 +216,8 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
   }
 
   /**
-   * A reply is delivered to the client that it names, regardless of its topic, so the permission is checked on the cluster's reply topic.
+   * A reply is delivered to the client that it names, regardless of its topic, so the permission is
+   * checked on the cluster's reply topic.
    */
   @Override
   public CompletionStage<SendReceipt> reply(SendRequest request) {
@@ -229,7 +235,8 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
           permissionChecker.requireTopic(topic, PermissionChecker.PUB);
           if (MessageOrigin.holdsFailed(topic)) {
             // The message may come from any topic, and recalling it would lose it for the group.
-            permissionChecker.requireSuperUser("recall a message from a retry or dead-letter topic");
+            permissionChecker.requireSuperUser(
+                "recall a message from a retry or dead-letter topic");
           }
         },
         () -> broker.sending().recall(topic, recallHandle));

@@ -44,8 +44,8 @@ record CheckedStreamDesk(StreamDesk desk, PermissionChecker permissionChecker)
     return permissionChecker.asAuthor(() -> desk.reset(application));
   }
 
-  private void requireToChange(String application, String what) {
-    permissionChecker.requireRole(Role.OPERATE, what);
+  private void requireToChange(String application, String operation) {
+    permissionChecker.requireRole(Role.OPERATE, operation);
     permissionChecker.throwIfRejected(
         desk.find(application).flatMap(it -> denial(it, PermissionChecker.SUB_OR_UPDATE)));
   }
@@ -54,7 +54,7 @@ record CheckedStreamDesk(StreamDesk desk, PermissionChecker permissionChecker)
     return Stream.concat(
             Stream.of(Resource.group(application.name())),
             application.row().everyInput().stream().map(Resource::topic))
-        .flatMap(thing -> permissionChecker.denial(thing, anyOf).stream())
+        .flatMap(resource -> permissionChecker.denial(resource, anyOf).stream())
         .findFirst();
   }
 }

@@ -32,7 +32,8 @@ record CheckedTopics(
   public void createOrUpdate(TopicConfig topic) {
     permissionChecker.requireTopic(topic.name(), PermissionChecker.CREATE);
     // Settings such as the retention also affect the topic's messages.
-    new FailedTopicGuard(broker, permissionChecker).require(topic.name(), PermissionChecker.UPDATE);
+    new RetryAndDeadLetterGuard(broker, permissionChecker)
+        .require(topic.name(), PermissionChecker.UPDATE);
     topics.createOrUpdate(topic);
   }
 
@@ -56,7 +57,7 @@ record CheckedTopics(
   @Override
   public void delete(String topic) {
     permissionChecker.requireTopic(topic, PermissionChecker.DELETE);
-    new FailedTopicGuard(broker, permissionChecker).require(topic, PermissionChecker.DELETE);
+    new RetryAndDeadLetterGuard(broker, permissionChecker).require(topic, PermissionChecker.DELETE);
     topics.delete(topic);
   }
 }

@@ -23,7 +23,7 @@ record CheckedTransactionDesk(
     BrokerServices broker, TransactionDesk desk, PermissionChecker permissionChecker)
     implements TransactionDesk {
 
-  private static final String JOINT = JointServices.TOPIC;
+  private static final String MULTI_MESSAGE_TOPIC = JointServices.TOPIC;
 
   private void requireViewRole() {
     permissionChecker.requireRole(Role.LOOK, "view transactions");
@@ -35,12 +35,12 @@ record CheckedTransactionDesk(
    */
   private void requireToSettle(String handle) {
     permissionChecker.requireRole(Role.SETTLE, "decide transactions manually");
-    if (permissionChecker.isDeniedTopics()) {
+    if (permissionChecker.hasDeniedTopics()) {
       List<String> topics = topics().of(handle);
       permissionChecker.throwIfRejected(
-          permissionChecker.messages(PermissionChecker.READ).denial(JOINT, topics));
+          permissionChecker.messages(PermissionChecker.READ).denial(MULTI_MESSAGE_TOPIC, topics));
       permissionChecker.throwIfRejected(
-          permissionChecker.messages(PermissionChecker.PUB).denial(JOINT, topics));
+          permissionChecker.messages(PermissionChecker.PUB).denial(MULTI_MESSAGE_TOPIC, topics));
     }
   }
 
@@ -50,11 +50,12 @@ record CheckedTransactionDesk(
 
   /** Returns the elements whose topics are not denied. */
   private <T> List<T> allowed(List<T> all, Function<T, List<String>> topics) {
-    if (!permissionChecker.isDeniedTopics()) {
+    if (!permissionChecker.hasDeniedTopics()) {
       return all;
     }
-    MessagePermissions rights = permissionChecker.messages(PermissionChecker.READ);
-    return permissionChecker.filterAllowed(all, it -> rights.denial(JOINT, topics.apply(it)));
+    MessagePermissions permissions = permissionChecker.messages(PermissionChecker.READ);
+    return permissionChecker.filterAllowed(
+        all, it -> permissions.denial(MULTI_MESSAGE_TOPIC, topics.apply(it)));
   }
 
   @Override
@@ -68,10 +69,10 @@ record CheckedTransactionDesk(
   public Optional<Details> find(String handle) {
     requireViewRole();
     Optional<Details> found = desk.find(handle);
-    if (found.isPresent() && permissionChecker.isDeniedTopics()) {
+    if (found.isPresent() && permissionChecker.hasDeniedTopics()) {
       List<String> topics = topics().of(found.get().entry());
       permissionChecker.throwIfRejected(
-          permissionChecker.messages(PermissionChecker.READ).denial(JOINT, topics));
+          permissionChecker.messages(PermissionChecker.READ).denial(MULTI_MESSAGE_TOPIC, topics));
     }
     return found;
   }

@@ -43,7 +43,8 @@ record CheckedTransactions(TransactionServices transactions, PermissionChecker p
             : permissionChecker.allows(ProducerRights.toDecide(topic, producerGroup));
     if (!may) {
       throw permissionChecker.rejection(
-          ("user %s may not decide this transaction: that requires the Pub permission on the" + " message's topic or, for a multi-message transaction, on the producer group")
+          ("user %s may not decide this transaction: that requires the Pub permission on the"
+                  + " message's topic or, for a multi-message transaction, on the producer group")
               .formatted(permissionChecker.user().name()));
     }
   }

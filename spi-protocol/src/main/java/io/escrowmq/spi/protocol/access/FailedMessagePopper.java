@@ -21,13 +21,13 @@ record FailedMessagePopper(PopServices popping, PermissionChecker permissionChec
         .hasMessages(request)
         .thenComposeAsync(_ -> popping.peek(request), CheckedSending.BLOCKING_EXECUTOR)
         .thenComposeAsync(
-            seen -> popping.pop(withoutWait(request, countAllowed(seen))),
+            peeked -> popping.pop(withoutWait(request, countAllowed(peeked))),
             CheckedSending.BLOCKING_EXECUTOR)
         .thenApply(this::allowed);
   }
 
-  private int countAllowed(PopAnswer seen) {
-    try (PopAnswer allowed = allowed(seen)) {
+  private int countAllowed(PopAnswer peeked) {
+    try (PopAnswer allowed = allowed(peeked)) {
       return allowed.messages().size();
     }
   }
@@ -37,10 +37,10 @@ record FailedMessagePopper(PopServices popping, PermissionChecker permissionChec
    * that is the first message. Omitted messages that were leased are redelivered automatically.
    */
   PopAnswer allowed(PopAnswer answer) {
-    MessagePermissions rights = permissionChecker.messages(PermissionChecker.SUB);
+    MessagePermissions permissions = permissionChecker.messages(PermissionChecker.SUB);
     List<Message> allowed = new ArrayList<>();
     for (Message message : answer.messages()) {
-      Optional<String> refusal = rights.refusal(message);
+      Optional<String> refusal = permissions.refusal(message);
       if (refusal.isPresent() && allowed.isEmpty()) {
         answer.close();
         throw permissionChecker.rejection(RetryOffsetGuard.blockedReason(message, refusal.get()));

@@ -25,9 +25,7 @@ import java.util.stream.Stream;
  */
 final class MessagePermissions {
 
-  /**
-   * The audit and trace topics, whose messages contain data about all other topics.
-   */
+  /** The audit and trace topics, whose messages contain data about all other topics. */
   private static final Set<String> CROSS_TOPIC_TOPICS =
       Set.of("EMQ_SYS_TX_AUDIT", "RMQ_SYS_TRACE_TOPIC");
 
@@ -95,14 +93,16 @@ final class MessagePermissions {
     Need need = need(topic);
     if (topic.equals(SagaDesk.TOPIC) && user.isDeniedTopics() && !anyOf.contains(Action.PUB)) {
       return Optional.of(
-          ("user %s may not read %s: the topic contains saga commands for all topics, and an" + " ACL entry denies the user access to some topics")
+          ("user %s may not read %s: the topic contains saga commands for all topics, and an"
+                  + " ACL entry denies the user access to some topics")
               .formatted(user.name(), topic));
     }
     if (CROSS_TOPIC_TOPICS.contains(topic)
         && user.isDeniedTopics()
         && user.allowedBy(Role.LOOK, need, from)) {
       return Optional.of(
-          ("user %s may not read %s through a role: the topic contains data about all" + " topics, and an ACL entry denies the user access to some topics")
+          ("user %s may not read %s through a role: the topic contains data about all"
+                  + " topics, and an ACL entry denies the user access to some topics")
               .formatted(user.name(), topic));
     }
     // If a role allows one of the actions and an entry denies another, the entry wins.

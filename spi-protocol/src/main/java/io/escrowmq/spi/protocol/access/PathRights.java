@@ -111,7 +111,10 @@ public final class PathRights {
                 .map(denied -> DevicePaths.resourceOf(closestPath(filter, denied)))
                 .flatMap(path -> user.refusal(new Need(path, PermissionChecker.SUB), from).stream())
                 .findFirst()
-                .map(why -> why + ". A member of a shared subscription needs permission on every path that" + " the filter matches"));
+                .map(why ->
+                    why
+                        + ". A member of a shared subscription needs permission on every path that"
+                        + " the filter matches"));
   }
 
   /**

@@ -68,7 +68,8 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
                 caller
                     .user()
                     .map(user ->
-                        ("user %s is no longer authenticated: the user was deleted or" + " disabled, or its secret was changed")
+                        ("user %s is no longer authenticated: the user was deleted or"
+                                + " disabled, or its secret was changed")
                             .formatted(user.name()))
                     .orElse("this operation requires an authenticated user")));
   }
@@ -88,7 +89,9 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
   void requireTopic(String topic, Set<Action> anyOf) {
     require(Resource.topic(topic), anyOf);
     if (topic.equals(SagaDesk.TOPIC) && anyOf.equals(SUB)) {
-      requireMessages(topic, anyOf); // The saga topic contains commands for other topics, so their denials apply too.
+      requireMessages(
+          topic,
+          anyOf); // The saga topic contains commands for other topics, so their denials apply too.
     }
   }
 
@@ -108,12 +111,14 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
   }
 
   /**
-   * Checks a permission on a message without revealing the message's topics, which the caller did not name.
+   * Checks a permission on a message without revealing the message's topics, which the caller did
+   * not name.
+   *
    * @param operation the operation, for example "read the message at this address"
    */
   void requireWithoutNamingTopic(Message message, Set<Action> anyOf, String operation) {
-    MessagePermissions rights = messages(anyOf);
-    if (rights.refusal(message).isPresent()) {
+    MessagePermissions permissions = messages(anyOf);
+    if (permissions.refusal(message).isPresent()) {
       throw rejection(
           "user "
               + user().name()
@@ -136,7 +141,8 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
   void requireSuperUser(String operation) {
     Principal user = user();
     if (!user.superUser()) {
-      throw rejection("user " + user.name() + " may not " + operation + ": only super users are allowed to");
+      throw rejection(
+          "user " + user.name() + " may not " + operation + ": only super users are allowed to");
     }
   }
 
@@ -217,7 +223,7 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
    * Whether any ACL entry of the caller denies a topic. If not, per-topic denial checks can be
    * skipped.
    */
-  boolean isDeniedTopics() {
+  boolean hasDeniedTopics() {
     return user().isDeniedTopics();
   }
 

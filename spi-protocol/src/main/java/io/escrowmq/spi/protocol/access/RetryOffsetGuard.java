@@ -32,12 +32,12 @@ record RetryOffsetGuard(OffsetServices offsets, PermissionChecker permissionChec
     }
     long end = Math.max(at, to);
     long next = Math.max(Math.min(at, to), offsets.bounds(queue).min());
-    MessagePermissions rights = permissionChecker.messages(PermissionChecker.SUB_OR_UPDATE);
+    MessagePermissions permissions = permissionChecker.messages(PermissionChecker.SUB_OR_UPDATE);
     while (next < end) {
       List<Message> page = offsets.look(queue, next, PAGE_SIZE);
       for (Message message : page) {
         Optional<String> refusal =
-            message.queueOffset() < end ? rights.refusal(message) : Optional.empty();
+            message.queueOffset() < end ? permissions.refusal(message) : Optional.empty();
         if (refusal.isPresent()) {
           throw permissionChecker.rejection(blockedReason(message, refusal.get()));
         }

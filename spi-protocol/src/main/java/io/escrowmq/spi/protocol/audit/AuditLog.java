@@ -52,7 +52,8 @@ public interface AuditLog {
    * @param details details for users and programs, without secrets
    */
   default void note(String action, String subject, Map<String, ?> details) {
-    throw new UnsupportedOperationException("this server's audit log records only changes to the store");
+    throw new UnsupportedOperationException(
+        "this server's audit log records only changes to the store");
   }
 
   /** Returns a page of entries. Rejects an invalid limit or cursor. */

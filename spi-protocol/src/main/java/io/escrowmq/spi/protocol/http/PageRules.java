@@ -53,8 +53,10 @@ public record PageRules(KnownHosts hosts, boolean asksUsers) {
             "HOST_NOT_ALLOWED",
             "This server does not recognize the host name "
                 + name
-                + ". Authentication is disabled, so the request could be a DNS rebinding" + " attack from another site",
-            "If the name belongs to this server, allow it with" + " escrowmq.security.allowed-hosts="
+                + ". Authentication is disabled, so the request could be a DNS rebinding"
+                + " attack from another site",
+            "If the name belongs to this server, allow it with"
+                + " escrowmq.security.allowed-hosts="
                 + name
                 + ", or enable authentication: docs/operating/security.md."));
   }
@@ -81,7 +83,9 @@ public record PageRules(KnownHosts hosts, boolean asksUsers) {
   }
 
   /**
-   * Whether the request has the header {@code X-Requested-With}. Browsers let a page set a custom header only in requests to the page's own origin, so this check also works behind a proxy that rewrites the host name.
+   * Whether the request has the header {@code X-Requested-With}. Browsers let a page set a custom
+   * header only in requests to the page's own origin, so this check also works behind a proxy that
+   * rewrites the host name.
    */
   private static boolean hasCustomHeader(Asked request) {
     return request.header("X-Requested-With") != null;
@@ -121,7 +125,8 @@ public record PageRules(KnownHosts hosts, boolean asksUsers) {
         "FOREIGN_PAGE",
         "Rejected a cross-site browser request sent by a page %s; nothing was done"
             .formatted(name.isEmpty() ? "of another site" : "from " + name),
-        ("Use the console or a client other than a browser. To allow requests from a trusted" + " site, set escrowmq.security.allowed-hosts=%s.")
+        ("Use the console or a client other than a browser. To allow requests from a trusted"
+                + " site, set escrowmq.security.allowed-hosts=%s.")
             .formatted(name.isEmpty() ? "NAME" : name));
   }
 }

@@ -24,9 +24,11 @@ public record Undecided(String code, String detail, String hint) {
       case Ended.OtherMessages it ->
           new Undecided(
               CONFLICT,
-              ("Transaction %s was already committed with the messages %s, but this commit" + " lists different messages; nothing was changed")
+              ("Transaction %s was already committed with the messages %s, but this commit"
+                      + " lists different messages; nothing was changed")
                   .formatted(id, it.committed()),
-              "A decision is final. Repeat a commit only with the same messages. If you" + " did, check the audit topic for another producer that uses this key.");
+              "A decision is final. Repeat a commit only with the same messages. If you"
+                  + " did, check the audit topic for another producer that uses this key.");
       case Ended.Incomplete it ->
           new Undecided(
               "TRANSACTION_INCOMPLETE",
@@ -41,7 +43,11 @@ public record Undecided(String code, String detail, String hint) {
   public static Undecided of(String handle, Verdict.Conflict conflict) {
     return new Undecided(
         "TRANSACTION_DECIDED",
-        "Transaction " + handle + " was already decided as " + conflict.recorded() + "; nothing was changed",
+        "Transaction "
+            + handle
+            + " was already decided as "
+            + conflict.recorded()
+            + "; nothing was changed",
         "A decision is never reversed; compare your journal with the audit trail.");
   }
 }

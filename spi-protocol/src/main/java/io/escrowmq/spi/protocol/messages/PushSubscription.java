@@ -231,6 +231,8 @@ public final class PushSubscription implements AutoCloseable {
     return cause instanceof BrokerException refusal
         ? refusal
         : new BrokerException(
-            ErrorCode.INTERNAL, "could not deliver messages: " + cause, "See the server's log for details.");
+            ErrorCode.INTERNAL,
+            "could not deliver messages: " + cause,
+            "See the server's log for details.");
   }
 }

@@ -23,14 +23,20 @@ public interface SagaDesk {
   Optional<SagaDetails> find(String id);
 
   /**
-   * Applies an operator's action, with an audit record. Under the four-eyes rule, an action that affects the saga's outcome is first recorded as a proposal, and is applied when a second operator requests the same action.
+   * Applies an operator's action, with an audit record. Under the four-eyes rule, an action that
+   * affects the saga's outcome is first recorded as a proposal, and is applied when a second
+   * operator requests the same action.
+   *
    * @param operator the operator's name; 1 to 128 characters
    * @param reason the operator's reason; 1 to 500 characters
    */
   Verdict steer(String id, SagaWish action, String operator, String reason);
 
   /**
-   * Returns the step topics to which the broker would forward sender-supplied content of this message for {@link #TOPIC}. Does not block. <p>Throws the same exception as a send if the message is neither a start nor a reply.
+   * Returns the step topics to which the broker would forward sender-supplied content of this
+   * message for {@link #TOPIC}. Does not block.
+   *
+   * <p>Throws the same exception as a send if the message is neither a start nor a reply.
    */
   List<String> topicsOf(ByteBuffer body, int systemFlag);
 

@@ -11,7 +11,8 @@ public enum StepState {
   /** The step's command was sent. */
   DOING,
   /**
-   * The pivot did not reply in time. Its service has been asked to report that the step is done, or else to block the step permanently.
+   * The pivot did not reply in time. Its service has been asked to report that the step is done, or
+   * else to block the step permanently.
    */
   SETTLING,
   /** The step has taken effect. */

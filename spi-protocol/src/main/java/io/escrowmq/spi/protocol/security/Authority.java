@@ -33,6 +33,7 @@ public interface Authority {
 
   /**
    * Like {@link #require}, but checks that the caller is a super user.
+   *
    * @deprecated use {@link #requireRole} or {@link #require}; super users pass both checks
    */
   @Deprecated

@@ -32,7 +32,8 @@ public record PolicyEntry(
 
   public PolicyEntry {
     if (actions.isEmpty()) {
-      throw new IllegalArgumentException("the ACL entry for " + resources.text() + " has no actions");
+      throw new IllegalArgumentException(
+          "the ACL entry for " + resources.text() + " has no actions");
     }
     actions = Set.copyOf(actions);
     sources = List.copyOf(sources);

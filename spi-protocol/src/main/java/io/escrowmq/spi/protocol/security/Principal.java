@@ -194,13 +194,13 @@ public final class Principal {
   private String explain(Need need, InetAddress from, @Nullable PolicyEntry denial) {
     String wanted =
         need.anyOf().stream().map(Action::label).sorted().collect(Collectors.joining(" or "));
-    String what =
+    String summary =
         "user %s may not %s %s from %s"
             .formatted(name(), wanted, need.resource().text(), from.getHostAddress());
     if (denial != null) {
-      return what + ": its entry for " + denial.resources().text() + " denies it";
+      return summary + ": its entry for " + denial.resources().text() + " denies it";
     }
-    return what
+    return summary
         + ": no entry of its access control list allows it. An administrator can add one: "
         + OwnCommand.here()
         + " acl allow "

@@ -62,7 +62,12 @@ final class QueueCursor {
     try (MessageBatch batch = log.read(queue, next, page)) {
       for (Message message : batch.messages()) {
         if (message.queueOffset() != next) {
-          throw unreadable("returned offset " + message.queueOffset() + " where offset " + next + " was expected");
+          throw unreadable(
+              "returned offset "
+                  + message.queueOffset()
+                  + " where offset "
+                  + next
+                  + " was expected");
         }
         if (next < end) {
           loaded.add(message.copy());
@@ -78,6 +83,7 @@ final class QueueCursor {
   private CopyFailure unreadable(String what) {
     return new CopyFailure(
         "queue " + queue + " " + what,
-        "Make sure that no process is writing to the store. If none is, verify the store" + " and restore it from a backup or a replica.");
+        "Make sure that no process is writing to the store. If none is, verify the store"
+            + " and restore it from a backup or a replica.");
   }
 }

@@ -25,7 +25,7 @@ final class RestoreWriter {
   private static final int MAX_IN_FLIGHT = 8;
 
   private final Storage target;
-  private final ArrayDeque<PendingBatch> pendingBatch = new ArrayDeque<>();
+  private final ArrayDeque<PendingBatch> pendingBatches = new ArrayDeque<>();
   private List<Mutation> batch = new ArrayList<>();
   private long batchBytes;
 
@@ -58,15 +58,15 @@ final class RestoreWriter {
     if (batch.isEmpty()) {
       return;
     }
-    if (pendingBatch.size() == MAX_IN_FLIGHT) {
-      await(pendingBatch.remove());
+    if (pendingBatches.size() == MAX_IN_FLIGHT) {
+      await(pendingBatches.remove());
     }
     CompletableFuture<WriteReceipt> receipt = write();
     if (isOverloaded(receipt)) {
       awaitAll();
       receipt = write();
     }
-    pendingBatch.add(new PendingBatch(batch, receipt));
+    pendingBatches.add(new PendingBatch(batch, receipt));
     batch = new ArrayList<>();
     batchBytes = 0;
   }
@@ -83,8 +83,8 @@ final class RestoreWriter {
   }
 
   private void awaitAll() {
-    while (!pendingBatch.isEmpty()) {
-      await(pendingBatch.remove());
+    while (!pendingBatches.isEmpty()) {
+      await(pendingBatches.remove());
     }
   }
 
@@ -105,7 +105,8 @@ final class RestoreWriter {
       if (!asWanted) {
         throw new CopyFailure(
             "the target store gave the unexpected response " + outcome + " to " + mutation,
-            "The target was not empty, or another process is writing to it. Copy into a new" + " target.");
+            "The target was not empty, or another process is writing to it. Copy into a new"
+                + " target.");
       }
     }
   }

@@ -184,6 +184,7 @@ public final class StoreComparison {
   private static CopyFailure difference(String subject, Object expected, Object actual) {
     return new CopyFailure(
         subject + " differs: the source has " + expected + ", the target has " + actual,
-        "Do not use the target. Stop all writes to the source and copy again into a new" + " target. If the difference recurs, keep both stores and report a bug.");
+        "Do not use the target. Stop all writes to the source and copy again into a new"
+            + " target. If the difference recurs, keep both stores and report a bug.");
   }
 }

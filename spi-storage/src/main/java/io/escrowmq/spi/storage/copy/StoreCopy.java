@@ -47,16 +47,12 @@ public final class StoreCopy {
   private long decisions;
   private long rows;
 
-  /**
-   * Prepares to copy a store that has no writers.
-   */
+  /** Prepares to copy a store that has no writers. */
   public StoreCopy(Storage source, Storage target, CopyListener listener) {
     this((StoreReads) source, target, listener);
   }
 
-  /**
-   * Prepares to copy a read-only view, such as a snapshot.
-   */
+  /** Prepares to copy a read-only view, such as a snapshot. */
   public StoreCopy(StoreReads source, Storage target, CopyListener listener) {
     this.source = source;
     this.target = target;

@@ -69,9 +69,10 @@ public final class DiskPressure {
   }
 
   /** Returns the error for messages that are rejected while a checkpoint waits for space. */
-  public StorageException noCheckpoint() {
+  public StorageException noRoomForCheckpoint() {
     DiskUse last = use;
-    return last.full("has no room for a checkpoint: only " + last.usableBytes() + " bytes are free");
+    return last.full(
+        "has no room for a checkpoint: only " + last.usableBytes() + " bytes are free");
   }
 
   void checkNewSegment(long capacity) throws IOException {
@@ -86,7 +87,7 @@ public final class DiskPressure {
     }
   }
 
-  StorageException explain(IOException failure, long capacity) {
+  StorageException toStorageException(IOException failure, long capacity) {
     try {
       String reason = String.valueOf(failure.getMessage());
       if (reason.contains("No space left") || disk.usableBytes(directory) < capacity) {

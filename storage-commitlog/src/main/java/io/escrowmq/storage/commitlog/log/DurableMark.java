@@ -24,7 +24,9 @@ public final class DurableMark implements AutoCloseable {
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(BYTES);
 
   /**
-   * Opens or creates the file at its full size, because failing to extend it later on a full disk would look like a device failure.
+   * Opens or creates the file at its full size, because failing to extend it later on a full disk
+   * would look like a device failure.
+   *
    * @param storeId supplies the store id, since an empty replica may adopt that of another member
    */
   public DurableMark(Disk disk, Path path, LongSupplier storeId) throws IOException {

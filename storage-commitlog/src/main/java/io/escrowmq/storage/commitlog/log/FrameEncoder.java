@@ -263,6 +263,7 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
   }
 
   private static IllegalStateException noRecord(Mutation mutation) {
-    return new IllegalStateException("a precondition cannot be encoded as a log record: " + mutation);
+    return new IllegalStateException(
+        "a precondition cannot be encoded as a log record: " + mutation);
   }
 }

@@ -7,9 +7,7 @@ import java.util.Optional;
 
 /** Reads complete frames in their stored form, for a member that lacks them. Thread-safe. */
 public record FrameReader(LogSegments logSegments) {
-  /**
-   * Consecutive frames of one segment in their stored form, and the log position after them.
-   */
+  /** Consecutive frames of one segment in their stored form, and the log position after them. */
   public record Extent(LogSegment logSegment, ByteBuffer bytes, long end) {}
 
   /**
@@ -39,11 +37,11 @@ public record FrameReader(LogSegments logSegments) {
         return Optional.empty();
       }
     }
-    return Optional.of(whole(logSegment.get(), bytes, at));
+    return Optional.of(completeFrames(logSegment.get(), bytes, at));
   }
 
   /** Drops a trailing frame that was not read completely. */
-  private Extent whole(LogSegment logSegment, byte[] bytes, long from) {
+  private Extent completeFrames(LogSegment logSegment, byte[] bytes, long from) {
     ByteBuffer frames = ByteBuffer.wrap(bytes);
     long position = from;
     int end = 0;

@@ -38,13 +38,13 @@ public record LogCopy(LogSegments logSegments, DiskPressure pressure) {
         finished.add(copy);
       } else if (logSegment.base() < end) {
         pressure.checkNewSegment(end - logSegment.base());
-        copyBeginning(logSegment, end, copy);
+        copyPrefix(logSegment, end, copy);
       }
     }
     return finished;
   }
 
-  private static void copyBeginning(LogSegment logSegment, long end, Path copy) throws IOException {
+  private static void copyPrefix(LogSegment logSegment, long end, Path copy) throws IOException {
     if (!logSegment.acquire()) {
       throw new IllegalStateException(logSegment.path() + " was deleted while it was being copied");
     }

@@ -132,7 +132,8 @@ public final class LogSegment {
     while (target.hasRemaining()) {
       int count = file.read(target, at);
       if (count < 0) {
-        throw new EOFException(path + " ends at byte " + at + ", but its expected size is " + header.capacity());
+        throw new EOFException(
+            path + " ends at byte " + at + ", but its expected size is " + header.capacity());
       }
       at += count;
     }

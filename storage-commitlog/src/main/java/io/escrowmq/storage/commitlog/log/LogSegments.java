@@ -24,7 +24,8 @@ public final class LogSegments implements AutoCloseable {
   private static final String SUFFIX = ".seg";
 
   /**
-   * The size of each write that zero-fills a new segment. Each write is synced unless the segment is needed urgently, which bounds the delay for the log's own syncs.
+   * The size of each write that zero-fills a new segment. Each write is synced unless the segment
+   * is needed urgently, which bounds the delay for the log's own syncs.
    */
   private static final int ZERO_CHUNK_BYTES = 256 * 1024;
 
@@ -65,9 +66,7 @@ public final class LogSegments implements AutoCloseable {
     return logSegments;
   }
 
-  /**
-   * Returns the kind of this log: single-node or replicated.
-   */
+  /** Returns the kind of this log: single-node or replicated. */
   public LogKind kind() {
     return kind;
   }
@@ -263,8 +262,8 @@ public final class LogSegments implements AutoCloseable {
       DiskFile file = disk.open(path);
       SegmentHeader header = readHeader(path, file);
       if (header != null) {
-        list(path, header, file);
-      } else if (last && !holdsFrames(file)) {
+        registerSegment(path, header, file);
+      } else if (last && !containsFrames(file)) {
         file.close();
         Files.delete(path);
       } else {
@@ -277,7 +276,7 @@ public final class LogSegments implements AutoCloseable {
     }
   }
 
-  private void list(Path path, SegmentHeader header, DiskFile file) throws IOException {
+  private void registerSegment(Path path, SegmentHeader header, DiskFile file) throws IOException {
     if (!kind.opens(header.kind())) {
       file.close();
       throw StorageException.fatal(
@@ -319,7 +318,7 @@ public final class LogSegments implements AutoCloseable {
    * Returns whether the file contains the start of a frame, in which case a damaged header is
    * corruption rather than an interrupted creation.
    */
-  private static boolean holdsFrames(DiskFile file) throws IOException {
+  private static boolean containsFrames(DiskFile file) throws IOException {
     ByteBuffer chunk = ByteBuffer.allocate(ZERO_CHUNK_BYTES);
     long at = SegmentHeader.BYTES;
     file.readWhole(chunk, at);
@@ -337,7 +336,8 @@ public final class LogSegments implements AutoCloseable {
   }
 
   /**
-   * Renames segment files whose names a server wrote in the non-ASCII digits of its locale. {@code Long.parseLong} accepts such digits.
+   * Renames segment files whose names a server wrote in the non-ASCII digits of its locale. {@code
+   * Long.parseLong} accepts such digits.
    */
   private void renameToAsciiDigits() throws IOException {
     boolean renamed = false;

@@ -9,17 +9,17 @@ import java.util.Optional;
 public final class LogTail {
 
   private final LogSegments logSegments;
-  private final SegmentPreallocator supply;
-  private final NextSegmentPacer next;
+  private final SegmentPreallocator preallocator;
+  private final NextSegmentPacer pacer;
   private LogSegment active;
   private long position;
 
   /** Creates a tail at the end of the log, whose segments grow up to the given size. */
   public LogTail(
-      LogSegments logSegments, SegmentPreallocator supply, long position, long segmentBytes) {
+      LogSegments logSegments, SegmentPreallocator preallocator, long position, long segmentBytes) {
     this.logSegments = logSegments;
-    this.supply = supply;
-    this.next = new NextSegmentPacer(logSegments, supply, segmentBytes);
+    this.preallocator = preallocator;
+    this.pacer = new NextSegmentPacer(logSegments, preallocator, segmentBytes);
     this.active = logSegments.at(position).orElseGet(logSegments::last);
     this.position = Math.max(position, active.firstFrame());
   }
@@ -45,7 +45,7 @@ public final class LogTail {
    * @return false if the next segment is not ready yet
    */
   public boolean roll(int frameBytes, long storeTimeMs, PadHandler pad) throws IOException {
-    long capacity = next.capacityAfter(active, frameBytes);
+    long capacity = pacer.capacityAfter(active, frameBytes);
     LogSegment following = logSegments.at(active.end()).orElse(null);
     if (following != null
         && following.end() - following.base() < SegmentHeader.BYTES + (long) frameBytes) {
@@ -53,7 +53,7 @@ public final class LogTail {
       following = null;
     }
     if (following == null) {
-      following = supply.take(active.end(), capacity);
+      following = preallocator.take(active.end(), capacity);
       if (following == null) {
         return false;
       }
@@ -64,7 +64,7 @@ public final class LogTail {
     }
     active = following;
     position = following.firstFrame();
-    next.begin(position);
+    pacer.begin(position);
     return true;
   }
 
@@ -77,12 +77,12 @@ public final class LogTail {
   /** Advances past a frame. The next segment is prepared while the active one fills. */
   public void advance(int frameBytes) {
     position += frameBytes;
-    next.filled(active, position);
+    pacer.filled(active, position);
   }
 
   /** Returns the failure to prepare the next segment, if any. */
   public Optional<StorageException> failure() {
-    return supply.failure();
+    return preallocator.failure();
   }
 
   private ByteBuffer padFrame(long storeTimeMs) {

@@ -73,7 +73,9 @@ public final class LogWriter implements LogOutput, AutoCloseable {
   private volatile boolean busy;
 
   /**
-   * Creates the writer without starting it. A group is closed once it has {@code groupBytes} bytes, and is synced if any of its chunks requests that. {@code onProgress} runs on the writer thread after each group.
+   * Creates the writer without starting it. A group is closed once it has {@code groupBytes} bytes,
+   * and is synced if any of its chunks requests that. {@code onProgress} runs on the writer thread
+   * after each group.
    */
   public LogWriter(
       FrameRingBuffer<?> frameRingBuffer, LogDevice device, int groupBytes, Runnable onProgress) {

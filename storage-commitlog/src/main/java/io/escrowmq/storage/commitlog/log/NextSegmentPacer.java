@@ -18,13 +18,13 @@ final class NextSegmentPacer {
   private static final double READY = 0.8;
 
   private final LogSegments logSegments;
-  private final SegmentPreallocator supply;
+  private final SegmentPreallocator preallocator;
   private final long segmentBytes;
   private long nextStep;
 
-  NextSegmentPacer(LogSegments logSegments, SegmentPreallocator supply, long segmentBytes) {
+  NextSegmentPacer(LogSegments logSegments, SegmentPreallocator preallocator, long segmentBytes) {
     this.logSegments = logSegments;
-    this.supply = supply;
+    this.preallocator = preallocator;
     this.segmentBytes = segmentBytes;
   }
 
@@ -41,7 +41,7 @@ final class NextSegmentPacer {
       double filled = (double) (position - active.base()) / length;
       if (filled > BEGIN && logSegments.at(active.end()).isEmpty()) {
         double part = Math.min(1, (filled - BEGIN) / (READY - BEGIN));
-        supply.prepare(active.end(), capacityAfter(active, 0), part);
+        preallocator.prepare(active.end(), capacityAfter(active, 0), part);
       }
     }
   }

@@ -14,13 +14,13 @@ import java.util.function.Predicate;
  */
 public record RecordReader(LogSegments logSegments) {
   /** The kind of record at a position. */
-  public sealed interface Found {
+  public sealed interface MessageRecord {
 
     /** An appended message, with the stamps that it has on disk. */
-    record Appended(Message message) implements Found {}
+    record Appended(Message message) implements MessageRecord {}
 
     /** A release that assigned this queue offset. */
-    record Released(long queueUid, long queueOffset) implements Found {}
+    record Released(long queueUid, long queueOffset) implements MessageRecord {}
   }
 
   /**
@@ -67,9 +67,10 @@ public record RecordReader(LogSegments logSegments) {
   }
 
   /**
-   * Returns the append or release record at a position, or empty if there is no valid one. The position may be any value.
+   * Returns the append or release record at a position, or empty if there is no valid one. The
+   * position may be any value.
    */
-  public Optional<Found> at(long position) {
+  public Optional<MessageRecord> at(long position) {
     int length = announcedLength(position, type -> type.isAppend() || type == RecordType.RELEASE);
     if (length < 0) {
       return Optional.empty();
@@ -113,16 +114,17 @@ public record RecordReader(LogSegments logSegments) {
         : -1;
   }
 
-  private static Optional<Found> found(ByteBuffer record, int length) {
+  private static Optional<MessageRecord> found(ByteBuffer record, int length) {
     RecordType type = RecordType.ofCode(record.get(FrameLayout.RECORD_TYPE));
     int fields = FrameLayout.RECORD_FIELDS;
     if (type.isAppend()) {
       int offset = type.fixedBytes();
-      return Optional.of(new Found.Appended(Message.wrap(record.slice(offset, length - offset))));
+      return Optional.of(
+          new MessageRecord.Appended(Message.wrap(record.slice(offset, length - offset))));
     }
     if (type == RecordType.RELEASE) {
       return Optional.of(
-          new Found.Released(
+          new MessageRecord.Released(
               record.getLong(fields + 2 * Long.BYTES), record.getLong(fields + 3 * Long.BYTES)));
     }
     return Optional.empty();

@@ -17,9 +17,9 @@ import java.util.Optional;
 public final class ReplicaLog {
 
   private final LogSegments logSegments;
-  private final SegmentPreallocator supply;
+  private final SegmentPreallocator preallocator;
   private final LogDevice device;
-  private final NextSegmentPacer next;
+  private final NextSegmentPacer pacer;
   private final long maxUnsyncedBytes;
 
   /**
@@ -32,14 +32,14 @@ public final class ReplicaLog {
    */
   public ReplicaLog(
       LogSegments logSegments,
-      SegmentPreallocator supply,
+      SegmentPreallocator preallocator,
       LogDevice device,
       long segmentBytes,
       long maxUnsyncedBytes) {
     this.logSegments = logSegments;
-    this.supply = supply;
+    this.preallocator = preallocator;
     this.device = device;
-    this.next = new NextSegmentPacer(logSegments, supply, segmentBytes);
+    this.pacer = new NextSegmentPacer(logSegments, preallocator, segmentBytes);
     this.maxUnsyncedBytes = maxUnsyncedBytes;
   }
 
@@ -72,9 +72,9 @@ public final class ReplicaLog {
     // Such segments were prepared with this member's own size settings, or were started by this
     // member and never replicated.
     deleteFrom(base);
-    LogSegment begun = supply.await(base, capacity);
+    LogSegment begun = preallocator.await(base, capacity);
     logSegments.add(begun);
-    next.begin(begun.firstFrame());
+    pacer.begin(begun.firstFrame());
     return begun.firstFrame();
   }
 
@@ -142,7 +142,7 @@ public final class ReplicaLog {
    */
   public void prepareNextSegment() {
     long end = device.written();
-    logSegments.at(end - 1).filter(_ -> end > 0).ifPresent(active -> next.filled(active, end));
+    logSegments.at(end - 1).filter(_ -> end > 0).ifPresent(active -> pacer.filled(active, end));
   }
 
   /** Visits each frame of a buffer. */
@@ -182,7 +182,8 @@ public final class ReplicaLog {
 
   private StorageException.Corrupt mismatch(String problem, long position) {
     return new StorageException.Corrupt(
-        ("the replicated data does not fit this member's log, which ends at %s: %s at" + " position %s")
+        ("the replicated data does not fit this member's log, which ends at %s: %s at"
+                + " position %s")
             .formatted(device.written(), problem, position));
   }
 }

@@ -38,7 +38,7 @@ public final class SegmentPreallocator implements AutoCloseable {
           Thread.ofPlatform().daemon().name("commitlog-segments").factory());
   private final Signal paced = new Signal();
   private long wantedBase = -1;
-  private double wanted;
+  private double targetFraction;
   private @Nullable LogSegment ready;
   private @Nullable StorageException failure;
   private boolean busy;
@@ -63,13 +63,13 @@ public final class SegmentPreallocator implements AutoCloseable {
    * allocated by now.
    */
   public void prepare(long base, long capacity, double fraction) {
-    want(base, fraction);
+    setTargetProgress(base, fraction);
     request(base, capacity);
   }
 
-  private void want(long base, double fraction) {
+  private void setTargetProgress(long base, double fraction) {
     synchronized (this) {
-      wanted = base == wantedBase ? Math.max(wanted, fraction) : fraction;
+      targetFraction = base == wantedBase ? Math.max(targetFraction, fraction) : fraction;
       wantedBase = base;
     }
     paced.raise();
@@ -117,8 +117,8 @@ public final class SegmentPreallocator implements AutoCloseable {
 
   private @Nullable LogSegment take(long base, long capacity, LongPredicate fits) {
     LogSegment taken = ready;
-    want(base, 1);
-    if (taken != null && !suits(taken, base, fits)) {
+    setTargetProgress(base, 1);
+    if (taken != null && !isSuitable(taken, base, fits)) {
       ready = null;
       busy = true;
       worker.execute(() -> replace(taken, base, capacity));
@@ -131,7 +131,7 @@ public final class SegmentPreallocator implements AutoCloseable {
     return taken;
   }
 
-  private boolean suits(LogSegment taken, long base, LongPredicate fits) {
+  private boolean isSuitable(LogSegment taken, long base, LongPredicate fits) {
     return taken.base() == base
         && taken.storeId() == logSegments.storeId()
         && fits.test(taken.end() - taken.base());
@@ -181,7 +181,7 @@ public final class SegmentPreallocator implements AutoCloseable {
       } catch (StorageException.Full e) {
         problem = e;
       } catch (IOException e) {
-        problem = pressure.explain(e, capacity);
+        problem = pressure.toStorageException(e, capacity);
       }
       failed(problem);
     }
@@ -189,19 +189,19 @@ public final class SegmentPreallocator implements AutoCloseable {
 
   /** Waits until this fraction of the segment is due. Returns true if preallocation is lagging. */
   private boolean awaitDemand(double fraction) throws InterruptedIOException {
-    paced.await(() -> isWanted(fraction) || isClosed());
+    paced.await(() -> isDue(fraction) || isClosed());
     if (isClosed()) {
       throw new InterruptedIOException("the log was closed");
     }
-    return isWanted(fraction + MAX_LAG_FRACTION);
+    return isDue(fraction + MAX_LAG_FRACTION);
   }
 
   /**
    * After a failure the whole segment is due at once, because only a complete segment proves that
    * there is space again.
    */
-  private synchronized boolean isWanted(double fraction) {
-    return wanted >= fraction || failure != null;
+  private synchronized boolean isDue(double fraction) {
+    return targetFraction >= fraction || failure != null;
   }
 
   private synchronized boolean isClosed() {

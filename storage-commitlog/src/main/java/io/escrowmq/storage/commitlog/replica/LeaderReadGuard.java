@@ -39,11 +39,11 @@ final class LeaderReadGuard {
                 if (read) {
                   checkOpen();
                 }
-                Object answer = method.invoke(part, arguments);
+                Object result = method.invoke(part, arguments);
                 if (read) {
                   checkCurrent();
                 }
-                return answer;
+                return result;
               } catch (InvocationTargetException e) {
                 throw e.getTargetException();
               }
@@ -66,9 +66,9 @@ final class LeaderReadGuard {
 
   /** Checks that no other member can have changed the data up to this moment. */
   private void checkCurrent() {
-    Optional<StorageException> doubt = output.doubt(epoch);
-    if (doubt.isPresent()) {
-      throw doubt.get();
+    Optional<StorageException> staleness = output.stalenessInEpoch(epoch);
+    if (staleness.isPresent()) {
+      throw staleness.get();
     }
   }
 }

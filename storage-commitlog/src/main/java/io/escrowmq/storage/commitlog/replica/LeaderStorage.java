@@ -40,7 +40,8 @@ final class LeaderStorage extends AssembledStorage {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderStorage.class);
 
   /**
-   * The maximum time that closing waits for writes in flight. Longer than a write can wait for its outcome after the leadership is lost.
+   * The maximum time that closing waits for writes in flight. Longer than a write can wait for its
+   * outcome after the leadership is lost.
    */
   private static final long CLOSE_TIMEOUT_SECONDS = 10;
 
@@ -76,7 +77,7 @@ final class LeaderStorage extends AssembledStorage {
         reads.checked(Escrow.class, store.escrow()),
         reads.checked(Tables.class, store.tables()),
         reads.checked(MessageIndex.class, store.index()),
-        new OpenMaintenance(store.maintenance(), reads),
+        new GuardedMaintenance(store.maintenance(), reads),
         engine.snapshots());
   }
 
@@ -102,7 +103,7 @@ final class LeaderStorage extends AssembledStorage {
       CompletionStage<WriteReceipt> receipt = engine.write(batch, epoch);
       taken = true;
       // Returns the original stage, because a derived stage would wrap the store's exceptions.
-      var _ = receipt.whenComplete((answer, failure) -> finished());
+      var _ = receipt.whenComplete((result, failure) -> finished());
       return receipt;
     } finally {
       if (!taken) {
@@ -120,7 +121,9 @@ final class LeaderStorage extends AssembledStorage {
     try {
       idle.get(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
-      LOG.warn("timed out closing the leader's view of the store: {} writes are still in flight", inFlight.get());
+      LOG.warn(
+          "timed out closing the leader's view of the store: {} writes are still in flight",
+          inFlight.get());
     } catch (ExecutionException e) {
       throw new IllegalStateException("unexpected failure while awaiting the writes in flight", e);
     } catch (InterruptedException e) {
@@ -134,7 +137,7 @@ final class LeaderStorage extends AssembledStorage {
     }
   }
 
-  private record OpenMaintenance(Maintenance maintenance, LeaderReadGuard reads)
+  private record GuardedMaintenance(Maintenance maintenance, LeaderReadGuard reads)
       implements Maintenance {
 
     private Maintenance open() {

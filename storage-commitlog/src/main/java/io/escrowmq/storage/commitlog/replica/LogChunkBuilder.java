@@ -48,10 +48,10 @@ final class LogChunkBuilder {
   /** Returns a chunk of all frames added since the last call. */
   LogChunk take() {
     copyPendingFrames();
-    LogChunk piece = new LogChunk(storeId, epoch, from, to, steps);
+    LogChunk chunk = new LogChunk(storeId, epoch, from, to, steps);
     steps = new ArrayList<>();
     from = to;
-    return piece;
+    return chunk;
   }
 
   private void copyPendingFrames() {

@@ -18,7 +18,7 @@ public interface LogConsensus {
    * cases the store accepts no writes until {@link ReplicaStore#lead} is called again, and the
    * implementation must give up the leadership.
    */
-  CompletionStage<?> agree(LogChunk piece);
+  CompletionStage<?> agree(LogChunk chunk);
 
   /**
    * Returns whether no other member can have been the leader up to this moment. Uses only this

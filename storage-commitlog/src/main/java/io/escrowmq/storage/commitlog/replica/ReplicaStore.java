@@ -51,7 +51,7 @@ public final class ReplicaStore implements AutoCloseable {
   private final ReplicaEngine engine;
   private final ReplicatingOutput output;
   private final TimeSource time;
-  private final BackgroundScheduler chores = new BackgroundScheduler("commitlog-replica", 2);
+  private final BackgroundScheduler scheduler = new BackgroundScheduler("commitlog-replica", 2);
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile ReplicaCheckpoint checkpoint;
 
@@ -65,7 +65,8 @@ public final class ReplicaStore implements AutoCloseable {
   private long steppedDownNanos;
 
   /**
-   * Whether writes of the ended leadership may still be pending. While this is false, an idle engine thread is not woken to check for timeouts.
+   * Whether writes of the ended leadership may still be pending. While this is false, an idle
+   * engine thread is not woken to check for timeouts.
    */
   private volatile boolean awaitsOutcomes;
 
@@ -82,11 +83,11 @@ public final class ReplicaStore implements AutoCloseable {
     LogViews.Checkpoint opened = engine.opened();
     this.last = opened.appliedEntry();
     this.checkpoint = checkpointAt(last);
-    chores.repeat(
+    scheduler.repeat(
         "failing writes with an unknown outcome",
         OUTCOME_POLL_INTERVAL_MS,
         this::failTimedOutWrites);
-    chores.repeat("syncing the log", SYNC_INTERVAL_MS, () -> engine.sync(SYNC_BYTES));
+    scheduler.repeat("syncing the log", SYNC_INTERVAL_MS, () -> engine.sync(SYNC_BYTES));
   }
 
   /**
@@ -138,7 +139,7 @@ public final class ReplicaStore implements AutoCloseable {
    * Does not block.
    */
   public Optional<StorageException> full() {
-    return engine.full();
+    return engine.spaceRejection();
   }
 
   /** Returns the first log position that this member has. Does not block. */
@@ -158,22 +159,22 @@ public final class ReplicaStore implements AutoCloseable {
    * @throws StorageException.Corrupt if the chunk belongs to another store, or is inconsistent with
    *     this one
    */
-  public boolean apply(EntryId entry, LogChunk piece) {
-    checkWorking();
+  public boolean apply(EntryId entry, LogChunk chunk) {
+    checkNotFailed();
     if (entry.index() <= last.index()) {
       return false;
     }
     if (output.isEndedBy(entry.epoch())) {
-      onEngine(this::settle);
+      onEngine(this::dropUncommittedBatches);
     }
-    boolean counts = piece.epoch() == entry.epoch() && piece.from() == last.end();
-    if (counts) {
-      last = new LogViews.AppliedEntry(entry.epoch(), entry.index(), add(piece, entry));
+    boolean takesEffect = chunk.epoch() == entry.epoch() && chunk.from() == last.end();
+    if (takesEffect) {
+      last = new LogViews.AppliedEntry(entry.epoch(), entry.index(), add(chunk, entry));
     } else {
       last = new LogViews.AppliedEntry(entry.epoch(), entry.index(), last.end());
-      skip(piece, last);
+      skip(chunk, last);
     }
-    return counts;
+    return takesEffect;
   }
 
   /**
@@ -186,14 +187,18 @@ public final class ReplicaStore implements AutoCloseable {
   public void lead(long epoch, LogConsensus logConsensus) {
     if (epoch <= last.epoch()) {
       throw new IllegalArgumentException(
-          "epoch " + epoch + " is not higher than " + last.epoch() + ", the epoch of the last entry");
+          "epoch "
+              + epoch
+              + " is not higher than "
+              + last.epoch()
+              + ", the epoch of the last entry");
     }
     if (end() != last.end()) {
       throw new StorageException.Corrupt(
           "the log ends at " + end() + ", but the committed entries end at " + last.end());
     }
     onEngine(() -> {
-      engine.dropAfter(NOTHING, ReplicatingOutput.notLeading());
+      engine.dropAfter(NOTHING, ReplicatingOutput.notLeader());
       engine.resetToApplied();
       long storeId = engine.logSegments().storeId();
       output.lead(
@@ -245,14 +250,14 @@ public final class ReplicaStore implements AutoCloseable {
    *
    * @throws StorageException as {@link #apply} does
    */
-  public void load(LogChunk piece) {
-    checkWorking();
-    if (piece.from() > end()) {
+  public void load(LogChunk chunk) {
+    checkNotFailed();
+    if (chunk.from() > end()) {
       throw new IllegalArgumentException(
-          "the log chunk begins at " + piece.from() + ", beyond the end of this log at " + end());
+          "the log chunk begins at " + chunk.from() + ", beyond the end of this log at " + end());
     }
-    onEngine(this::settle);
-    List<LogFrame> logFrames = write(piece, true);
+    onEngine(this::dropUncommittedBatches);
+    List<LogFrame> logFrames = write(chunk, true);
     onEngine(() -> replay(logFrames, last));
   }
 
@@ -263,7 +268,8 @@ public final class ReplicaStore implements AutoCloseable {
    */
   public void loaded(ReplicaCheckpoint other) {
     if (other.end() > end()) {
-      throw new IllegalArgumentException("the log ends at " + end() + ", before the end of checkpoint " + other);
+      throw new IllegalArgumentException(
+          "the log ends at " + end() + ", before the end of checkpoint " + other);
     }
     EntryId entry = other.entry();
     LogViews.AppliedEntry appliedEntry =
@@ -317,7 +323,7 @@ public final class ReplicaStore implements AutoCloseable {
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {
-      chores.close();
+      scheduler.close();
       engine.post(() -> {
         stepDown();
         engine.failWithUnknownOutcome(unknownOutcome());
@@ -328,9 +334,10 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /**
-   * Throws if the log has failed. Nothing may be written after a failure, because recovery would truncate the log at the gap.
+   * Throws if the log has failed. Nothing may be written after a failure, because recovery would
+   * truncate the log at the gap.
    */
-  private void checkWorking() {
+  private void checkNotFailed() {
     Optional<StorageException> failure = output.failure();
     if (failure.isPresent()) {
       throw failure.get();
@@ -338,30 +345,30 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /** Writes a chunk and applies it to the views. Returns the log position after the chunk. */
-  private long add(LogChunk piece, EntryId entry) {
+  private long add(LogChunk chunk, EntryId entry) {
     LogViews.AppliedEntry appliedEntry =
-        new LogViews.AppliedEntry(entry.epoch(), entry.index(), piece.to());
-    boolean own = output.isOwn(piece);
-    List<LogFrame> logFrames = write(piece, !own);
+        new LogViews.AppliedEntry(entry.epoch(), entry.index(), chunk.to());
+    boolean own = output.isOwn(chunk);
+    List<LogFrame> logFrames = write(chunk, !own);
     onEngine(() -> {
       if (own) {
-        output.written(piece.to(), true);
+        output.written(chunk.to(), true);
         engine.commit(appliedEntry);
       } else {
         replay(logFrames, appliedEntry);
       }
     });
-    return piece.to();
+    return chunk.to();
   }
 
-  private void skip(LogChunk piece, LogViews.AppliedEntry appliedEntry) {
-    boolean own = output.isOwn(piece);
+  private void skip(LogChunk chunk, LogViews.AppliedEntry appliedEntry) {
+    boolean own = output.isOwn(chunk);
     onEngine(() -> {
       if (own) {
         // An earlier chunk was lost, so this chunk and all following ones start beyond the end of
         // the log.
-        output.markLostFrom(piece.from());
-        onProposalFailed(piece.epoch());
+        output.markLostFrom(chunk.from());
+        onProposalFailed(chunk.epoch());
       }
       engine.commit(appliedEntry);
     });
@@ -377,15 +384,15 @@ public final class ReplicaStore implements AutoCloseable {
    * Writes the frames that this member lacks. If requested, returns the decoded frames that the
    * views lack.
    */
-  private List<LogFrame> write(LogChunk piece, boolean decoded) {
+  private List<LogFrame> write(LogChunk chunk, boolean decoded) {
     ReplicaLog log = engine.log();
     List<LogFrame> logFrames = new ArrayList<>();
     try {
-      long position = piece.from();
-      for (LogChunk.Step step : piece.steps()) {
+      long position = chunk.from();
+      for (LogChunk.Step step : chunk.steps()) {
         switch (step) {
           case LogChunk.Segment segment ->
-              position = log.begin(piece.storeId(), segment.base(), segment.capacity());
+              position = log.begin(chunk.storeId(), segment.base(), segment.capacity());
           case LogChunk.Frames bytes -> {
             if (decoded) {
               logFrames.addAll(log.decode(bytes.bytes(), position, engine.applied()));
@@ -405,14 +412,15 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /**
-   * Drops the locally decided batches that are not committed. Another member is the leader, so they can never be committed.
+   * Drops the locally decided batches that are not committed. Another member is the leader, so they
+   * can never be committed.
    */
-  private void settle() {
-    if (output.isUnsettled()) {
+  private void dropUncommittedBatches() {
+    if (output.hasPendingEpoch()) {
       stepDown();
-      engine.dropAfter(NOTHING, ReplicatingOutput.notLeading());
+      engine.dropAfter(NOTHING, ReplicatingOutput.notLeader());
       engine.resetToApplied();
-      output.settled();
+      output.clearPendingEpoch();
     }
   }
 
@@ -421,7 +429,7 @@ public final class ReplicaStore implements AutoCloseable {
       steppedDownNanos = time.nanos();
       awaitsOutcomes = true;
     }
-    engine.dropAfter(output.stepDown(), ReplicatingOutput.notLeading());
+    engine.dropAfter(output.stepDown(), ReplicatingOutput.notLeader());
   }
 
   private void onProposalFailed(long epoch) {
@@ -438,7 +446,7 @@ public final class ReplicaStore implements AutoCloseable {
   private void failTimedOutWrites() {
     if (awaitsOutcomes) {
       engine.post(() -> {
-        if (!output.isUnsettled() || output.isLeading()) {
+        if (!output.hasPendingEpoch() || output.isLeading()) {
           awaitsOutcomes = false;
         } else if (time.nanos() - steppedDownNanos >= OUTCOME_TIMEOUT_NANOS) {
           engine.failWithUnknownOutcome(unknownOutcome());

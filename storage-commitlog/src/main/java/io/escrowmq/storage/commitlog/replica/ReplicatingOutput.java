@@ -30,7 +30,9 @@ final class ReplicatingOutput implements LogOutput {
   private static final long NONE = -1;
 
   /**
-   * While one group is in flight, a second group is proposed only if the ring holds at least this many bytes. Each group costs CPU time on every member regardless of its size, and the wait is no longer than the next group would take.
+   * While one group is in flight, a second group is proposed only if the ring holds at least this
+   * many bytes. Each group costs CPU time on every member regardless of its size, and the wait is
+   * no longer than the next group would take.
    */
   private static final int MIN_PIPELINED_BYTES = 128 << 10;
 
@@ -39,12 +41,12 @@ final class ReplicatingOutput implements LogOutput {
   private final LogDevice device;
   private final ArrayDeque<LogWriter.WriteRequest> queue = new ArrayDeque<>();
   private final int groupBytes;
-  private volatile long agreed;
+  private volatile long committedPosition;
   private volatile int inFlight;
   private volatile @Nullable Leadership leadership;
   private long lastEpoch = NONE;
   private long proposed;
-  private long lost = Long.MAX_VALUE;
+  private long lostFromPosition = Long.MAX_VALUE;
 
   /**
    * One period of leadership. {@code onFailure} is notified, on the engine thread, of chunks that
@@ -64,16 +66,16 @@ final class ReplicatingOutput implements LogOutput {
     this.chunks = new LogChunkBuilder(frameRingBuffer.view());
     this.device = device;
     this.groupBytes = groupBytes;
-    this.agreed = device.written();
+    this.committedPosition = device.written();
   }
 
   /** Starts leading at the end of the log, and proposes an empty chunk. */
   void lead(Leadership begun, long storeId) {
     lastEpoch = begun.epoch();
     setInFlight(0);
-    lost = Long.MAX_VALUE;
-    proposed = agreed;
-    chunks.begin(storeId, begun.epoch(), agreed);
+    lostFromPosition = Long.MAX_VALUE;
+    proposed = committedPosition;
+    chunks.begin(storeId, begun.epoch(), committedPosition);
     leadership = begun;
     propose(chunks.take());
   }
@@ -83,7 +85,7 @@ final class ReplicatingOutput implements LogOutput {
     leadership = null;
     setInFlight(0);
     wake();
-    return Math.min(lost, proposed);
+    return Math.min(lostFromPosition, proposed);
   }
 
   /** Returns whether this member is proposing chunks. */
@@ -93,12 +95,12 @@ final class ReplicatingOutput implements LogOutput {
 
   /** Records that no proposal from this position on will take effect. */
   void markLostFrom(long position) {
-    lost = Math.min(lost, position);
+    lostFromPosition = Math.min(lostFromPosition, position);
   }
 
   /** Returns whether this member decided the chunk during its last leadership in this process. */
-  boolean isOwn(LogChunk piece) {
-    return piece.epoch() == lastEpoch;
+  boolean isOwn(LogChunk chunk) {
+    return chunk.epoch() == lastEpoch;
   }
 
   /**
@@ -110,22 +112,26 @@ final class ReplicatingOutput implements LogOutput {
   }
 
   /** Records that no more entries of this member's last leadership can arrive. */
-  void settled() {
+  void clearPendingEpoch() {
     lastEpoch = NONE;
   }
 
   /** Returns whether entries of this member's last leadership can still arrive. */
-  boolean isUnsettled() {
+  boolean hasPendingEpoch() {
     return lastEpoch != NONE;
   }
 
   /** Records that the log was written up to the position. */
   void written(long end, boolean own) {
-    if (own && end > lost) {
+    if (own && end > lostFromPosition) {
       throw new IllegalStateException(
-          "a log chunk was committed up to " + end + ", although proposals were refused from position " + lost + " on");
+          "a log chunk was committed up to "
+              + end
+              + ", although proposals were refused from position "
+              + lostFromPosition
+              + " on");
     }
-    agreed = end;
+    committedPosition = end;
     if (own && inFlight > 0) {
       setInFlight(inFlight - 1);
     }
@@ -152,9 +158,9 @@ final class ReplicatingOutput implements LogOutput {
       List<LogWriter.WriteRequest> group = nextGroup();
       group.forEach(chunks::add);
       frameRingBuffer.release(group.getLast().ringEnd());
-      LogChunk piece = chunks.take();
-      if (!piece.steps().isEmpty()) {
-        propose(piece);
+      LogChunk chunk = chunks.take();
+      if (!chunk.steps().isEmpty()) {
+        propose(chunk);
       }
     }
   }
@@ -168,12 +174,12 @@ final class ReplicatingOutput implements LogOutput {
 
   @Override
   public long written() {
-    return agreed;
+    return committedPosition;
   }
 
   @Override
   public long durable() {
-    return agreed;
+    return committedPosition;
   }
 
   /**
@@ -188,7 +194,7 @@ final class ReplicatingOutput implements LogOutput {
   @Override
   public Optional<StorageException> refusal() {
     Optional<StorageException> broken = device.failure();
-    return broken.isPresent() || leadership != null ? broken : Optional.of(notLeading());
+    return broken.isPresent() || leadership != null ? broken : Optional.of(notLeader());
   }
 
   @Override
@@ -205,23 +211,25 @@ final class ReplicatingOutput implements LogOutput {
   public Optional<StorageException> staleness() {
     Leadership now = leadership;
     boolean current = now != null && now.logConsensus().isCurrent();
-    return current ? Optional.empty() : Optional.of(notLeading());
+    return current ? Optional.empty() : Optional.of(notLeader());
   }
 
   /** Like {@link #staleness()}, for a read that is valid only in the given leader epoch. */
-  Optional<StorageException> doubt(long epoch) {
+  Optional<StorageException> stalenessInEpoch(long epoch) {
     return staleness().or(() -> epochEnded(epoch));
   }
 
   /**
-   * Returns a fencing error unless this member is leading in the given epoch. For a broker, a member that lost and regained the leadership counts as a different leader.
+   * Returns a fencing error unless this member is leading in the given epoch. For a broker, a
+   * member that lost and regained the leadership counts as a different leader.
    */
   private Optional<StorageException> epochEnded(long epoch) {
     Leadership now = leadership;
     return epoch == ANY || (now != null && now.epoch() == epoch)
         ? Optional.empty()
         : Optional.of(
-            new StorageException.Fenced("epoch " + epoch + " of this member's leadership has ended"));
+            new StorageException.Fenced(
+                "epoch " + epoch + " of this member's leadership has ended"));
   }
 
   @Override
@@ -230,7 +238,7 @@ final class ReplicatingOutput implements LogOutput {
   }
 
   /** Returns the error with which a member that is not the leader rejects requests. */
-  static StorageException notLeading() {
+  static StorageException notLeader() {
     return new StorageException.Fenced("this member of the replicated store is not the leader");
   }
 
@@ -244,19 +252,19 @@ final class ReplicatingOutput implements LogOutput {
     return group;
   }
 
-  private void propose(LogChunk piece) {
+  private void propose(LogChunk chunk) {
     Leadership now = leadership;
     if (now == null) {
       return;
     }
     setInFlight(inFlight + 1);
-    proposed = piece.to();
+    proposed = chunk.to();
     var _ =
         now.logConsensus()
-            .agree(piece)
+            .agree(chunk)
             .whenComplete((done, failure) -> {
               if (failure != null) {
-                now.engine().execute(() -> onProposalFailed(now, piece, failure));
+                now.engine().execute(() -> onProposalFailed(now, chunk, failure));
               }
             });
   }
@@ -266,13 +274,13 @@ final class ReplicatingOutput implements LogOutput {
     inFlight = count;
   }
 
-  private void onProposalFailed(Leadership proposer, LogChunk piece, Throwable failure) {
+  private void onProposalFailed(Leadership proposer, LogChunk chunk, Throwable failure) {
     if (proposer.epoch() != lastEpoch) {
       return;
     }
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof LogConsensus.Refused) {
-      markLostFrom(piece.from());
+      markLostFrom(chunk.from());
     }
     proposer.onFailure().onProposalFailed(proposer.epoch());
   }

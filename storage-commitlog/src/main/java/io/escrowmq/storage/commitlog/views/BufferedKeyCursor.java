@@ -8,7 +8,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates in search order over the buffered keys with one hash, in batches of a few hundred, so that a search for a very common key does not examine all its rows for every page. Messages normally arrive in time order, so each batch starts where the previous one ended. All rows are examined only if older messages are being copied into the store. One instance per search; not thread-safe.
+ * Iterates in search order over the buffered keys with one hash, in batches of a few hundred, so
+ * that a search for a very common key does not examine all its rows for every page. Messages
+ * normally arrive in time order, so each batch starts where the previous one ended. All rows are
+ * examined only if older messages are being copied into the store. One instance per search; not
+ * thread-safe.
  */
 final class BufferedKeyCursor {
 

@@ -9,7 +9,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * A filter that records which id ranges have decisions in the database, with one bit for each of four million ranges. Every new hold checks whether its id was decided before. Ids that contain their creation time fall into ranges without decisions, so most of them need no database lookup. With random ids, all ranges fill and every check reaches the database. Thread-safe. <p>The timestamp in the ids of the official clients restarts every month. To give those ids empty ranges again, each week's decisions have their own bit set of half a megabyte, which is dropped with the decisions.
+ * A filter that records which id ranges have decisions in the database, with one bit for each of
+ * four million ranges. Every new hold checks whether its id was decided before. Ids that contain
+ * their creation time fall into ranges without decisions, so most of them need no database lookup.
+ * With random ids, all ranges fill and every check reaches the database. Thread-safe.
+ *
+ * <p>The timestamp in the ids of the official clients restarts every month. To give those ids empty
+ * ranges again, each week's decisions have their own bit set of half a megabyte, which is dropped
+ * with the decisions.
  */
 final class DecidedIdFilter {
 

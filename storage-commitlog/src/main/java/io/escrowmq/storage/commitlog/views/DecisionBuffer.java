@@ -41,7 +41,7 @@ final class DecisionBuffer {
     rowGenerations.find(
         hash(id),
         (rows, row) -> {
-          if (is(rows, row, id)) {
+          if (matches(rows, row, id)) {
             found[0] = decision(rows, row);
           }
           return found[0] == null;
@@ -132,7 +132,7 @@ final class DecisionBuffer {
     rows.findAll(
         hash(id),
         row -> {
-          if (is(rows, row, id)) {
+          if (matches(rows, row, id)) {
             rows.set(row, TIME, DELETED);
             found[0] = true;
           }
@@ -141,7 +141,7 @@ final class DecisionBuffer {
     return found[0];
   }
 
-  private static boolean is(RowBuffer rows, int row, HoldId id) {
+  private static boolean matches(RowBuffer rows, int row, HoldId id) {
     return rows.get(row, LOW) == id.low()
         && rows.get(row, HIGH) == id.high()
         && rows.get(row, TIME) != DELETED;

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class HoldBuffer {
 
   /**
-   * The maximum number of buffered holds. A checkpoint writes them all at once, which takes about 15 ms at this limit.
+   * The maximum number of buffered holds. A checkpoint writes them all at once, which takes about
+   * 15 ms at this limit.
    */
   static final int MAX_HOLDS = 8192;
 

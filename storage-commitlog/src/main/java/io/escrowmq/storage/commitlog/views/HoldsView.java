@@ -39,21 +39,21 @@ public final class HoldsView {
   private final ConcurrentHashMap<HoldGroup, Long> counts = new ConcurrentHashMap<>();
   private final HoldBuffer buffered = new HoldBuffer();
   private final DecisionBuffer decisions = new DecisionBuffer();
-  private final DecidedIdFilter spans;
+  private final DecidedIdFilter decidedIdFilter;
   private volatile long expiredBeforeMs;
 
-  private final Map<HoldKind, Stored> stored = new EnumMap<>(HoldKind.class);
+  private final Map<HoldKind, StoredHoldCount> storedHoldCount = new EnumMap<>(HoldKind.class);
 
   /** Counts the holds of a kind in the database, so that lookups can skip kinds without rows. */
-  private static final class Stored {
+  private static final class StoredHoldCount {
     private final AtomicLong rows = new AtomicLong();
     private long leaving;
   }
 
   HoldsView(ViewStore store) {
     this.store = store;
-    this.spans = DecidedIdFilter.of(store);
-    KINDS.forEach(kind -> stored.put(kind, new Stored()));
+    this.decidedIdFilter = DecidedIdFilter.of(store);
+    KINDS.forEach(kind -> storedHoldCount.put(kind, new StoredHoldCount()));
     byte[] prefix = MetadataRows.key(COUNT_PREFIX);
     store.scan(
         ViewFamily.META,
@@ -98,7 +98,7 @@ public final class HoldsView {
     if (recent != null) {
       return Optional.of(recent);
     }
-    if (!spans.mayHave(id)) {
+    if (!decidedIdFilter.mayHave(id)) {
       return Optional.empty();
     }
     byte[] value = store.get(ViewFamily.DECIDED, RowKeys.id(id));
@@ -237,26 +237,26 @@ public final class HoldsView {
     return live;
   }
 
-  void stage(ViewEffect.Remembered remembered, ViewWriteBatch viewWriteBatch) {
-    forget(remembered.id(), remembered.forgotten(), viewWriteBatch);
-    remember(remembered.id(), remembered.holdDecision(), viewWriteBatch);
+  void stage(ViewEffect.DecisionRestored decisionRestored, ViewWriteBatch viewWriteBatch) {
+    deleteDecisions(decisionRestored.id(), decisionRestored.replacedDecision(), viewWriteBatch);
+    storeDecision(decisionRestored.id(), decisionRestored.holdDecision(), viewWriteBatch);
   }
 
   void stage(ViewEffect.Held held, ViewWriteBatch viewWriteBatch) {
-    forget(held.id(), held.forgotten(), viewWriteBatch);
+    deleteDecisions(held.id(), held.replacedDecision(), viewWriteBatch);
     buffered.add(held.id(), held.row());
     count(held.row(), 1);
   }
 
-  void stage(ViewEffect.Changed changed, ViewWriteBatch viewWriteBatch) {
-    if (buffered.contains(changed.id())) {
-      buffered.replace(changed.id(), changed.after());
+  void stage(ViewEffect.HoldChanged holdChanged, ViewWriteBatch viewWriteBatch) {
+    if (buffered.contains(holdChanged.id())) {
+      buffered.replace(holdChanged.id(), holdChanged.after());
     } else {
-      delete(changed.id(), changed.before(), viewWriteBatch);
-      put(changed.id(), changed.after(), viewWriteBatch);
+      delete(holdChanged.id(), holdChanged.before(), viewWriteBatch);
+      put(holdChanged.id(), holdChanged.after(), viewWriteBatch);
     }
-    count(changed.before(), -1);
-    count(changed.after(), 1);
+    count(holdChanged.before(), -1);
+    count(holdChanged.after(), 1);
   }
 
   /**
@@ -272,7 +272,7 @@ public final class HoldsView {
   /** Called after the rows have been written. */
   void afterWrite() {
     buffered.removeOld();
-    for (Stored kind : stored.values()) {
+    for (StoredHoldCount kind : storedHoldCount.values()) {
       kind.rows.addAndGet(-kind.leaving);
       kind.leaving = 0;
     }
@@ -289,8 +289,8 @@ public final class HoldsView {
   }
 
   /** Returns the filter of the id ranges in which the database has decisions. */
-  DecidedIdFilter spans() {
-    return spans;
+  DecidedIdFilter decidedIdFilter() {
+    return decidedIdFilter;
   }
 
   /** Returns the decisions that are not in the database yet. */
@@ -300,7 +300,7 @@ public final class HoldsView {
 
   /** Writes buffered decisions to the database. Any thread, one at a time. */
   void store(RowBuffer buffered, RowOrder order, RowSink sink) {
-    DecisionBuffer.store(buffered, order, spans, sink);
+    DecisionBuffer.store(buffered, order, decidedIdFilter, sink);
   }
 
   /** Drops the sealed decisions once they are in the database. */
@@ -315,7 +315,8 @@ public final class HoldsView {
    *     step deleted
    * @return where the next step starts, if more decisions may remain
    */
-  Optional<Bytes> forget(long beforeMs, int limit, Bytes from, ViewWriteBatch viewWriteBatch) {
+  Optional<Bytes> deleteDecisions(
+      long beforeMs, int limit, Bytes from, ViewWriteBatch viewWriteBatch) {
     int[] left = {limit};
     byte[][] last = {new byte[0]};
     store.scan(
@@ -335,16 +336,16 @@ public final class HoldsView {
   }
 
   /**
-   * Call when {@link #forget(long, int, Bytes, ViewWriteBatch)} has deleted all such decisions and
-   * its rows are written.
+   * Call when {@link #deleteDecisions(long, int, Bytes, ViewWriteBatch)} has deleted all such
+   * decisions and its rows are written.
    */
   void onDecisionsDeleted(long beforeMs) {
-    if (spans.hasWeekBefore(beforeMs) && !decisions.hasBefore(beforeMs)) {
-      spans.dropBefore(beforeMs);
+    if (decidedIdFilter.hasWeekBefore(beforeMs) && !decisions.hasBefore(beforeMs)) {
+      decidedIdFilter.dropBefore(beforeMs);
     }
   }
 
-  private void forget(
+  private void deleteDecisions(
       HoldId id, Optional<HoldDecision> holdDecision, ViewWriteBatch viewWriteBatch) {
     holdDecision.ifPresent(old -> {
       decisions.delete(id, old);
@@ -357,9 +358,9 @@ public final class HoldsView {
     viewWriteBatch.delete(ViewFamily.DECIDED_AT, RowKeys.decidedAt(old.decidedAtMs(), id));
   }
 
-  private void remember(HoldId id, HoldDecision holdDecision, ViewWriteBatch viewWriteBatch) {
+  private void storeDecision(HoldId id, HoldDecision holdDecision, ViewWriteBatch viewWriteBatch) {
     if (!decisions.add(id, holdDecision)) {
-      spans.add(id, holdDecision.decidedAtMs());
+      decidedIdFilter.add(id, holdDecision.decidedAtMs());
       viewWriteBatch.put(ViewFamily.DECIDED, RowKeys.id(id), holdDecision.encode(DISCARDED));
       viewWriteBatch.mark(ViewFamily.DECIDED_AT, RowKeys.decidedAt(holdDecision.decidedAtMs(), id));
     }
@@ -373,7 +374,7 @@ public final class HoldsView {
       delete(id, row, viewWriteBatch);
     }
     count(row, -1);
-    remember(id, holdDecision, viewWriteBatch);
+    storeDecision(id, holdDecision, viewWriteBatch);
   }
 
   private void put(HoldId id, HoldRow row, ViewWriteBatch viewWriteBatch) {
@@ -396,8 +397,8 @@ public final class HoldsView {
     }
   }
 
-  private Stored stored(HoldKind kind) {
-    return Objects.requireNonNull(stored.get(kind));
+  private StoredHoldCount stored(HoldKind kind) {
+    return Objects.requireNonNull(storedHoldCount.get(kind));
   }
 
   private void count(HoldRow row, long change) {

@@ -89,7 +89,7 @@ public final class KeyIndex {
         after
             .map(last -> RowKeys.after(key(hash, last.timeMs(), last.position())))
             .orElseGet(() -> key(dayOf(toMs), hash, toMs, Long.MAX_VALUE));
-    BufferedKeyCursor fresh = new BufferedKeyCursor(buffered.both(), hash, fromMs, from);
+    BufferedKeyCursor bufferedKeys = new BufferedKeyCursor(buffered.both(), hash, fromMs, from);
     boolean[] more = {true};
     Predicate<byte[]> visit = key -> more[0] = visitor.test(~number(key, POSITION_AT));
     int oldest = Math.max(dayOf(fromMs), firstDay());
@@ -104,17 +104,17 @@ public final class KeyIndex {
             if (!RowKeys.startsWith(key, prefix) || ~number(key, TIME_AT) < fromMs) {
               return false;
             }
-            visitBefore(fresh, key, visit);
-            if (Arrays.equals(fresh.peek(), key)) {
-              fresh.skip();
+            visitBefore(bufferedKeys, key, visit);
+            if (Arrays.equals(bufferedKeys.peek(), key)) {
+              bufferedKeys.skip();
             }
             return more[0] && visit.test(key);
           });
       day--;
       start = firstOf(day, hash);
     }
-    for (byte[] key = fresh.peek(); key != null && more[0]; key = fresh.peek()) {
-      fresh.skip();
+    for (byte[] key = bufferedKeys.peek(); key != null && more[0]; key = bufferedKeys.peek()) {
+      bufferedKeys.skip();
       more[0] = visit.test(key);
     }
   }

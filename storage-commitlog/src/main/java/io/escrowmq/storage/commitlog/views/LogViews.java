@@ -131,7 +131,7 @@ public final class LogViews implements AutoCloseable {
     switch (viewEffect) {
       case ViewEffect.Visible visible -> stageVisible(visible);
       case ViewEffect.Held held -> holdsView.stage(held, viewWriteBatch);
-      case ViewEffect.Changed changed -> holdsView.stage(changed, viewWriteBatch);
+      case ViewEffect.HoldChanged holdChanged -> holdsView.stage(holdChanged, viewWriteBatch);
       case ViewEffect.Released released -> {
         holdsView.decide(released.id(), released.row(), released.holdDecision(), viewWriteBatch);
         stageVisible(released.visible());
@@ -152,8 +152,9 @@ public final class LogViews implements AutoCloseable {
           viewWriteBatch.delete(ViewFamily.ROWS, RowKeys.row(deleted.table(), deleted.key()));
       case ViewEffect.Trimmed trimmed ->
           queuesView.stageMin(trimmed.queue().id(), trimmed.newMinOffset());
-      case ViewEffect.Begun begun -> queuesView.stage(begun, viewWriteBatch);
-      case ViewEffect.Remembered remembered -> holdsView.stage(remembered, viewWriteBatch);
+      case ViewEffect.QueueBegun queueBegun -> queuesView.stage(queueBegun, viewWriteBatch);
+      case ViewEffect.DecisionRestored decisionRestored ->
+          holdsView.stage(decisionRestored, viewWriteBatch);
       case ViewEffect.Expired expired -> {
         viewWriteBatch.deleteRange(
             ViewFamily.BODIES, new byte[0], ViewKeys.body(expired.boundary(), 0, 0));

@@ -28,13 +28,11 @@ public final class QueueState {
   private long stagedMin;
   private long stagedMax;
   private @Nullable IndexBlock staged;
-  private Change change = Change.IN_DATABASE;
+  private CheckpointState checkpointState = CheckpointState.IN_DATABASE;
   private boolean touched;
 
-  /**
-   * The state of the queue's changes relative to the last two checkpoints.
-   */
-  private enum Change {
+  /** The state of the queue's changes relative to the last two checkpoints. */
+  private enum CheckpointState {
     /** The queue has changes that are not in the database. */
     DIRTY,
     /** The queue was dirty before the last checkpoint. */
@@ -146,8 +144,8 @@ public final class QueueState {
 
   /** Marks the queue as dirty, and returns whether it was clean before. */
   boolean makeDirty() {
-    boolean first = change != Change.DIRTY;
-    change = Change.DIRTY;
+    boolean first = checkpointState != CheckpointState.DIRTY;
+    checkpointState = CheckpointState.DIRTY;
     return first;
   }
 
@@ -162,15 +160,17 @@ public final class QueueState {
   }
 
   void makeClean() {
-    change = Change.IN_DATABASE;
+    checkpointState = CheckpointState.IN_DATABASE;
   }
 
   /**
-   * Returns whether the queue was already marked idle, and marks it idle unless it is dirty. Call once at each checkpoint.
+   * Returns whether the queue was already marked idle, and marks it idle unless it is dirty. Call
+   * once at each checkpoint.
    */
   boolean isIdle() {
-    boolean wasIdle = change == Change.IDLE;
-    change = change == Change.DIRTY ? change : Change.IDLE;
+    boolean wasIdle = checkpointState == CheckpointState.IDLE;
+    checkpointState =
+        checkpointState == CheckpointState.DIRTY ? checkpointState : CheckpointState.IDLE;
     return wasIdle;
   }
 
@@ -179,7 +179,7 @@ public final class QueueState {
    * staged.
    */
   boolean isStored() {
-    return change != Change.DIRTY && !touched && decidedMax == stagedMax;
+    return checkpointState != CheckpointState.DIRTY && !touched && decidedMax == stagedMax;
   }
 
   /**

@@ -25,15 +25,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueuesView {
 
-  /**
-   * The estimated heap size of a cached queue, excluding its index entries.
-   */
+  /** The estimated heap size of a cached queue, excluding its index entries. */
   private static final long QUEUE_BYTES = 400;
 
-  /**
-   * Cached queues may use the heap size divided by this number before a checkpoint evicts them.
-   */
-  private static final int HEAP_SHARE = 8;
+  /** Cached queues may use the heap size divided by this number before a checkpoint evicts them. */
+  private static final int HEAP_DIVISOR = 8;
 
   /**
    * The maximum size of the checkpoint rows that are buffered at once; a hundred thousand queues
@@ -47,7 +43,7 @@ public final class QueuesView {
   private final StampedLock publication = new StampedLock();
 
   /** The names of queues that have messages but no row in the database yet, in row order. */
-  private final ConcurrentSkipListMap<Bytes, QueueId> fresh = new ConcurrentSkipListMap<>();
+  private final ConcurrentSkipListMap<Bytes, QueueId> unstoredNames = new ConcurrentSkipListMap<>();
 
   private final long maxBytes;
   private long bytes;
@@ -55,7 +51,7 @@ public final class QueuesView {
   private List<QueueState> touched = new ArrayList<>();
 
   QueuesView(ViewStore store) {
-    this(store, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+    this(store, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
   }
 
   /**
@@ -185,11 +181,11 @@ public final class QueuesView {
     queue.stageTail(block);
   }
 
-  void stage(ViewEffect.Begun begun, ViewWriteBatch viewWriteBatch) {
-    QueueState queue = begun.queue();
+  void stage(ViewEffect.QueueBegun queueBegun, ViewWriteBatch viewWriteBatch) {
+    QueueState queue = queueBegun.queue();
     name(queue, viewWriteBatch);
     touch(queue);
-    queue.stageBegin(begun.firstOffset());
+    queue.stageBegin(queueBegun.firstOffset());
   }
 
   void stage(ViewEffect.BodyMoved moved, ViewWriteBatch viewWriteBatch) {
@@ -280,7 +276,7 @@ public final class QueuesView {
    * nothing staged since.
    */
   void evict() {
-    fresh.clear();
+    unstoredNames.clear();
     boolean overLimit = needsCheckpoint();
     for (QueueState queue : byName.values()) {
       if ((queue.isIdle() || overLimit) && queue.isStored()) {
@@ -294,7 +290,7 @@ public final class QueuesView {
 
   /** Returns the names of all queues in the database or in memory. */
   Set<QueueId> names() {
-    Set<QueueId> names = new HashSet<>(fresh.values());
+    Set<QueueId> names = new HashSet<>(unstoredNames.values());
     store.scan(
         ViewFamily.QUEUES,
         ViewKeys.firstQueueByName(),
@@ -317,7 +313,8 @@ public final class QueuesView {
             .map(id -> RowKeys.after(ViewKeys.queueByName(id)))
             .orElseGet(ViewKeys::firstQueueByName);
     TreeMap<Bytes, QueueId> page = new TreeMap<>();
-    for (Map.Entry<Bytes, QueueId> unstored : fresh.tailMap(Bytes.wrap(from), true).entrySet()) {
+    for (Map.Entry<Bytes, QueueId> unstored :
+        unstoredNames.tailMap(Bytes.wrap(from), true).entrySet()) {
       if (page.size() == limit) {
         break;
       }
@@ -342,7 +339,7 @@ public final class QueuesView {
   private void name(QueueState queue, ViewWriteBatch viewWriteBatch) {
     byte[] key = ViewKeys.queueByName(queue.id());
     viewWriteBatch.put(ViewFamily.QUEUES, ViewKeys.queueByUid(queue.uid()), key);
-    fresh.put(Bytes.wrap(key), queue.id());
+    unstoredNames.put(Bytes.wrap(key), queue.id());
   }
 
   private void cache(QueueState queue) {

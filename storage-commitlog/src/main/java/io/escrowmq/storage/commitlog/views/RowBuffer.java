@@ -4,7 +4,11 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * Buffers rows of a few longs each, in insertion order, and finds them by a hash. The rows are kept in arrays, because inserting a row at a random key into a sorted database table takes ten times as long. Frequently queried buffers have a hash table; the others are scanned, which takes 1 to 2 ms per million rows. Only the sequencer adds rows; lookups are thread-safe and see the published rows.
+ * Buffers rows of a few longs each, in insertion order, and finds them by a hash. The rows are kept
+ * in arrays, because inserting a row at a random key into a sorted database table takes ten times
+ * as long. Frequently queried buffers have a hash table; the others are scanned, which takes 1 to 2
+ * ms per million rows. Only the sequencer adds rows; lookups are thread-safe and see the published
+ * rows.
  */
 final class RowBuffer {
 
@@ -99,7 +103,8 @@ final class RowBuffer {
   }
 
   /**
-   * Returns whether the published rows are in order. Read {@link #publishedCount()} first; the result then holds for those rows.
+   * Returns whether the published rows are in order. Read {@link #publishedCount()} first; the
+   * result then holds for those rows.
    */
   boolean isSorted() {
     return sorted;

@@ -15,10 +15,11 @@ public sealed interface ViewEffect {
       implements ViewEffect {}
 
   /** A new hold, which replaces an expired decision for the same id. */
-  record Held(HoldId id, HoldRow row, Optional<HoldDecision> forgotten) implements ViewEffect {}
+  record Held(HoldId id, HoldRow row, Optional<HoldDecision> replacedDecision)
+      implements ViewEffect {}
 
   /** A hold changes its wake-up time, kind, attributes or body location. */
-  record Changed(HoldId id, HoldRow before, HoldRow after) implements ViewEffect {}
+  record HoldChanged(HoldId id, HoldRow before, HoldRow after) implements ViewEffect {}
 
   record Released(HoldId id, HoldRow row, HoldDecision holdDecision, Visible visible)
       implements ViewEffect {}
@@ -32,10 +33,11 @@ public sealed interface ViewEffect {
   /** The minimum offset of a queue is raised. */
   record Trimmed(QueueState queue, long newMinOffset) implements ViewEffect {}
 
-  record Begun(QueueState queue, long firstOffset) implements ViewEffect {}
+  record QueueBegun(QueueState queue, long firstOffset) implements ViewEffect {}
 
   /** A decision restored from another store, which replaces an expired decision for the same id. */
-  record Remembered(HoldId id, HoldDecision holdDecision, Optional<HoldDecision> forgotten)
+  record DecisionRestored(
+      HoldId id, HoldDecision holdDecision, Optional<HoldDecision> replacedDecision)
       implements ViewEffect {}
 
   /** The body of a visible message has moved. */

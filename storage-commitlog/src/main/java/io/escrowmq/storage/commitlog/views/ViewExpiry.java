@@ -108,9 +108,10 @@ public final class ViewExpiry {
     logViews.holdsView().expire(beforeMs);
   }
 
-  /** See {@link HoldsView#forget}. Publishes immediately. */
+  /** See {@link HoldsView#deleteDecisions}. Publishes immediately. */
   public Optional<Bytes> deleteDecisions(long beforeMs, int limit, Bytes from) {
-    Optional<Bytes> next = logViews.holdsView().forget(beforeMs, limit, from, viewWriteBatch);
+    Optional<Bytes> next =
+        logViews.holdsView().deleteDecisions(beforeMs, limit, from, viewWriteBatch);
     logViews.publish();
     if (next.isEmpty()) {
       logViews.holdsView().onDecisionsDeleted(beforeMs);

@@ -42,7 +42,7 @@ enum ViewFamily {
    * universal compaction, which merges files of similar size instead of repeatedly rewriting all
    * data.
    */
-  boolean scattered() {
+  boolean hasRandomKeys() {
     return this == KEYS || this == DECIDED;
   }
 

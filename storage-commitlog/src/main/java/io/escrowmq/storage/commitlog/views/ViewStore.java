@@ -1,13 +1,13 @@
 package io.escrowmq.storage.commitlog.views;
 
+import io.escrowmq.rocksdb.files.AutoRecoveryDisabler;
 import io.escrowmq.rocksdb.files.BatchBuffer;
+import io.escrowmq.rocksdb.files.ColumnFamilyHandles;
+import io.escrowmq.rocksdb.files.ColumnFamilyHandles.Access;
 import io.escrowmq.rocksdb.files.CompactionSpaceLimiter;
-import io.escrowmq.rocksdb.files.ErrorRecovery;
-import io.escrowmq.rocksdb.files.FlushedFiles;
-import io.escrowmq.rocksdb.files.NativeLibrary;
-import io.escrowmq.rocksdb.files.OpenFamilies;
-import io.escrowmq.rocksdb.files.OpenFamilies.Access;
+import io.escrowmq.rocksdb.files.FlushedFilesCopier;
 import io.escrowmq.rocksdb.files.RecycledRecordRepair;
+import io.escrowmq.rocksdb.files.RocksDbLibraryLoader;
 import io.escrowmq.rocksdb.files.RowVisitor;
 import io.escrowmq.rocksdb.files.StoredTables;
 import io.escrowmq.spi.storage.StorageException;
@@ -50,7 +50,7 @@ public final class ViewStore implements AutoCloseable {
   private static final long NEVER_FULL_BYTES = 1L << 30;
   private static final long ARENA_BLOCK_BYTES = 256L << 10;
   private static final int BLOOM_BITS_PER_KEY = 10;
-  private static final int MEMORY_TABLES = 6;
+  private static final int MAX_MEMTABLES = 6;
 
   /**
    * The space that must stay free in addition to the files of a flush, for manifests and RocksDB's
@@ -63,24 +63,26 @@ public final class ViewStore implements AutoCloseable {
   private static final long MAX_INFO_LOG_BYTES = 1L << 20;
 
   /**
-   * A level-0 file count that is never reached. Files may accumulate in a family that cannot be compacted for lack of space, but must never stall writers.
+   * A level-0 file count that is never reached. Files may accumulate in a family that cannot be
+   * compacted for lack of space, but must never stall writers.
    */
   private static final int NO_STOP = 1 << 20;
 
   /**
-   * The number of files that triggers a compaction in a family with random keys. Each additional file is another Bloom filter to check, but each compaction rewrites all files.
+   * The number of files that triggers a compaction in a family with random keys. Each additional
+   * file is another Bloom filter to check, but each compaction rewrites all files.
    */
   private static final int FILES_BEFORE_COMPACTION = 10;
 
   static {
-    NativeLibrary.load();
+    RocksDbLibraryLoader.load();
   }
 
   private final List<AutoCloseable> natives = new ArrayList<>();
   private final RocksDB database;
-  private final OpenFamilies<ViewFamily> families;
+  private final ColumnFamilyHandles<ViewFamily> families;
   private final WriteOptions writing;
-  private final CompactionSpaceLimiter merges;
+  private final CompactionSpaceLimiter compactionLimiter;
   private volatile long usableBytes = Long.MAX_VALUE;
   private long errorsSeen;
 
@@ -92,10 +94,10 @@ public final class ViewStore implements AutoCloseable {
       descriptors.add(
           new ColumnFamilyDescriptor(family.storedName(), optionsOf(family, cache, bloom)));
     }
-    merges = own(new CompactionSpaceLimiter());
+    compactionLimiter = own(new CompactionSpaceLimiter());
     DBOptions options =
         own(new DBOptions())
-            .setSstFileManager(merges.files())
+            .setSstFileManager(compactionLimiter.files())
             .setCreateIfMissing(true)
             .setCreateMissingColumnFamilies(true)
             .setAtomicFlush(true)
@@ -111,7 +113,7 @@ public final class ViewStore implements AutoCloseable {
     List<ColumnFamilyHandle> handles = new ArrayList<>();
     database = RocksDB.open(options, directory.toString(), descriptors, handles);
     families =
-        new OpenFamilies<>(
+        new ColumnFamilyHandles<>(
             database, reading, ViewFamily.class, handles.iterator(), ViewStore::failure);
   }
 
@@ -125,13 +127,13 @@ public final class ViewStore implements AutoCloseable {
             .setTableFormatConfig(table)
             .setWriteBufferSize(NEVER_FULL_BYTES)
             .setArenaBlockSize(ARENA_BLOCK_BYTES)
-            .setMaxWriteBufferNumber(MEMORY_TABLES)
+            .setMaxWriteBufferNumber(MAX_MEMTABLES)
             .setLevel0SlowdownWritesTrigger(NO_STOP)
             .setLevel0StopWritesTrigger(NO_STOP);
     if (family == ViewFamily.META) {
-      ErrorRecovery.switchOff(options);
+      AutoRecoveryDisabler.disable(options);
     }
-    if (family.scattered()) {
+    if (family.hasRandomKeys()) {
       options
           .setCompactionStyle(CompactionStyle.UNIVERSAL)
           .setLevel0FileNumCompactionTrigger(FILES_BEFORE_COMPACTION)
@@ -165,7 +167,8 @@ public final class ViewStore implements AutoCloseable {
   private static StorageException openFailure(Path directory, Exception e) {
     return StorageException.fatal(
         "the views in " + directory + " cannot be opened: " + e.getMessage(),
-        "Check that the directory is readable and writable and has free space; then start" + " the server again.",
+        "Check that the directory is readable and writable and has free space; then start"
+            + " the server again.",
         e);
   }
 
@@ -236,7 +239,7 @@ public final class ViewStore implements AutoCloseable {
   /** Records the free space of the file system. */
   public void setUsableBytes(long bytes) {
     usableBytes = bytes;
-    merges.set(Math.max(bytes - memoryTableBytes() - SPARE_BYTES, 0));
+    compactionLimiter.set(Math.max(bytes - memoryTableBytes() - SPARE_BYTES, 0));
   }
 
   /** Returns whether the disk has space for a flush of all memtables. */
@@ -279,7 +282,7 @@ public final class ViewStore implements AutoCloseable {
   /** Creates a database in the directory from hard links to the files of the last flush. */
   public void linkFiles(Path directory) throws IOException {
     try (Access _ = families.enter()) {
-      FlushedFiles.link(database, directory);
+      FlushedFilesCopier.link(database, directory);
     } catch (RocksDBException e) {
       throw failure("copying", e);
     }

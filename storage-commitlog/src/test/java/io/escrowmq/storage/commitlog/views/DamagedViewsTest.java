@@ -60,7 +60,8 @@ class DamagedViewsTest {
     try (LogViews logViews = LogViews.open(directory, at -> 0)) {
       for (int i = 0; i < 10_000; i++) {
         HoldDecision holdDecision = new HoldDecision(true, 1, 5, i);
-        logViews.stage(new ViewEffect.Remembered(new HoldId(1, i), holdDecision, Optional.empty()));
+        logViews.stage(
+            new ViewEffect.DecisionRestored(new HoldId(1, i), holdDecision, Optional.empty()));
       }
       logViews.publish();
       logViews.checkpoint(new LogViews.Checkpoint(1, 1, 1), true);

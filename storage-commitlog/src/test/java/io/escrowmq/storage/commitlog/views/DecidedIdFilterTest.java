@@ -59,9 +59,10 @@ class DecidedIdFilterTest {
     HoldId old = new HoldId(1L << 61, 1);
     HoldId recent = new HoldId(1L << 62, 2);
     try (LogViews logViews = LogViews.open(directory, at -> 0)) {
-      DecidedIdFilter spans = logViews.holdsView().spans();
-      logViews.stage(new ViewEffect.Remembered(old, decidedAt(day), Optional.empty()));
-      logViews.stage(new ViewEffect.Remembered(recent, decidedAt(30 * day), Optional.empty()));
+      DecidedIdFilter spans = logViews.holdsView().decidedIdFilter();
+      logViews.stage(new ViewEffect.DecisionRestored(old, decidedAt(day), Optional.empty()));
+      logViews.stage(
+          new ViewEffect.DecisionRestored(recent, decidedAt(30 * day), Optional.empty()));
       logViews.publish();
 
       logViews.viewExpiry().deleteDecisions(20 * day, MANY, Bytes.EMPTY);
@@ -100,7 +101,8 @@ class DecidedIdFilterTest {
 
   private static void store(LogViews logViews, int number) {
     logViews.stage(
-        new ViewEffect.Remembered(new HoldId(number, 1), decidedAt(number), Optional.empty()));
+        new ViewEffect.DecisionRestored(
+            new HoldId(number, 1), decidedAt(number), Optional.empty()));
     logViews.publish();
     logViews.checkpoint(new LogViews.Checkpoint(1, 1, 1), true);
   }
@@ -125,7 +127,8 @@ class DecidedIdFilterTest {
 
   private void decide(List<HoldId> ids) {
     try (LogViews logViews = LogViews.open(directory, at -> 0)) {
-      ids.forEach(id -> logViews.stage(new ViewEffect.Remembered(id, DECISION, Optional.empty())));
+      ids.forEach(
+          id -> logViews.stage(new ViewEffect.DecisionRestored(id, DECISION, Optional.empty())));
       logViews.publish();
       logViews.checkpoint(new LogViews.Checkpoint(1, 1, 1), true);
       assertThat(ids).allMatch(id -> logViews.holdsView().decision(id).isPresent());

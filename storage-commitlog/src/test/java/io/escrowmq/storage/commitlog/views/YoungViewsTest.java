@@ -106,7 +106,7 @@ class YoungViewsTest {
         int first = known.get();
         for (int k = 0; k < 100; k++) {
           logViews.stage(
-              new ViewEffect.Remembered(id(first + k), decision(random), Optional.empty()));
+              new ViewEffect.DecisionRestored(id(first + k), decision(random), Optional.empty()));
         }
         logViews.publish();
         known.set(first + 100);
@@ -165,7 +165,7 @@ class YoungViewsTest {
       HoldId id = new HoldId(random.nextLong(), random.nextInt(10));
       HoldDecision holdDecision = decision(random);
       holdDecisions.put(id, holdDecision);
-      logViews.stage(new ViewEffect.Remembered(id, holdDecision, Optional.empty()));
+      logViews.stage(new ViewEffect.DecisionRestored(id, holdDecision, Optional.empty()));
     }
     logViews.publish();
   }

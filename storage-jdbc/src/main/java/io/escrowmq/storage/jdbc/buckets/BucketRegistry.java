@@ -40,7 +40,10 @@ public final class BucketRegistry {
   public void publish(List<JdbcBucket> jdbcBuckets, boolean mayChange) {
     if (!jdbcBuckets.isEmpty() && !mayChange && changeable) {
       LOG.warn(
-          "this server's database role may not create and drop tables, so expired messages" + " are deleted one by one. To let retention drop whole partitions, make the role" + " the owner of mq_message, mq_message_key and their partitions, and grant it" + " create on the schema");
+          "this server's database role may not create and drop tables, so expired messages"
+              + " are deleted one by one. To let retention drop whole partitions, make the role"
+              + " the owner of mq_message, mq_message_key and their partitions, and grant it"
+              + " create on the schema");
     }
     changeable = mayChange;
     all = List.copyOf(jdbcBuckets);

@@ -100,7 +100,7 @@ public final class ConnectionFactory {
   /**
    * Verifies that the shard, if there is one, has not been leased to another server since.
    *
-   * @throws StoreTakenOver if it has
+   * @throws StoreTakenOverException if it has
    */
   public void requireLease(Handle handle) throws SQLException {
     if (leasedShard.isPresent()) {

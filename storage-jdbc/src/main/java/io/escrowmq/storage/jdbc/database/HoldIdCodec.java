@@ -34,7 +34,8 @@ public final class HoldIdCodec {
         ByteBuffer halves = ByteBuffer.wrap(bytes);
         yield new HoldId(halves.getLong(), halves.getLong());
       }
-      case null, default -> throw new SQLException("column " + column + " does not contain a valid hold id");
+      case null, default ->
+          throw new SQLException("column " + column + " does not contain a valid hold id");
     };
   }
 }

@@ -33,9 +33,7 @@ public sealed interface IntakeDialect {
    */
   String defect();
 
-  /**
-   * Returns the SQL condition that a row belongs to the scope's part of the table.
-   */
+  /** Returns the SQL condition that a row belongs to the scope's part of the table. */
   String inPart(IntakeScope scope);
 
   /**
@@ -172,7 +170,9 @@ public sealed interface IntakeDialect {
       for (String role :
           handle.select(EXCESS_PRIVILEGES, intake, intake).mapTo(String.class).list()) {
         advice.add(
-            ("The role %1$s may choose the ids of its rows, and can thereby block the" + " messages of other applications. Have an administrator run: revoke insert on" + " %2$s from %1$s; grant insert (%3$s) on %2$s to %1$s;")
+            ("The role %1$s may choose the ids of its rows, and can thereby block the"
+                    + " messages of other applications. Have an administrator run: revoke insert on"
+                    + " %2$s from %1$s; grant insert (%3$s) on %2$s to %1$s;")
                 .formatted(role, intake, MESSAGE_COLUMNS));
       }
       String function =
@@ -180,12 +180,16 @@ public sealed interface IntakeDialect {
               "escrow_intake$", "escrowmq_send(text, bytea, text, text, jsonb, text, timestamptz)");
       if (handle.select(OLD_FUNCTIONS, function).mapTo(boolean.class).findFirst().orElse(false)) {
         advice.add(
-            "The intake's functions are older than this server: they break prepared" + " transactions (XA) and accept messages that cannot be sent. Have an" + " administrator run the script of ./mq intake ddl again; tables and rows are" + " kept.");
+            "The intake's functions are older than this server: they break prepared"
+                + " transactions (XA) and accept messages that cannot be sent. Have an"
+                + " administrator run the script of ./mq intake ddl again; tables and rows are"
+                + " kept.");
       }
       String index = table.apply("_by_tx");
       if (handle.select(OLD_INDEX, index).mapTo(boolean.class).one()) {
         advice.add(
-            ("The index %1$s is no longer needed, and it makes each insert slower. Have an" + " administrator run: drop index %1$s;")
+            ("The index %1$s is no longer needed, and it makes each insert slower. Have an"
+                    + " administrator run: drop index %1$s;")
                 .formatted(index));
       }
       return advice;
@@ -212,7 +216,8 @@ public sealed interface IntakeDialect {
 
     @Override
     public String inPart(IntakeScope scope) {
-      throw new IllegalArgumentException("an intake in this database cannot be divided among shards");
+      throw new IllegalArgumentException(
+          "an intake in this database cannot be divided among shards");
     }
 
     @Override

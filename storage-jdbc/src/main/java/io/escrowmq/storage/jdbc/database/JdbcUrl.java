@@ -124,7 +124,8 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
     } catch (IllegalArgumentException e) {
       // Includes neither the value nor the cause, whose message repeats part of the value.
       throw new IllegalArgumentException(
-          "a parameter of the database's URL has an invalid percent-encoding: write %25 for" + " a literal %");
+          "a parameter of the database's URL has an invalid percent-encoding: write %25 for"
+              + " a literal %");
     }
   }
 
@@ -183,7 +184,8 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
     return new IllegalArgumentException(
         "the database's URL is not of the form "
             + form
-            + "; use the separate settings for user and password (the URL is not shown," + " because it may contain a password)");
+            + "; use the separate settings for user and password (the URL is not shown,"
+            + " because it may contain a password)");
   }
 
   /** Returns the part that is safe to show. */

@@ -17,7 +17,8 @@ import org.jdbi.v3.core.statement.StatementExceptions.MessageRendering;
 public final class JdbiFactory {
 
   /**
-   * Truncates the recorded arguments to an ellipsis and a brace. With a lower value, statements fail during a flight recording.
+   * Truncates the recorded arguments to an ellipsis and a brace. With a lower value, statements
+   * fail during a flight recording.
    */
   private static final int MIN_RECORDED_ARGUMENTS_LENGTH = 2;
 

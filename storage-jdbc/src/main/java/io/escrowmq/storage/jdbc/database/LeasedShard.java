@@ -18,7 +18,7 @@ public record LeasedShard(String schema, String cluster, ShardLease lease) {
         .mapTo(int.class)
         .findFirst()
         .isEmpty()) {
-      throw new StoreTakenOver(
+      throw new StoreTakenOverException(
           "lease " + lease.epoch() + " of shard " + lease.shard() + " is no longer valid");
     }
   }

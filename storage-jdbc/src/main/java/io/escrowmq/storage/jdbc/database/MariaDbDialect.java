@@ -146,7 +146,8 @@ public final class MariaDbDialect implements SqlDialect {
   private void requireFitsInPacket(int rowBytes) throws SQLDataException {
     if (rowBytes > packetBytes - PACKET_SLACK_BYTES) {
       throw new SQLDataException(
-          ("a row of %s bytes exceeds the database's maximum packet size; raise" + " max_allowed_packet (now %s) to 64M in the database")
+          ("a row of %s bytes exceeds the database's maximum packet size; raise"
+                  + " max_allowed_packet (now %s) to 64M in the database")
               .formatted(rowBytes, packetBytes),
           "22001");
     }
@@ -161,7 +162,9 @@ public final class MariaDbDialect implements SqlDialect {
           ("the database is %s, for which there is no dialect: it speaks MySQL's protocol, but not"
                   + " the SQL of MariaDB that this engine uses. Nothing was written")
               .formatted(databaseProduct.description()),
-          remedy + " The supported distributed databases are MariaDB with Galera, YugabyteDB and" + " CockroachDB.");
+          remedy
+              + " The supported distributed databases are MariaDB with Galera, YugabyteDB and"
+              + " CockroachDB.");
     }
     DatabaseMetaData server = handle.getConnection().getMetaData();
     int version = server.getDatabaseMajorVersion() * 100 + server.getDatabaseMinorVersion();
@@ -258,18 +261,21 @@ public final class MariaDbDialect implements SqlDialect {
       return Optional.of(
           "the database runs with innodb_flush_log_at_trx_commit = "
               + flush
-              + ": a power cut can lose committed data (set global" + " innodb_flush_log_at_trx_commit = 1)");
+              + ": a power cut can lose committed data (set global"
+              + " innodb_flush_log_at_trx_commit = 1)");
     }
     if (number(handle, "log_bin") == 1 && number(handle, "sync_binlog") != 1) {
       return Optional.of(
-          "the database writes a binary log with sync_binlog other than 1: a power cut can" + " lose committed data (set global sync_binlog = 1)");
+          "the database writes a binary log with sync_binlog other than 1: a power cut can"
+              + " lose committed data (set global sync_binlog = 1)");
     }
     String doubleWrite = text(handle, "innodb_doublewrite");
     if (tearsPages(doubleWrite)) {
       return Optional.of(
           "the database runs with innodb_doublewrite = "
               + doubleWrite
-              + ": a power cut can leave a torn page that the database cannot repair (set" + " innodb_doublewrite = on in its configuration)");
+              + ": a power cut can leave a torn page that the database cannot repair (set"
+              + " innodb_doublewrite = on in its configuration)");
     }
     return Optional.empty();
   }

@@ -24,7 +24,8 @@ record PlainDataSource(ConnectionFactory connectionFactory, String role) impleme
 
   @Override
   public Connection getConnection(String username, String password) throws SQLException {
-    throw new SQLFeatureNotSupportedException("the user and password come from the settings and cannot be passed here");
+    throw new SQLFeatureNotSupportedException(
+        "the user and password come from the settings and cannot be passed here");
   }
 
   @Override

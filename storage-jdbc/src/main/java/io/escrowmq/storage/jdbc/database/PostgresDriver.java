@@ -48,7 +48,8 @@ record PostgresDriver() implements DatabaseDriver {
             .one();
     if (tables.partitioned && options.plain()) {
       throw StorageException.fatal(
-          "escrowmq.storage.jdbc.dialect is postgresql-plain, but the tables in this schema" + " belong to the dialect postgresql",
+          "escrowmq.storage.jdbc.dialect is postgresql-plain, but the tables in this schema"
+              + " belong to the dialect postgresql",
           "Remove the setting, or move the store to an empty schema with ./mq storage copy.");
     }
     boolean plain = options.plain() || (tables.exist && !tables.partitioned);

@@ -106,16 +106,20 @@ public final class SchemaManager {
   }
 
   /**
-   * Creates or upgrades the tables if the schema policy allows it, and otherwise verifies their version.
+   * Creates or upgrades the tables if the schema policy allows it, and otherwise verifies their
+   * version.
+   *
    * @param handle a connection that is not in a transaction
-   * @throws StorageException.Unavailable if the tables cannot be used; the exception includes a remedy
+   * @throws StorageException.Unavailable if the tables cannot be used; the exception includes a
+   *     remedy
    */
   public void prepare(Handle handle) throws SQLException {
     int found = checkServerAndReadVersion(handle);
     if (found > VERSION) {
       throw StorageException.fatal(
           "the tables have version " + found + ", this server knows up to " + VERSION,
-          "Start the newer server that upgraded them, or restore a backup from before the" + " upgrade.");
+          "Start the newer server that upgraded them, or restore a backup from before the"
+              + " upgrade.");
     }
     if (found == VERSION) {
       return;
@@ -206,7 +210,8 @@ public final class SchemaManager {
   }
 
   private String grantOrScript() {
-    return "Grant the right to create tables in the schema, or have an administrator run the" + " script that './mq storage ddl --vendor "
+    return "Grant the right to create tables in the schema, or have an administrator run the"
+        + " script that './mq storage ddl --vendor "
         + connectionFactory.sqlDialect().vendor()
         + "' prints.";
   }
@@ -232,12 +237,14 @@ public final class SchemaManager {
       throw StorageException.fatal(
           limitation.get()
               + ", which cannot represent all characters, so some messages could not be stored",
-          "Create a UTF8 database for the messages: create database ... template template0" + " encoding 'UTF8' locale 'C.UTF-8'");
+          "Create a UTF8 database for the messages: create database ... template template0"
+              + " encoding 'UTF8' locale 'C.UTF-8'");
     }
     if (limitation.isPresent()) {
       LOG.warn(
           OwnCommand.in(
-              "{}: messages with characters outside that encoding are refused. Move the" + " store to a database with the encoding UTF8 (./mq storage copy)"),
+              "{}: messages with characters outside that encoding are refused. Move the"
+                  + " store to a database with the encoding UTF8 (./mq storage copy)"),
           limitation.get());
     }
     return found;

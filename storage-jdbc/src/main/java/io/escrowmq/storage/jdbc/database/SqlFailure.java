@@ -165,7 +165,7 @@ public enum SqlFailure {
     return failure instanceof SQLNonTransientConnectionException
         || failure instanceof SQLTransientConnectionException
         || failure instanceof SQLRecoverableException
-        || failure instanceof StoreTakenOver
+        || failure instanceof StoreTakenOverException
         || state(failure).startsWith("08");
   }
 
@@ -190,7 +190,8 @@ public enum SqlFailure {
             "the database did not answer within "
                 + waited.toMillis()
                 + " ms, so the outcome of this write is not known",
-            "Check the database's load (pg_stat_activity, its disk); the engine recovers" + " automatically."));
+            "Check the database's load (pg_stat_activity, its disk); the engine recovers"
+                + " automatically."));
   }
 
   /**
@@ -207,7 +208,8 @@ public enum SqlFailure {
     Throwable cause = withoutJdbi(thrown);
     String message = description + ": " + firstLine(cause);
     String remedy =
-        "Check that the database is up and reachable with the configured URL; the engine" + " reconnects automatically.";
+        "Check that the database is up and reachable with the configured URL; the engine"
+            + " reconnects automatically.";
     if (cause instanceof SQLException failure && of(failure) == LOST) {
       LOG.debug("the database is unavailable", failure);
       return withoutStack(StorageException.retriable(message, remedy));

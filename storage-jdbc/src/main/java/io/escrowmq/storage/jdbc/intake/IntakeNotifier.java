@@ -89,7 +89,10 @@ public final class IntakeNotifier {
       try {
         markAsleep(false);
       } catch (StorageException e) {
-        LOG.debug("could not mark the mover as awake; applications keep notifying until its next" + " sleep has ended", e);
+        LOG.debug(
+            "could not mark the mover as awake; applications keep notifying until its next"
+                + " sleep has ended",
+            e);
       }
     }
   }

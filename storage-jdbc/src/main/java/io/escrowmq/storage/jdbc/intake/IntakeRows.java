@@ -51,7 +51,7 @@ public final class IntakeRows {
   private final IntakeScope scope;
   private final String owner;
   private final TimeSource time;
-  private final IntakeLowWatermark floor;
+  private final IntakeLowWatermark lowWatermark;
   private volatile @Nullable String prefix;
   private volatile List<String> advice = List.of();
 
@@ -66,7 +66,7 @@ public final class IntakeRows {
     this.scope = scope;
     this.owner = owner;
     this.time = time;
-    this.floor = new IntakeLowWatermark(time.nanos());
+    this.lowWatermark = new IntakeLowWatermark(time.nanos());
   }
 
   public IntakeScope scope() {
@@ -94,7 +94,7 @@ public final class IntakeRows {
   /** Checks that the tables are usable, and claims them for this store. */
   public long check() {
     // Another database server may have replaced the previous one.
-    floor.reset();
+    lowWatermark.reset();
     try {
       State found =
           readerPool
@@ -106,8 +106,12 @@ public final class IntakeRows {
               .orElseThrow();
       if (found.version != VERSION) {
         throw StorageException.fatal(
-            "the intake tables have version " + found.version + ", but this server supports version " + VERSION,
-            "Start a server that supports that version, or drop the tables while they are" + " empty and create them again: "
+            "the intake tables have version "
+                + found.version
+                + ", but this server supports version "
+                + VERSION,
+            "Start a server that supports that version, or drop the tables while they are"
+                + " empty and create them again: "
                 + ddl());
       }
       readerPool
@@ -115,7 +119,9 @@ public final class IntakeRows {
           .ifPresent(missing -> {
             throw StorageException.fatal(
                 "the server's role may not use the intake: " + missing,
-                "Have an administrator grant the privileges listed at the end of this" + " script: " + ddl());
+                "Have an administrator grant the privileges listed at the end of this"
+                    + " script: "
+                    + ddl());
           });
       claim(found.store);
       advise();
@@ -154,17 +160,18 @@ public final class IntakeRows {
     if (claimed == 0) {
       throw StorageException.fatal(
           "the rows of " + table("") + " are moved by another store: " + store,
-          "Only one store may move them. To hand them over, stop the other server, then" + " run: update "
+          "Only one store may move them. To hand them over, stop the other server, then"
+              + " run: update "
               + table("_state")
               + " set store = ''.");
     }
   }
 
   public List<IntakeRow> read(int maxRows, long maxBytes) {
-    if (floor.beginPoll(time.nanos())) {
+    if (lowWatermark.beginPoll(time.nanos())) {
       readerPool
           .read(handle -> sqlDialect().intake().writers(handle, table("")))
-          .ifPresent(floor::onWriters);
+          .ifPresent(lowWatermark::onWriters);
     }
     String page =
         "select "
@@ -178,10 +185,10 @@ public final class IntakeRows {
     List<IntakeRow> found =
         readerPool.read(handle ->
             handle
-                .select(page, floor.number(), maxRows, maxBytes)
+                .select(page, lowWatermark.number(), maxRows, maxBytes)
                 .map((row, _) -> row(row))
                 .list());
-    floor.endPoll(found);
+    lowWatermark.endPoll(found);
     return found;
   }
 
@@ -252,7 +259,8 @@ public final class IntakeRows {
     return readerPool
         .read(handle ->
             handle
-                .select(figures, floor.number(), maxCounted, maxCounted, floor.number())
+                .select(
+                    figures, lowWatermark.number(), maxCounted, maxCounted, lowWatermark.number())
                 .map((row, _) -> {
                   long oldest = row.getLong(3);
                   long ageMs = row.wasNull() ? 0 : Math.max(0, time.nowMs() - oldest);
@@ -322,12 +330,15 @@ public final class IntakeRows {
       if (state.equals("42501")) {
         return StorageException.fatal(
             "the server's role may not read the intake: " + SqlFailure.firstLine(sql),
-            "Have an administrator grant the privileges listed at the end of this script: " + ddl());
+            "Have an administrator grant the privileges listed at the end of this script: "
+                + ddl());
       }
       if (state.startsWith("42") || state.startsWith("3F") || state.equals("90079")) {
         return StorageException.fatal(
             "there is no intake: " + SqlFailure.firstLine(sql),
-            "Have an administrator run the script that " + ddl() + " prints, or correct the intake's schema.");
+            "Have an administrator run the script that "
+                + ddl()
+                + " prints, or correct the intake's schema.");
       }
     }
     return failure;

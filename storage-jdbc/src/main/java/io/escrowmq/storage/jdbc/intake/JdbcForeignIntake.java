@@ -9,8 +9,8 @@ final class JdbcForeignIntake extends JdbcIntakeTable implements ForeignIntake {
 
   private final ReaderPool readerPool;
 
-  JdbcForeignIntake(ReaderPool readerPool, IntakeRows rows, IntakeNotifier bell) {
-    super(rows, bell);
+  JdbcForeignIntake(ReaderPool readerPool, IntakeRows rows, IntakeNotifier notifier) {
+    super(rows, notifier);
     this.readerPool = readerPool;
   }
 

@@ -11,11 +11,11 @@ abstract sealed class JdbcIntakeTable implements IntakeTable
     permits JdbcForeignIntake, JdbcStoreIntake {
 
   final IntakeRows rows;
-  private final IntakeNotifier bell;
+  private final IntakeNotifier notifier;
 
-  JdbcIntakeTable(IntakeRows rows, IntakeNotifier bell) {
+  JdbcIntakeTable(IntakeRows rows, IntakeNotifier notifier) {
     this.rows = rows;
-    this.bell = bell;
+    this.notifier = notifier;
   }
 
   @Override
@@ -35,7 +35,7 @@ abstract sealed class JdbcIntakeTable implements IntakeTable
 
   @Override
   public final void await(Duration atMost, boolean idle) {
-    bell.await(atMost, idle);
+    notifier.await(atMost, idle);
   }
 
   @Override
@@ -45,6 +45,6 @@ abstract sealed class JdbcIntakeTable implements IntakeTable
 
   @Override
   public void close() {
-    bell.close();
+    notifier.close();
   }
 }

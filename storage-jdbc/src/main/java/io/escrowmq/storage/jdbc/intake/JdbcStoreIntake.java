@@ -6,8 +6,8 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StoreIntake;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.storage.jdbc.rows.IntakeRowsToDelete;
 import io.escrowmq.storage.jdbc.rows.PreparedBatch;
-import io.escrowmq.storage.jdbc.rows.TakenRows;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -22,13 +22,14 @@ public final class JdbcStoreIntake extends JdbcIntakeTable implements StoreIntak
 
   /**
    * Creates the intake of an open store.
+   *
    * @param writer accepts a batch and the future that receives its receipt
    */
   public JdbcStoreIntake(
       BiConsumer<PreparedBatch, CompletableFuture<WriteReceipt>> writer,
       IntakeRows rows,
-      IntakeNotifier bell) {
-    super(rows, bell);
+      IntakeNotifier notifier) {
+    super(rows, notifier);
     this.writer = writer;
   }
 
@@ -37,7 +38,8 @@ public final class JdbcStoreIntake extends JdbcIntakeTable implements StoreIntak
     CompletableFuture<WriteReceipt> receipt = new CompletableFuture<>();
     try {
       writer.accept(
-          PreparedBatch.of(batch, Durability.DURABLE).taking(new TakenRows(rows.table(""), moved)),
+          PreparedBatch.of(batch, Durability.DURABLE)
+              .taking(new IntakeRowsToDelete(rows.table(""), moved)),
           receipt);
     } catch (StorageException refused) {
       receipt.completeExceptionally(refused);

@@ -34,8 +34,8 @@ public final class JournalCheck implements AutoCloseable {
   private static final int CONNECTIONS = 4;
   private static final int CONNECT_SECONDS = 3;
   private static final int STATEMENT_SECONDS = 3;
-  private static final NetworkLimits NETWORK =
-      new NetworkLimits(CONNECT_SECONDS, STATEMENT_SECONDS + 1);
+  private static final NetworkTimeouts NETWORK =
+      new NetworkTimeouts(CONNECT_SECONDS, STATEMENT_SECONDS + 1);
 
   /** The timeout for validating an idle connection. */
   private static final long VALIDATION_MS = 1_000;
@@ -129,7 +129,8 @@ public final class JournalCheck implements AutoCloseable {
 
     private static void requireName(String what, String name) {
       if (!NAME.matcher(name).matches()) {
-        throw new IllegalArgumentException("the " + what + " of a journal must be a plain SQL identifier, not " + name);
+        throw new IllegalArgumentException(
+            "the " + what + " of a journal must be a plain SQL identifier, not " + name);
       }
     }
   }
@@ -185,14 +186,16 @@ public final class JournalCheck implements AutoCloseable {
   private Verdict verdict(ResultSet row, String key) throws SQLException {
     if (lenientCollation && !key.equals(row.getString(2))) {
       throw new SQLException(
-          ("the journal treats the key %s as equal to the key of another transaction, %s:" + " its key column needs the collation utf8mb4_nopad_bin")
+          ("the journal treats the key %s as equal to the key of another transaction, %s:"
+                  + " its key column needs the collation utf8mb4_nopad_bin")
               .formatted(key, row.getString(2)));
     }
     String state = String.valueOf(row.getString(1)).strip();
     return switch (state) {
       case COMMITTED -> Verdict.COMMITTED;
       case ROLLED_BACK -> Verdict.ROLLED_BACK;
-      default -> throw new SQLException("the journal row of " + key + " has the unknown state " + state);
+      default ->
+          throw new SQLException("the journal row of " + key + " has the unknown state " + state);
     };
   }
 

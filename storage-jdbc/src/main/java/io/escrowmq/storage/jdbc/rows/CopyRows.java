@@ -71,7 +71,8 @@ public final class CopyRows {
                 .putLong(id.getLeastSignificantBits());
         case String text -> addSized(text.getBytes(UTF_8));
         case byte[] raw -> addSized(raw);
-        default -> throw new IllegalArgumentException("unsupported column value of " + value.getClass());
+        default ->
+            throw new IllegalArgumentException("unsupported column value of " + value.getClass());
       }
     }
   }

@@ -24,7 +24,7 @@ public record PreparedBatch(
     List<@Nullable MessageRow> rows,
     boolean durable,
     long bytes,
-    Optional<TakenRows> taken) {
+    Optional<IntakeRowsToDelete> taken) {
 
   /**
    * Validates and copies a batch.
@@ -52,12 +52,13 @@ public record PreparedBatch(
   public static void requireKnown(Durability durability) {
     if (durability == Durability.REPLICATED) {
       throw new IllegalArgumentException(
-          "the jdbc engine does not manage replicas: let the database replicate, and choose" + " durability written or durable");
+          "the jdbc engine does not manage replicas: let the database replicate, and choose"
+              + " durability written or durable");
     }
   }
 
   /** Returns a copy that also deletes the given intake rows. */
-  public PreparedBatch taking(TakenRows rowsOfIntake) {
+  public PreparedBatch taking(IntakeRowsToDelete rowsOfIntake) {
     return new PreparedBatch(mutations, rows, durable, bytes, Optional.of(rowsOfIntake));
   }
 

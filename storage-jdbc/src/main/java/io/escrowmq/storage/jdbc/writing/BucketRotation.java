@@ -146,7 +146,8 @@ final class BucketRotation {
       if (!warned) {
         warned = true;
         LOG.warn(
-            "table {} cannot be created; messages are still written to {}, and the creation" + " will be retried: {}",
+            "table {} cannot be created; messages are still written to {}, and the creation"
+                + " will be retried: {}",
             next.messages(),
             current.messages(),
             SqlFailure.firstLine(e));

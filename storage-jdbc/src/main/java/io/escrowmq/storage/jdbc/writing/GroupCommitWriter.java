@@ -31,7 +31,7 @@ public final class GroupCommitWriter implements Runnable {
   private final OwnerCache cache;
   private final JobQueue jobs;
   private final ReceiptDispatcher receiptDispatcher;
-  private final StoreCondition condition;
+  private final StoreHealthTracker condition;
   private final WriteDeadlineWatchdog writeDeadlineWatchdog;
   private final TimeSource time;
   private @Nullable WriterSession session;
@@ -65,7 +65,7 @@ public final class GroupCommitWriter implements Runnable {
 
   /** The writer's dependencies: the store's health, the watchdog and the clock. */
   public record WriterDependencies(
-      StoreCondition condition, WriteDeadlineWatchdog writeDeadlineWatchdog, TimeSource time) {}
+      StoreHealthTracker condition, WriteDeadlineWatchdog writeDeadlineWatchdog, TimeSource time) {}
 
   @Override
   public void run() {
@@ -92,7 +92,9 @@ public final class GroupCommitWriter implements Runnable {
         last.leave();
       } catch (SQLException | JdbiException e) {
         LOG.info(
-            "could not release the store, so the next server will wait a few seconds for" + " it: {}", SqlFailure.firstLine(e));
+            "could not release the store, so the next server will wait a few seconds for"
+                + " it: {}",
+            SqlFailure.firstLine(e));
       }
       close(last);
     }
@@ -187,17 +189,17 @@ public final class GroupCommitWriter implements Runnable {
     GroupOverlay committed = preparedGroup.groupOverlay();
     if (preparedGroup.changes()) {
       cache.tail().keep(committed);
-      committed.ids.values().forEach(this::lowerFloor);
+      committed.ids.values().forEach(this::lowerDueTimeBound);
       cache.queueHeadCache().publish(committed.headsAfter());
     }
     condition.written(committed.storeCounters);
     receiptDispatcher.complete(preparedGroup);
   }
 
-  private void lowerFloor(GroupOverlay.IdState id) {
+  private void lowerDueTimeBound(GroupOverlay.IdState id) {
     HeldRow held = id.held;
     if (held != null) {
-      cache.floors().lower(held.entry().kind(), held.entry().wakeAtMs());
+      cache.dueTimeLowerBounds().lower(held.entry().kind(), held.entry().wakeAtMs());
     }
   }
 
@@ -252,7 +254,8 @@ public final class GroupCommitWriter implements Runnable {
   }
 
   /**
-   * Determines, from the number of the last group, whether a commit succeeded although its connection was lost.
+   * Determines, from the number of the last group, whether a commit succeeded although its
+   * connection was lost.
    */
   private void resolveInDoubtCommit(
       PreparedGroup preparedGroup, WriterSession lost, SQLException failure, int attempt) {
@@ -326,7 +329,7 @@ public final class GroupCommitWriter implements Runnable {
     WriterSession lost = session;
     session = null;
     cache.tail().clear();
-    cache.floors().reset();
+    cache.dueTimeLowerBounds().reset();
     if (lost != null) {
       close(lost);
     }

@@ -1,7 +1,7 @@
 package io.escrowmq.storage.jdbc.writing;
 
 import io.escrowmq.storage.jdbc.database.SqlFailure;
-import io.escrowmq.storage.jdbc.database.StoreTakenOver;
+import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import org.jdbi.v3.core.Handle;
@@ -91,12 +91,13 @@ record GroupLog(Handle handle, boolean guarded) {
   }
 
   /**
-   * Inserts the row of the last group. Throws {@link StoreTakenOver} if another session has already
-   * written it.
+   * Inserts the row of the last group. Throws {@link StoreTakenOverException} if another session
+   * has already written it.
    */
   void add(long epoch, StoreCounters storeCounters) throws SQLException {
     if (!insert(epoch, storeCounters)) {
-      throw new StoreTakenOver("group " + storeCounters.lastGroup + " cannot be written with epoch " + epoch);
+      throw new StoreTakenOverException(
+          "group " + storeCounters.lastGroup + " cannot be written with epoch " + epoch);
     }
     if (storeCounters.lastGroup % TRIM_STEP == 0) {
       handle.execute(

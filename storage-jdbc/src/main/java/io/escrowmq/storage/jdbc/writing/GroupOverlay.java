@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The store as one group sees it: the data that was read from the database, plus the changes of the
- * group's batches so far. {@link GroupWork} modifies the overlay, and {@link GroupFlush} writes the
- * difference. Not thread-safe.
+ * group's batches so far. {@link GroupBatchEvaluator} modifies the overlay, and {@link
+ * GroupFlusher} writes the difference. Not thread-safe.
  */
 final class GroupOverlay {
 

@@ -35,7 +35,7 @@ public final class JdbcRetentionTask {
   private final JobQueue jobs;
   private final BucketRegistry bucketRegistry;
   private final RetentionDeleter retentionDeleter;
-  private final StoreCondition condition;
+  private final StoreHealthTracker condition;
   private final RetentionClock clock;
   private final ToldReaders queueReaders = new ToldReaders();
   private @Nullable BucketSummary counted;
@@ -46,7 +46,7 @@ public final class JdbcRetentionTask {
       JobQueue jobs,
       BucketRegistry bucketRegistry,
       RetentionDeleter retentionDeleter,
-      StoreCondition condition,
+      StoreHealthTracker condition,
       RetentionClock clock) {
     this.readerPool = readerPool;
     this.jobs = jobs;
@@ -143,7 +143,8 @@ public final class JdbcRetentionTask {
     lastWarnedBucket = jdbcBucket;
     if (SqlFailure.of(reason) != SqlFailure.RETRY) {
       LOG.warn(
-          "table {} is past the retention but cannot be dropped: {}. Fix the cause; every" + " retention run retries the drop, and overdue messages are deleted one by one",
+          "table {} is past the retention but cannot be dropped: {}. Fix the cause; every"
+              + " retention run retries the drop, and overdue messages are deleted one by one",
           jdbcBucket.messages(),
           SqlFailure.firstLine(reason));
       return;
@@ -164,7 +165,9 @@ public final class JdbcRetentionTask {
                     .findFirst())
             .orElse("a session that has ended meanwhile");
     LOG.warn(
-        "table {} is past the retention but cannot be dropped while it is in use by {};" + " every retention run retries the drop. To end a session that stays in a" + " transaction: select pg_terminate_backend(pid)",
+        "table {} is past the retention but cannot be dropped while it is in use by {};"
+            + " every retention run retries the drop. To end a session that stays in a"
+            + " transaction: select pg_terminate_backend(pid)",
         jdbcBucket.messages(),
         blocker);
   }

@@ -45,7 +45,8 @@ public final class JobQueue {
       }
       if (pendingBytes + writerJob.bytes() > options.pendingBytes()) {
         throw new StorageException.Overloaded(
-            "the database does not keep up: " + pendingBytes + " bytes are waiting to be written", RETRY_AFTER);
+            "the database does not keep up: " + pendingBytes + " bytes are waiting to be written",
+            RETRY_AFTER);
       }
       pendingBytes += writerJob.bytes();
       pending.add(writerJob);

@@ -7,6 +7,6 @@ import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
 public record OwnerCache(
     QueueHeadCache queueHeadCache,
     TailCache tail,
-    DueTimeLowerBounds floors,
+    DueTimeLowerBounds dueTimeLowerBounds,
     BucketRegistry bucketRegistry,
     StoredDecisions storedDecisions) {}

@@ -9,7 +9,7 @@ import io.escrowmq.storage.jdbc.buckets.BucketSummary;
 import io.escrowmq.storage.jdbc.buckets.BucketTables;
 import io.escrowmq.storage.jdbc.buckets.JdbcBucket;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
-import io.escrowmq.storage.jdbc.database.StoreTakenOver;
+import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
 import io.escrowmq.storage.jdbc.rows.BulkStatement;
 import io.escrowmq.storage.jdbc.rows.QueueHead;
 import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
@@ -230,7 +230,8 @@ public final class RetentionDeleter {
     if (!rows.isEmpty()
         && session.sqlDialect().execute(session.handle(), BulkStatement.TRIM_QUEUE, rows)
             != rows.size()) {
-      throw new StoreTakenOver("the stored queue heads differ from those that retention expected");
+      throw new StoreTakenOverException(
+          "the stored queue heads differ from those that retention expected");
     }
     return raised;
   }

@@ -3,7 +3,7 @@ package io.escrowmq.storage.jdbc.writing;
 import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import io.escrowmq.storage.jdbc.database.SerializationFailures;
 import io.escrowmq.storage.jdbc.database.SessionLocks;
-import io.escrowmq.storage.jdbc.database.StoreTakenOver;
+import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
 import io.escrowmq.storage.jdbc.writing.GroupLog.Newest;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -50,7 +50,7 @@ public final class StoreClaim {
    * Takes the lock, or waits for the last owner's heartbeats to stop. Called before the first
    * transaction of a connection.
    *
-   * @throws StoreTakenOver if another server owns the store
+   * @throws StoreTakenOverException if another server owns the store
    */
   void begin(Handle handle, GroupLog groups) throws SQLException {
     connectionFactory.requireLease(handle);
@@ -66,7 +66,7 @@ public final class StoreClaim {
    * Checks, within the first transaction, that the session may continue after this row. Any later
    * owner either sees the session's row or takes its number.
    *
-   * @throws StoreTakenOver if the session may not continue
+   * @throws StoreTakenOverException if the session may not continue
    */
   void follow(Handle handle, Newest newest) throws SQLException {
     connectionFactory.requireLease(handle);
@@ -76,12 +76,12 @@ public final class StoreClaim {
     }
     if (ownEpoch == GroupLog.NO_OWNER) {
       if (!isFree(newest)) {
-        throw new StoreTakenOver("the store has a new owner");
+        throw new StoreTakenOverException("the store has a new owner");
       }
     } else if (newest.epoch() < ownEpoch || newest.epoch() > triedEpoch) {
       // Fails even if the other server is gone, because this server has cached topics and users
       // from before.
-      throw new StoreTakenOver("the newest group was not written by this server");
+      throw new StoreTakenOverException("the newest group was not written by this server");
     }
   }
 
@@ -107,7 +107,7 @@ public final class StoreClaim {
         return;
       }
     }
-    throw new StoreTakenOver("the store is locked");
+    throw new StoreTakenOverException("the store is locked");
   }
 
   private void awaitOwnerSilence(GroupLog groups) throws SQLException {
@@ -117,7 +117,7 @@ public final class StoreClaim {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_INTERVAL_MS));
       newest = SerializationFailures.withRetries(groups::newest);
       if (newest.number() != first.number() && !isFree(newest)) {
-        throw new StoreTakenOver("the store's current owner is still writing");
+        throw new StoreTakenOverException("the store's current owner is still writing");
       }
     }
     silentGroup = newest.number();

@@ -21,7 +21,7 @@ public final class WriteDeadlineWatchdog implements AutoCloseable {
 
   private final JobQueue jobs;
   private final ReceiptDispatcher receiptDispatcher;
-  private final StoreCondition condition;
+  private final StoreHealthTracker condition;
   private final TimeSource time;
   private final long deadlineNs;
   private final ScheduledExecutorService thread =
@@ -33,7 +33,7 @@ public final class WriteDeadlineWatchdog implements AutoCloseable {
   public WriteDeadlineWatchdog(
       JobQueue jobs,
       ReceiptDispatcher receiptDispatcher,
-      StoreCondition condition,
+      StoreHealthTracker condition,
       TimeSource time,
       long deadlineMs) {
     this.jobs = jobs;

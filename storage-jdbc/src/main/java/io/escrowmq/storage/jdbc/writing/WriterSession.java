@@ -178,7 +178,7 @@ public final class WriterSession {
     }
     initial.bucketRotation.rotateIfFull(groupOverlay.storeCounters);
     new GroupPrefetcher(handle, sqlDialect, queueHeadCache).fill(groupOverlay, group);
-    GroupWork work = new GroupWork(groupOverlay, clockMs, storedDecisions);
+    GroupBatchEvaluator work = new GroupBatchEvaluator(groupOverlay, clockMs, storedDecisions);
     List<BatchResult> results = new ArrayList<>(group.size());
     boolean changes = false;
     for (WriterJob.Write job : group) {
@@ -194,15 +194,15 @@ public final class WriterSession {
       }
     }
     if (changes) {
-      GroupFlush groupFlush = new GroupFlush(handle, sqlDialect, bucketRegistry);
+      GroupFlusher groupFlusher = new GroupFlusher(handle, sqlDialect, bucketRegistry);
       if (groupOverlay.heads.values().stream().anyMatch(GroupOverlay.Head::isTrimmed)) {
         // Deleting messages changes the counters, so they are written last.
-        groupFlush.write(groupOverlay);
+        groupFlusher.write(groupOverlay);
         write(groupOverlay.storeCounters);
       } else {
         // A writer that has lost the store finds out before it sends all the data.
         write(groupOverlay.storeCounters);
-        groupFlush.write(groupOverlay);
+        groupFlusher.write(groupOverlay);
       }
     }
     return new PreparedGroup(groupOverlay, group, results, changes, durable);

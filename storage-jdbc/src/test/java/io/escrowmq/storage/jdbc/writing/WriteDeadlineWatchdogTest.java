@@ -20,8 +20,8 @@ class WriteDeadlineWatchdogTest {
   private static final long DEADLINE_MS = 1_000;
 
   private final ManualTimeSource time = new ManualTimeSource();
-  private final StoreCondition condition =
-      new StoreCondition(
+  private final StoreHealthTracker condition =
+      new StoreHealthTracker(
           new CommitDurability(Set.of(), Set.of(), Optional.empty()), new StoreCounters());
   private final WriteDeadlineWatchdog writeDeadlineWatchdog =
       new WriteDeadlineWatchdog(

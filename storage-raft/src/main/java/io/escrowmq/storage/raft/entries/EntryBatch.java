@@ -10,7 +10,7 @@ final class EntryBatch {
 
   private static final int BUFFER_BYTES = 1024 * 1024;
 
-  private final List<RecordHead> heads = new ArrayList<>();
+  private final List<EntryRecordHeader> heads = new ArrayList<>();
   private ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
   private long position;
 
@@ -22,7 +22,7 @@ final class EntryBatch {
   }
 
   /** Returns the entries' record headers, in order. */
-  List<RecordHead> heads() {
+  List<EntryRecordHeader> heads() {
     return heads;
   }
 
@@ -31,7 +31,7 @@ final class EntryBatch {
     return position + buffer.position();
   }
 
-  void add(EntryFile file, RecordHead head, byte[] bytes) throws IOException {
+  void add(EntryFile file, EntryRecordHeader head, byte[] bytes) throws IOException {
     long needed = head.recordBytes();
     if (needed > buffer.remaining()) {
       write(file);

@@ -74,17 +74,17 @@ final class EntryFile implements Closeable {
     long after = index == last() ? end : position(index + 1);
     ByteBuffer record = ByteBuffer.allocate((int) (after - at));
     file.readWhole(record, at);
-    RecordHead head =
-        record.hasRemaining() ? null : RecordHead.decode(header.number(), record.flip(), 0);
+    EntryRecordHeader head =
+        record.hasRemaining() ? null : EntryRecordHeader.decode(header.number(), record.flip(), 0);
     byte[] body = new byte[head == null ? 0 : head.length()];
-    if (head == null || head.bodyCrc() != RecordHead.bodyCrc(bodyOf(record, body))) {
+    if (head == null || head.bodyCrc() != EntryRecordHeader.bodyCrc(bodyOf(record, body))) {
       throw new IOException("entry " + index + " in " + path + " is damaged");
     }
     return body;
   }
 
   private static ByteBuffer bodyOf(ByteBuffer record, byte[] body) {
-    record.get(RecordHead.BYTES, body);
+    record.get(EntryRecordHeader.BYTES, body);
     return ByteBuffer.wrap(body);
   }
 
@@ -146,7 +146,7 @@ final class EntryFile implements Closeable {
   }
 
   /** Registers the next entry, which is at {@link #end}. */
-  void add(RecordHead head) {
+  void add(EntryRecordHeader head) {
     if (count == positions.length) {
       positions = Arrays.copyOf(positions, 2 * count);
     }

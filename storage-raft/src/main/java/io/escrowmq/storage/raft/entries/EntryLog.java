@@ -75,7 +75,7 @@ public final class EntryLog implements AutoCloseable {
     Map<Long, EntryFile> known = new HashMap<>();
     for (Path path : paths()) {
       DiskFile file = disk.open(path);
-      Optional<FileHeader> header = FileScan.header(path, file);
+      Optional<FileHeader> header = EntryFileScanner.header(path, file);
       EntryFile next = new EntryFile(path, file, header.orElse(FileHeader.UNUSED));
       if (header.isPresent()) {
         known.put(header.get().number(), next);
@@ -102,9 +102,9 @@ public final class EntryLog implements AutoCloseable {
     }
     spare.addAll(known.values());
     for (int i = 0; i < files.size() - 1; i++) {
-      new FileScan(files.get(i)).readFull(files.get(i + 1).header().first() - 1);
+      new EntryFileScanner(files.get(i)).readFull(files.get(i + 1).header().first() - 1);
     }
-    opening = new FileScan(newest).readNewest();
+    opening = new EntryFileScanner(newest).readNewest();
     last = newest.last();
     disk.forceDirectory(directory); // the newest file's directory entry may not be durable yet
     deleteSpares();
@@ -168,7 +168,7 @@ public final class EntryLog implements AutoCloseable {
     applyChange(() -> {
       entryBatch.begin(files.getLast());
       for (EntryData entryData : entries) {
-        long end = entryBatch.end() + RecordHead.recordBytes(entryData.bytes().length);
+        long end = entryBatch.end() + EntryRecordHeader.recordBytes(entryData.bytes().length);
         if (end > fileBytes && entryBatch.end() > FileHeader.PAGE_BYTES) {
           finishBatch();
           EntryFile next = begin(last + 1, files.getLast().header(), first);
@@ -176,10 +176,11 @@ public final class EntryLog implements AutoCloseable {
           entryBatch.begin(files.getLast());
         }
         long index = last + entryBatch.heads().size() + 1;
-        int crc = RecordHead.bodyCrc(ByteBuffer.wrap(entryData.bytes()));
+        int crc = EntryRecordHeader.bodyCrc(ByteBuffer.wrap(entryData.bytes()));
         entryBatch.add(
             files.getLast(),
-            new RecordHead(entryData.bytes().length, index, last, opening, entryData.marked(), crc),
+            new EntryRecordHeader(
+                entryData.bytes().length, index, last, opening, entryData.marked(), crc),
             entryData.bytes());
       }
       finishBatch();
@@ -208,9 +209,8 @@ public final class EntryLog implements AutoCloseable {
         if (dropped > 0) {
           files
               .getLast()
-              .keep(
-                  index); // otherwise the dropped files would be reported missing when the log is
-                          // opened
+              .keep(index); // otherwise the dropped files would be reported missing when the log is
+          // opened
         }
         lock.writeLock().lock();
         try {
@@ -305,7 +305,8 @@ public final class EntryLog implements AutoCloseable {
 
   private void applyChange(Change change) throws IOException {
     if (failed) {
-      throw new IOException("the log in " + directory + " accepts no changes after an earlier failure");
+      throw new IOException(
+          "the log in " + directory + " accepts no changes after an earlier failure");
     }
     failed = true;
     change.make();

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 final class ClientHandshake extends ByteToMessageDecoder {
 
   private final MemberSecret secret;
-  private final HeldWrites writes;
+  private final PreAuthWriteBuffer writes;
   private final byte[] nonce = MemberRandomness.bytes(SecretHandshake.NONCE_BYTES);
 
-  ClientHandshake(MemberSecret secret, HeldWrites writes) {
+  ClientHandshake(MemberSecret secret, PreAuthWriteBuffer writes) {
     this.secret = secret;
     this.writes = writes;
   }
@@ -53,7 +53,7 @@ final class ClientHandshake extends ByteToMessageDecoder {
       throws IOException {
     if (in.getByte(in.readerIndex()) == SecretHandshake.TRANSPORT) {
       if (SecretHandshake.skipResponse(in)) {
-        if (!secret.isEarlierListener(context.channel())) {
+        if (!secret.isLegacyListener(context.channel())) {
           throw new IOException("it did not prove that it is a member");
         }
         finish(context);
@@ -62,12 +62,12 @@ final class ClientHandshake extends ByteToMessageDecoder {
     }
     @Nullable Challenge challenge = SecretHandshake.readChallenge(in);
     if (challenge != null) {
-      answer(context, challenge);
+      sendProof(context, challenge);
       finish(context);
     }
   }
 
-  private void answer(ChannelHandlerContext context, Challenge challenge) throws IOException {
+  private void sendProof(ChannelHandlerContext context, Challenge challenge) throws IOException {
     byte[] known = secret.file().readOther(challenge.secret());
     ConnectionEndpoints connectionEndpoints = ConnectionEndpoints.connected(context.channel());
     byte[] expected =

@@ -32,7 +32,7 @@ public final class EntryLogStorage implements LogStorage {
   private static final int CACHED_ENTRIES = 4;
 
   private final Path directory;
-  private final SyncTimes syncs;
+  private final SyncLatencyTracker syncs;
 
   /**
    * The last few entries, newest first. For each batch and each heartbeat, JRaft looks up the epoch
@@ -45,7 +45,7 @@ public final class EntryLogStorage implements LogStorage {
   private record Opened(EntryLog entries, LogEntryCodecFactory codec) {}
 
   /** Opened by {@link #init}. */
-  public EntryLogStorage(Path directory, SyncTimes syncs) {
+  public EntryLogStorage(Path directory, SyncLatencyTracker syncs) {
     this.directory = directory;
     this.syncs = syncs;
   }
@@ -154,7 +154,8 @@ public final class EntryLogStorage implements LogStorage {
             newest.clear();
             log.restart(next); // JRaft may report only afterwards that a snapshot covers the gap
           } else if (next <= log.last()) {
-            throw new IOException("entry " + next + " already exists; the log ends at " + log.last());
+            throw new IOException(
+                "entry " + next + " already exists; the log ends at " + log.last());
           }
           log.append(added.stream().map(entry -> encoded(entry, encoder)).toList());
         });

@@ -27,13 +27,13 @@ final class IsolationTracker {
 
   private boolean hadContact;
   private boolean wasCutOff;
-  private long heardNanos;
+  private long lastContactNanos;
 
   /**
    * The last time at which there was a leader. This may have been this member, which then receives
    * no requests.
    */
-  private long ledNanos;
+  private long leaderSeenNanos;
 
   /**
    * The time since which this member has heard from other members, after a partition or for the
@@ -46,19 +46,20 @@ final class IsolationTracker {
 
   IsolationTracker(TimeSource clock) {
     this.clock = clock;
-    this.ledNanos = clock.nanos();
+    this.leaderSeenNanos = clock.nanos();
   }
 
   /** Records that there is a leader. */
   synchronized void onLeaderKnown() {
-    ledNanos = clock.nanos();
+    leaderSeenNanos = clock.nanos();
     graceUsed = false;
   }
 
   synchronized void onContact(Duration election) {
     long now = clock.nanos();
     long silence = PARTITION_TIMEOUTS * election.toNanos();
-    boolean isBack = hadContact && now - heardNanos > silence && now - ledNanos > silence;
+    boolean isBack =
+        hadContact && now - lastContactNanos > silence && now - leaderSeenNanos > silence;
     if (isBack && !graceUsed) {
       wasCutOff = true;
       graceUsed = true;
@@ -68,17 +69,17 @@ final class IsolationTracker {
       endedNanos = now;
     }
     hadContact = true;
-    heardNanos = now;
+    lastContactNanos = now;
   }
 
   /** Returns how long there has been no leader although members can reach each other. */
   synchronized Duration leaderless(Duration election) {
     long now = clock.nanos();
-    boolean silent = now - heardNanos > PARTITION_TIMEOUTS * election.toNanos();
+    boolean silent = now - lastContactNanos > PARTITION_TIMEOUTS * election.toNanos();
     if (!hadContact || silent && !graceUsed) {
       return Duration.ZERO;
     }
-    return Duration.ofNanos(Math.min(now - ledNanos, now - endedNanos));
+    return Duration.ofNanos(Math.min(now - leaderSeenNanos, now - endedNanos));
   }
 
   /** Records that another member requested this member's vote. */
@@ -90,7 +91,7 @@ final class IsolationTracker {
    * Whether a leader that this member has not heard from may still exist. False if all {@code
    * others} are candidates.
    */
-  synchronized boolean hasJustEnded(Duration election, int others) {
+  synchronized boolean isInGracePeriod(Duration election, int others) {
     return wasCutOff
         && clock.nanos() - endedNanos < GRACE_TIMEOUTS * election.toNanos()
         && candidates.size() < others;

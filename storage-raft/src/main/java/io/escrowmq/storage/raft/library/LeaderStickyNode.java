@@ -23,13 +23,13 @@ public class LeaderStickyNode extends NodeImpl {
   /**
    * Bound while this member starts an election at its leader's request, for a leadership transfer.
    */
-  private static final ScopedValue<Boolean> INVITED = ScopedValue.newInstance();
+  private static final ScopedValue<Boolean> LEADERSHIP_TRANSFER = ScopedValue.newInstance();
 
   /**
    * The number of a field in the vote request that is unknown to JRaft, and marks a leadership
    * transfer.
    */
-  private static final int INVITED_FIELD = 9870;
+  private static final int TRANSFER_FIELD = 9870;
 
   private final IsolationTracker isolationTracker;
 
@@ -53,23 +53,23 @@ public class LeaderStickyNode extends NodeImpl {
    * Returns the request to send, adding the transfer mark to a vote request during a leadership
    * transfer.
    */
-  public static Object marked(Object request) {
-    return request instanceof RequestVoteRequest vote && INVITED.isBound()
-        ? invited(vote)
+  public static Object markIfTransfer(Object request) {
+    return request instanceof RequestVoteRequest vote && LEADERSHIP_TRANSFER.isBound()
+        ? withTransferMark(vote)
         : request;
   }
 
-  public static RequestVoteRequest invited(RequestVoteRequest request) {
+  public static RequestVoteRequest withTransferMark(RequestVoteRequest request) {
     UnknownFieldSet.Field yes = UnknownFieldSet.Field.newBuilder().addVarint(1).build();
     return request.toBuilder()
-        .setUnknownFields(UnknownFieldSet.newBuilder().addField(INVITED_FIELD, yes).build())
+        .setUnknownFields(UnknownFieldSet.newBuilder().addField(TRANSFER_FIELD, yes).build())
         .build();
   }
 
   @Override
   public @Nullable Message handleTimeoutNowRequest(
       TimeoutNowRequest request, RpcRequestClosure done) {
-    return ScopedValue.where(INVITED, true)
+    return ScopedValue.where(LEADERSHIP_TRANSFER, true)
         .call(() -> super.handleTimeoutNowRequest(request, done));
   }
 
@@ -90,7 +90,7 @@ public class LeaderStickyNode extends NodeImpl {
   }
 
   private boolean hasJustReconnected() {
-    return isolationTracker.hasJustEnded(electionTimeout(), getCurrentConf().size() - 1);
+    return isolationTracker.isInGracePeriod(electionTimeout(), getCurrentConf().size() - 1);
   }
 
   private Duration electionTimeout() {
@@ -113,7 +113,7 @@ public class LeaderStickyNode extends NodeImpl {
   public Message handleRequestVoteRequest(RequestVoteRequest request) {
     PeerId leader = getLeaderId();
     boolean follows = leader != null && !leader.equals(getNodeId().getPeerId());
-    if (follows && !request.getUnknownFields().hasField(INVITED_FIELD)) {
+    if (follows && !request.getUnknownFields().hasField(TRANSFER_FIELD)) {
       // A pre-vote request with the newest possible log can be denied only because the leader was
       // heard from recently.
       Message answer =

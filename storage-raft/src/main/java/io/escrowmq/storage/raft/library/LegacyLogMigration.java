@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Converts the Raft log of an earlier release, stored in JRaft's RocksDB, into an {@link EntryLogStorage} when it is opened.
+ * Converts the Raft log of an earlier release, stored in JRaft's RocksDB, into an {@link
+ * EntryLogStorage} when it is opened.
  */
 final class LegacyLogMigration {
 

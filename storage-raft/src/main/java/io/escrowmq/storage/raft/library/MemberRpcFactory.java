@@ -47,12 +47,13 @@ public final class MemberRpcFactory extends BoltRaftRpcFactory {
   @Override
   public @Nullable ConfigHelper<RpcClient> defaultJRaftClientConfigHelper(RpcOptions options) {
     if (!(options instanceof MemberOptions member)) {
-      throw new IllegalArgumentException("connections to members require member options, got " + options);
+      throw new IllegalArgumentException(
+          "connections to members require member options, got " + options);
     }
     return client -> {
       if (client instanceof BoltRpcClient bolt) {
         member
-            .proof()
+            .authentication()
             .ifPresent(proof ->
                 bolt.getRpcClient()
                     .option(BoltClientOption.EXTENDED_NETTY_CHANNEL_HANDLER, proof.connecting()));

@@ -37,7 +37,7 @@ public final class MemberSecret implements MemberAuthentication {
   private final String self;
   private final Supplier<? extends Collection<String>> others;
   private final TimeSource clock;
-  private final LocalSockets sockets = new LocalSockets();
+  private final SocketOwnerLookup sockets = new SocketOwnerLookup();
   private final Set<String> authenticated = ConcurrentHashMap.newKeySet();
   private final AtomicLong quietUntil;
 
@@ -79,7 +79,7 @@ public final class MemberSecret implements MemberAuthentication {
   }
 
   /** Whether a caller that does not authenticate is a member of an earlier release. */
-  boolean isEarlierMember(Channel caller) {
+  boolean isLegacyMember(Channel caller) {
     return !authenticated.containsAll(others.get())
         && caller.remoteAddress() instanceof InetSocketAddress there
         && caller.localAddress() instanceof InetSocketAddress here
@@ -87,7 +87,7 @@ public final class MemberSecret implements MemberAuthentication {
   }
 
   /** Whether a listener that does not support secrets is a member of an earlier release. */
-  boolean isEarlierListener(Channel listener) {
+  boolean isLegacyListener(Channel listener) {
     return listener.remoteAddress() instanceof InetSocketAddress there
         && sockets.isOwnListener(there);
   }
@@ -98,7 +98,9 @@ public final class MemberSecret implements MemberAuthentication {
     long until = quietUntil.get();
     if (now - until >= 0 && quietUntil.compareAndSet(until, now + LOG_INTERVAL_NANOS)) {
       log.warn(
-          "{} was refused at the members' port: {}. Members without certificates must run" + " under the same account on one machine; otherwise give them certificates" + " (escrowmq.storage.raft.tls-certificate)",
+          "{} was refused at the members' port: {}. Members without certificates must run"
+              + " under the same account on one machine; otherwise give them certificates"
+              + " (escrowmq.storage.raft.tls-certificate)",
           caller.remoteAddress(),
           reason);
     }
@@ -116,7 +118,7 @@ public final class MemberSecret implements MemberAuthentication {
   @Override
   public ExtendedNettyChannelHandler connecting() {
     return new FrontHandlers(() -> {
-      HeldWrites writes = new HeldWrites();
+      PreAuthWriteBuffer writes = new PreAuthWriteBuffer();
       return List.of(new ClientHandshake(this, writes), writes);
     });
   }

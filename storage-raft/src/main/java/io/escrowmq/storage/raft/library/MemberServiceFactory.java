@@ -10,14 +10,15 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Gives JRaft its default components, except for the log and vote storage, which are replaced because JRaft waits for their syncs.
+ * Gives JRaft its default components, except for the log and vote storage, which are replaced
+ * because JRaft waits for their syncs.
  */
 public final class MemberServiceFactory extends DefaultJRaftServiceFactory {
 
-  private final SyncTimes syncs;
+  private final SyncLatencyTracker syncs;
   private final Queue<Lifecycle<?>> files = new ConcurrentLinkedQueue<>();
 
-  public MemberServiceFactory(SyncTimes syncs) {
+  public MemberServiceFactory(SyncLatencyTracker syncs) {
     this.syncs = syncs;
   }
 

@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
 /**
- * Replaces JRaft's default timer factory, whose timers wake up at a fixed rate. Each node has four timers, so an idle server would wake up a thousand times a second.
+ * Replaces JRaft's default timer factory, whose timers wake up at a fixed rate. Each node has four
+ * timers, so an idle server would wake up a thousand times a second.
  */
 @SPI(priority = 10)
 public final class MemberTimers extends DefaultRaftTimerFactory {

@@ -81,7 +81,9 @@ public final class MemberTls implements MemberAuthentication {
       case RENEWED -> log.info("the members' certificate {} was renewed", certificate);
       case REFUSED ->
           log.warn(
-              "the changed certificate for members, {}, or its key or authority cannot be" + " used ({}); new connections still use the previous certificate. Provide" + " matching PEM files.",
+              "the changed certificate for members, {}, or its key or authority cannot be"
+                  + " used ({}); new connections still use the previous certificate. Provide"
+                  + " matching PEM files.",
               certificate,
               files.problem().orElse(""));
     }

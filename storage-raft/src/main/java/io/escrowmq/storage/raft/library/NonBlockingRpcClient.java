@@ -83,12 +83,12 @@ final class NonBlockingRpcClient implements RpcClient {
       InvokeCallback callback,
       long timeoutMs)
       throws InterruptedException, RemotingException {
-    boolean votes = request instanceof RequestVoteRequest vote && !vote.getPreVote();
-    long effectiveTimeoutMs = votes ? VOTE_TIMEOUT_FACTOR * timeoutMs : timeoutMs;
-    Object marked = LeaderStickyNode.marked(request);
+    boolean isVoteRequest = request instanceof RequestVoteRequest vote && !vote.getPreVote();
+    long effectiveTimeoutMs = isVoteRequest ? VOTE_TIMEOUT_FACTOR * timeoutMs : timeoutMs;
+    Object marked = LeaderStickyNode.markIfTransfer(request);
     if (client.checkConnection(endpoint)) {
       client.invokeAsync(
-          endpoint, marked, context, listening(endpoint, callback), effectiveTimeoutMs);
+          endpoint, marked, context, trackingResponses(endpoint, callback), effectiveTimeoutMs);
     } else {
       var _ =
           Thread.ofVirtual()
@@ -98,7 +98,7 @@ final class NonBlockingRpcClient implements RpcClient {
     }
   }
 
-  private InvokeCallback listening(Endpoint endpoint, InvokeCallback callback) {
+  private InvokeCallback trackingResponses(Endpoint endpoint, InvokeCallback callback) {
     long _ = lastResponse.computeIfAbsent(endpoint, _ -> clock.nanos());
     return new InvokeCallback() {
       @Override

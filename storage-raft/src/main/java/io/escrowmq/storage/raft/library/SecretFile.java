@@ -50,7 +50,7 @@ record SecretFile(Path path) {
     if (supportsPosixPermissions(path)) {
       Files.createFile(next, PosixFilePermissions.asFileAttribute(OWNER));
     }
-    SmallFile.write(path, HexFormat.of().formatHex(MemberRandomness.bytes(SECRET_BYTES)));
+    AtomicFileWriter.write(path, HexFormat.of().formatHex(MemberRandomness.bytes(SECRET_BYTES)));
   }
 
   private static boolean supportsPosixPermissions(Path path) {

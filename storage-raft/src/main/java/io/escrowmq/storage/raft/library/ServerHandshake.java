@@ -41,7 +41,7 @@ final class ServerHandshake extends ByteToMessageDecoder {
             .schedule(
                 () -> {
                   // Members of earlier releases keep connections open that they do not use yet.
-                  if (!context.isRemoved() && !secret.isEarlierMember(context.channel())) {
+                  if (!context.isRemoved() && !secret.isLegacyMember(context.channel())) {
                     refuse(context, "it did not authenticate in time");
                   }
                 },
@@ -55,7 +55,7 @@ final class ServerHandshake extends ByteToMessageDecoder {
     if (expected != null) {
       verify(context, in, expected);
     } else if (!startsWithGreeting(in)) {
-      if (secret.isEarlierMember(context.channel())) {
+      if (secret.isLegacyMember(context.channel())) {
         context.pipeline().remove(this);
       } else {
         in.skipBytes(in.readableBytes());

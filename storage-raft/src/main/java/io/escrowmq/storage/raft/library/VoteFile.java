@@ -40,7 +40,7 @@ final class VoteFile implements RaftMetaStorage {
   private static final String LEGACY_FILE = "raft_meta";
 
   private final Path directory;
-  private final SyncTimes syncs;
+  private final SyncLatencyTracker syncs;
   private @Nullable NodeImpl node;
   private @Nullable DiskFile file;
   private Vote vote = new Vote(0, 0, PeerId.emptyPeer().toString());
@@ -52,7 +52,7 @@ final class VoteFile implements RaftMetaStorage {
   private record Vote(long write, long epoch, String member) {}
 
   /** Opened by {@link #init}. */
-  VoteFile(Path directory, SyncTimes syncs) {
+  VoteFile(Path directory, SyncLatencyTracker syncs) {
     this.directory = directory;
     this.syncs = syncs;
   }
@@ -63,7 +63,7 @@ final class VoteFile implements RaftMetaStorage {
     Path path = directory.resolve("votes");
     try {
       if (!Files.exists(path)) {
-        SmallFile.write(path, initialContent(legacyVote(options)).array());
+        AtomicFileWriter.write(path, initialContent(legacyVote(options)).array());
         Files.deleteIfExists(directory.resolve(LEGACY_FILE));
       }
       DiskFile opened = Disk.real().open(path);

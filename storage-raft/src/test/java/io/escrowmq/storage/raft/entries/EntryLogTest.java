@@ -163,11 +163,11 @@ final class EntryLogTest {
       }
     }
     Path file = files().getFirst();
-    flip(file, FileHeader.PAGE_BYTES + 3 * RecordHead.recordBytes(1000) + 500);
+    flip(file, FileHeader.PAGE_BYTES + 3 * EntryRecordHeader.recordBytes(1000) + 500);
     assertThatThrownBy(() -> EntryLog.open(disk, folder, 1 << 20))
         .hasMessageContaining("damaged after entry 3");
-    flip(file, FileHeader.PAGE_BYTES + 3 * RecordHead.recordBytes(1000) + 500);
-    flip(file, FileHeader.PAGE_BYTES + 4 * RecordHead.recordBytes(1000) + 500);
+    flip(file, FileHeader.PAGE_BYTES + 3 * EntryRecordHeader.recordBytes(1000) + 500);
+    flip(file, FileHeader.PAGE_BYTES + 4 * EntryRecordHeader.recordBytes(1000) + 500);
     try (EntryLog log = EntryLog.open(disk, folder, 1 << 20)) {
       assertThat(log.last()).isEqualTo(4); // nothing says that the last one was ever synced
     }

@@ -36,7 +36,8 @@ final class EntryLogStorageTest {
 
   @BeforeEach
   void open() {
-    log = new EntryLogStorage(folder.resolve("entries"), new SyncTimes(TimeSource.system()));
+    log =
+        new EntryLogStorage(folder.resolve("entries"), new SyncLatencyTracker(TimeSource.system()));
     assertThat(log.init(options(configurations))).isTrue();
   }
 

@@ -48,7 +48,7 @@ final class InstallSnapshotProcessorTest {
   /** Before the library has a node in this process. */
   @BeforeAll
   static void keepSignal() {
-    boolean _ = ThreadSignal.keep();
+    boolean _ = JvmSignalGuard.keep();
   }
 
   @BeforeEach

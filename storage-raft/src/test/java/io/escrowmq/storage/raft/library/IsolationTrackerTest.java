@@ -14,7 +14,7 @@ final class IsolationTrackerTest {
   private final IsolationTracker isolationTracker = new IsolationTracker(clock);
 
   private boolean justBack() {
-    return isolationTracker.hasJustEnded(ELECTION, 2);
+    return isolationTracker.isInGracePeriod(ELECTION, 2);
   }
 
   private void hearAfter(long ms) {

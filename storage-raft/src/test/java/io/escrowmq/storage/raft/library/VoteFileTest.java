@@ -25,7 +25,7 @@ final class VoteFileTest {
 
   @Test
   void aVoteIsThereAfterARestart() {
-    RaftMetaStorage votes = open(new VoteFile(folder, new SyncTimes(TimeSource.system())));
+    RaftMetaStorage votes = open(new VoteFile(folder, new SyncLatencyTracker(TimeSource.system())));
     assertThat(votes.getTerm()).isZero();
     assertThat(votes.getVotedFor().isEmpty()).isTrue();
     assertThat(votes.setTermAndVotedFor(7, FIRST)).isTrue();
@@ -34,7 +34,7 @@ final class VoteFileTest {
 
   @Test
   void theVoteBeforeCountsIfTheLastOneWasInterrupted() throws IOException {
-    RaftMetaStorage votes = open(new VoteFile(folder, new SyncTimes(TimeSource.system())));
+    RaftMetaStorage votes = open(new VoteFile(folder, new SyncLatencyTracker(TimeSource.system())));
     assertThat(votes.setTermAndVotedFor(7, FIRST)).isTrue(); // in the second place
     assertThat(votes.setTermAndVotedFor(8, SECOND)).isTrue(); // in the first one
     try (RandomAccessFile file = new RandomAccessFile(folder.resolve("votes").toFile(), "rw")) {
@@ -55,7 +55,7 @@ final class VoteFileTest {
 
   private RaftMetaStorage reopen(RaftMetaStorage before) {
     before.shutdown();
-    return open(new VoteFile(folder, new SyncTimes(TimeSource.system())));
+    return open(new VoteFile(folder, new SyncLatencyTracker(TimeSource.system())));
   }
 
   private static RaftMetaStorage open(RaftMetaStorage votes) {

@@ -186,6 +186,7 @@ final class BakeryIT {
     assertThatThrownBy(
             () -> SpringApplication.run(Bakery.class, "--escrowmq.client.servers=localhost"))
         .isInstanceOf(RuntimeException.class);
-    assertThat(output).contains("escrowmq.client.servers is 'localhost'.", "comma-separated list of host:port");
+    assertThat(output)
+        .contains("escrowmq.client.servers is 'localhost'.", "comma-separated list of host:port");
   }
 }

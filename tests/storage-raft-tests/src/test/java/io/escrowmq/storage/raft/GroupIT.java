@@ -129,7 +129,7 @@ final class GroupIT {
       boolean _ =
           group.await(
               "a vote that the leader wants",
-              () -> isElected(group, LeaderStickyNode::invited) ? true : null);
+              () -> isElected(group, LeaderStickyNode::withTransferMark) ? true : null);
       write(group, 1);
     }
   }

@@ -8,8 +8,8 @@ import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.storage.commitlog.replica.EntryId;
 import io.escrowmq.storage.commitlog.replica.ReplicaCheckpoint;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
+import io.escrowmq.storage.raft.library.AtomicFileWriter;
 import io.escrowmq.storage.raft.library.FolderTree;
-import io.escrowmq.storage.raft.library.SmallFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -122,7 +122,7 @@ abstract class GroupProvider implements StorageProvider {
   /** Members keep their addresses. */
   private List<Endpoint> addresses(Path file) throws IOException {
     if (!Files.exists(file)) {
-      SmallFile.write(
+      AtomicFileWriter.write(
           file,
           FreePorts.find(members).stream()
               .map(Endpoint::toString)

@@ -1,6 +1,6 @@
 package io.escrowmq.commandline.machine;
 
-import io.escrowmq.server.settings.SettingsText;
+import io.escrowmq.server.settings.CommandSettingsBinder;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IDefaultValueProvider;
@@ -30,6 +30,6 @@ public record InstalledDefaults(@Nullable Path config) implements IDefaultValueP
     if (variable != null && !variable.isBlank()) {
       return variable;
     }
-    return config == null ? null : SettingsText.dataDirectory(config).orElse(null);
+    return config == null ? null : CommandSettingsBinder.dataDirectory(config).orElse(null);
   }
 }

@@ -3,7 +3,7 @@ package io.escrowmq.storage.check;
 import io.escrowmq.commandline.CliException;
 import io.escrowmq.commandline.ExitCode;
 import io.escrowmq.commandline.OptionParsing;
-import io.escrowmq.server.files.DurationText;
+import io.escrowmq.server.files.DurationParser;
 import io.escrowmq.spi.storage.TimeSource;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +24,9 @@ import picocli.CommandLine.Unmatched;
 @Command(
     name = "mq storage check",
     description = {
-      "Checks that the jdbc engine works on your database: runs the engine's contract tests" + " in an empty schema, and compares the engine's throughput with a bare insert loop." + " Needs no privileges outside that schema, and leaves it empty.",
+      "Checks that the jdbc engine works on your database: runs the engine's contract tests"
+          + " in an empty schema, and compares the engine's throughput with a bare insert loop."
+          + " Needs no privileges outside that schema, and leaves it empty.",
       "Exit code 0 means that every test passed. See docs/operating/storage-check.md."
     },
     sortOptions = false)
@@ -99,8 +101,8 @@ final class CheckCommand implements Callable<Integer> {
                     duration("--time-limit", timeLimit),
                     duration("--measure", measure)));
     CommandLine line = spec.commandLine();
-    try (CheckSession checkSession = CheckSession.connect(checkTarget, time)) {
-      CheckedSchema schema = CheckedSchema.find(checkSession);
+    try (CheckSqlSession checkSqlSession = CheckSqlSession.connect(checkTarget, time)) {
+      CheckedSchema schema = CheckedSchema.find(checkSqlSession);
       if (clean) {
         line.getOut().println(CheckRun.clean(schema, line.getErr()));
         return ExitCode.OK;
@@ -127,7 +129,7 @@ final class CheckCommand implements Callable<Integer> {
   private static Duration duration(String option, String text) {
     Duration duration;
     try {
-      duration = DurationText.parse(text);
+      duration = DurationParser.parse(text);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(option + ": " + e.getMessage(), e);
     }

@@ -141,24 +141,26 @@ final class CheckRun {
       throw new CheckFailure(
           ExitCode.FAILED,
           "the tests need a temporary folder: " + e,
-          "Specify a folder that this account can write to:" + " MQ_JAVA_OPTS=-Djava.io.tmpdir=DIR.",
+          "Specify a folder that this account can write to:"
+              + " MQ_JAVA_OPTS=-Djava.io.tmpdir=DIR.",
           e);
     }
   }
 
   private void describe() {
-    CheckSession checkSession = schema.database();
-    CheckTarget checkTarget = checkSession.target();
+    CheckSqlSession checkSqlSession = schema.database();
+    CheckTarget checkTarget = checkSqlSession.target();
     checkReport.fact(
         "database",
-        checkSession.run("report its product and version", handle -> DatabaseProduct.of(handle).description()));
-    checkReport.fact("dialect", checkSession.dialect());
+        checkSqlSession.run(
+            "report its product and version", handle -> DatabaseProduct.of(handle).description()));
+    checkReport.fact("dialect", checkSqlSession.dialect());
     checkReport.fact("URL", checkTarget.toString());
     if (!checkTarget.shownSettings().isEmpty()) {
       checkReport.fact("settings", checkTarget.shownSettings());
     }
     String driver =
-        checkSession.run(
+        checkSqlSession.run(
             "name its driver",
             handle -> {
               DatabaseMetaData about = handle.getConnection().getMetaData();
@@ -171,7 +173,7 @@ final class CheckRun {
     long[] trips = new long[ROUND_TRIPS];
     for (int i = 0; i < trips.length; i++) {
       long began = time.nanos();
-      checkSession.execute("select 1");
+      checkSqlSession.execute("select 1");
       trips[i] = time.nanos() - began;
     }
     Arrays.sort(trips);

@@ -46,7 +46,7 @@ record CheckTarget(Map<String, String> given) {
     all.add(PREFIX + "url=" + url);
     CheckTarget checkTarget =
         new CheckTarget(
-            StoreOption.side("--url", JdbcStorageProvider.ID, all).settings().options());
+            StoreOption.location("--url", JdbcStorageProvider.ID, all).settings().options());
     JdbcOptions options;
     try {
       options = checkTarget.options();
@@ -87,7 +87,8 @@ record CheckTarget(Map<String, String> given) {
     JdbcUrl url = options().url();
     if (url.text().startsWith("jdbc:h2:")) {
       throw new IllegalArgumentException(
-          "H2 is for development and needs no check: --url must begin with jdbc:postgresql:" + " or jdbc:mariadb:");
+          "H2 is for development and needs no check: --url must begin with jdbc:postgresql:"
+              + " or jdbc:mariadb:");
     }
     // With a second schema in the search path, the engine would use the tables of a store in that
     // schema.

@@ -60,7 +60,9 @@ final class CheckedEngine implements EngineUnderTest {
     return Stream.of(StoreSlot.values())
         .filter(storeSlot -> !used(storeSlot))
         .findFirst()
-        .orElseThrow(() -> new IllegalStateException("the test requires a third store, but only two are available"));
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "the test requires a third store, but only two are available"));
   }
 
   @Override

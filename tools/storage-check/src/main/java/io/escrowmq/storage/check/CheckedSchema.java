@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** The single schema that the URL names or, on MariaDB, the database. */
-record CheckedSchema(CheckSession database, String name) {
+record CheckedSchema(CheckSqlSession database, String name) {
 
   private static final int MAX_NAMED = 5;
 
@@ -35,15 +35,15 @@ record CheckedSchema(CheckSession database, String name) {
    *
    * @throws CheckFailure if that is not the schema of the URL
    */
-  static CheckedSchema find(CheckSession checkSession) {
-    CheckTarget checkTarget = checkSession.target();
+  static CheckedSchema find(CheckSqlSession checkSqlSession) {
+    CheckTarget checkTarget = checkSqlSession.target();
     String query = checkTarget.isMariaDb() ? "select database()" : "select current_schema()";
     Optional<String> current =
-        checkSession.run(
+        checkSqlSession.run(
             "name its schema", handle -> handle.select(query).mapTo(String.class).findFirst());
     if (checkTarget.isMariaDb()) {
       return new CheckedSchema(
-          checkSession,
+          checkSqlSession,
           current.orElseThrow(() ->
               new CheckFailure(
                   ExitCode.USAGE,
@@ -56,20 +56,21 @@ record CheckedSchema(CheckSession database, String name) {
             ? typed.substring(1, typed.length() - 1)
             : typed.toLowerCase(Locale.ROOT);
     if (current.isEmpty()) {
-      throw unusable(checkSession, name);
+      throw unusable(checkSqlSession, name);
     }
     if (!current.get().equals(name)) {
       throw new CheckFailure(
           ExitCode.CONFLICT,
           "the URL names the schema " + name + ", but its sessions are in " + current.get(),
-          "Remove any other setting of search_path, for example in a parameter of the URL" + " or in a connection pooler.");
+          "Remove any other setting of search_path, for example in a parameter of the URL"
+              + " or in a connection pooler.");
     }
-    return new CheckedSchema(checkSession, name);
+    return new CheckedSchema(checkSqlSession, name);
   }
 
-  private static CheckFailure unusable(CheckSession checkSession, String name) {
+  private static CheckFailure unusable(CheckSqlSession checkSqlSession, String name) {
     String query = "select count(*) > 0 from pg_catalog.pg_namespace where nspname = ?";
-    return checkSession.run(
+    return checkSqlSession.run(
             "list its schemas", handle -> handle.select(query, name).mapTo(boolean.class).one())
         ? new CheckFailure(
             ExitCode.NO_PERMISSION,

@@ -30,7 +30,7 @@ final class SchemaClaim implements AutoCloseable {
 
   private final CheckedSchema schema;
   private final String holder;
-  private final CheckSession beats;
+  private final CheckSqlSession beats;
   private final ScheduledExecutorService heartbeatTimer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("check-claim").factory());
@@ -111,7 +111,8 @@ final class SchemaClaim implements AutoCloseable {
       throw new CheckFailure(
           ExitCode.CONFLICT,
           schema + " is not empty: it has " + CheckedSchema.abbreviated(found),
-          "Nothing was changed. Create an empty schema (on MariaDB, an empty database) for" + " the check, and name it in --url.");
+          "Nothing was changed. Create an empty schema (on MariaDB, an empty database) for"
+              + " the check, and name it in --url.");
     }
   }
 
@@ -166,7 +167,9 @@ final class SchemaClaim implements AutoCloseable {
                   handle.execute(
                       "update " + TABLE + " set beat = beat + 1 where holder = ?", holder));
     } catch (CheckFailure e) {
-      LOG.warn("the heartbeat failed, so other checks may assume that this one was killed: {}", e.getMessage());
+      LOG.warn(
+          "the heartbeat failed, so other checks may assume that this one was killed: {}",
+          e.getMessage());
     }
   }
 

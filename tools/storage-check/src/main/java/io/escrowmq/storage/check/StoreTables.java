@@ -48,7 +48,7 @@ final class StoreTables {
   private static final Pattern INSERT = Pattern.compile("insert (?:ignore )?into (\\w+)");
 
   private final CheckedSchema schema;
-  private final CheckSession checkSession;
+  private final CheckSqlSession checkSqlSession;
   private final SchemaClaim schemaClaim;
   private final List<String> views = new ArrayList<>();
   private final List<String> contents = new ArrayList<>();
@@ -59,10 +59,10 @@ final class StoreTables {
 
   StoreTables(CheckedSchema schema, SchemaClaim schemaClaim) {
     this.schema = schema;
-    this.checkSession = schema.database();
+    this.checkSqlSession = schema.database();
     this.schemaClaim = schemaClaim;
     for (String statement :
-        SchemaManager.script(checkSession.dialect()).replaceAll("--.*", "").split(";", -1)) {
+        SchemaManager.script(checkSqlSession.dialect()).replaceAll("--.*", "").split(";", -1)) {
       Matcher create = CREATE.matcher(statement.strip());
       Matcher insert = INSERT.matcher(statement.strip());
       if (create.lookingAt() && !VERSIONS.contains(create.group(2))) {
@@ -83,7 +83,7 @@ final class StoreTables {
     }
     drop();
     StorageSettings settings =
-        StorageSettings.defaults(Path.of("")).withOptions(checkSession.target().forRates());
+        StorageSettings.defaults(Path.of("")).withOptions(checkSqlSession.target().forRates());
     Set<Mishap> survives;
     try (Storage storage = new JdbcStorageProvider().open(settings, StorageContext.system())) {
       CopyMark.set(
@@ -108,7 +108,7 @@ final class StoreTables {
     }
     schemaClaim.require();
     boolean _ =
-        checkSession.inTransaction(
+        checkSqlSession.inTransaction(
             "empty the tables",
             handle -> {
               requireNoServer(handle);
@@ -130,7 +130,7 @@ final class StoreTables {
 
   /** Adds the marker that keeps servers out. Called before the store is closed. */
   void keepServersOut() {
-    boolean _ = checkSession.inTransaction("mark the store", this::addMark);
+    boolean _ = checkSqlSession.inTransaction("mark the store", this::addMark);
   }
 
   /** Returns false if a test has left its own marker, which has the same effect. */
@@ -156,14 +156,14 @@ final class StoreTables {
     // The engine never assigns the version 0 to a row.
     String delete = "delete from mq_row where table_name = ? and version = 0";
     int _ =
-        checkSession.run(
+        checkSqlSession.run(
             "remove the store's mark", handle -> handle.execute(delete, CopyMark.TABLE));
   }
 
   /** Whether a server has taken over this store. */
   boolean belongToServer() {
     return schema.tables().contains("mq_row")
-        && checkSession.run("read mq_row", handle -> has(handle, ServerSecret.TABLE));
+        && checkSqlSession.run("read mq_row", handle -> has(handle, ServerSecret.TABLE));
   }
 
   private void requireNoServer(Handle handle) {
@@ -202,11 +202,11 @@ final class StoreTables {
     Set<String> there = schema.tables();
     views.stream()
         .filter(there::contains)
-        .forEach(view -> checkSession.execute("drop view if exists " + view));
+        .forEach(view -> checkSqlSession.execute("drop view if exists " + view));
     // The version table is dropped last, because no server creates its own tables here while it
     // exists.
     Stream.concat(contents.stream(), VERSIONS.stream())
         .filter(there::contains)
-        .forEach(table -> checkSession.execute("drop table if exists " + table));
+        .forEach(table -> checkSqlSession.execute("drop table if exists " + table));
   }
 }

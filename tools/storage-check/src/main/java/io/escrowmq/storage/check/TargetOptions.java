@@ -31,7 +31,8 @@ final class TargetOptions {
       names = "--set",
       paramLabel = "KEY=VALUE",
       description =
-          "A setting of the engine, storage.jdbc.*; repeatable. $${NAME} in a value stands" + " for an environment variable; use this for passwords.")
+          "A setting of the engine, storage.jdbc.*; repeatable. $${NAME} in a value stands"
+              + " for an environment variable; use this for passwords.")
   private List<String> settings = List.of();
 
   /** Returns the target, or fails like {@link CheckTarget#of}. */

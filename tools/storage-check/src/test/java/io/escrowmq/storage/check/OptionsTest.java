@@ -28,7 +28,9 @@ final class OptionsTest {
     assertRefused(
         "no dialect for jdbc:oracle:", "--url", "jdbc:oracle:thin:mq/" + PASSWORD + "@db");
     assertRefused(
-        "does not create a database", "--url", "jdbc:mariadb://127.0.0.1:1/x?createDatabaseIfNotExist=true");
+        "does not create a database",
+        "--url",
+        "jdbc:mariadb://127.0.0.1:1/x?createDatabaseIfNotExist=true");
   }
 
   @Test

@@ -8,8 +8,8 @@ import io.escrowmq.commandline.ExitCode;
 import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.node.EscrowNode;
 import io.escrowmq.node.NodeStartException;
+import io.escrowmq.server.settings.CommandSettingsBinder;
 import io.escrowmq.server.settings.NodeSettingsFactory;
-import io.escrowmq.server.settings.SettingsText;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.check.CheckResult.Verdict;
 import io.escrowmq.tx.ServerSecret;
@@ -117,10 +117,11 @@ final class PostgresCheckIT {
   @Test
   void aTestWithTwoStoresHasEachOfThemInTheDatabase() {
     CheckTarget checkTarget = CheckTarget.of(url(), List.of());
-    try (CheckSession checkSession = CheckSession.connect(checkTarget, TimeSource.system());
-        SchemaClaim schemaClaim = SchemaClaim.take(CheckedSchema.find(checkSession));
+    try (CheckSqlSession checkSqlSession =
+            CheckSqlSession.connect(checkTarget, TimeSource.system());
+        SchemaClaim schemaClaim = SchemaClaim.take(CheckedSchema.find(checkSqlSession));
         ContractKitRunner contractKitRunner = new ContractKitRunner()) {
-      StoreTables tables = new StoreTables(CheckedSchema.find(checkSession), schemaClaim);
+      StoreTables tables = new StoreTables(CheckedSchema.find(checkSqlSession), schemaClaim);
       CheckedStores stores = new CheckedStores(tables, checkTarget);
       tables.make();
       ContractKitRunner.Case test =
@@ -251,10 +252,10 @@ final class PostgresCheckIT {
 
   @Test
   void whatAKilledCheckLeftIsRemoved() {
-    try (CheckSession checkSession =
-            CheckSession.connect(CheckTarget.of(url(), List.of()), TimeSource.system());
-        SchemaClaim schemaClaim = SchemaClaim.take(CheckedSchema.find(checkSession))) {
-      new StoreTables(CheckedSchema.find(checkSession), schemaClaim).make();
+    try (CheckSqlSession checkSqlSession =
+            CheckSqlSession.connect(CheckTarget.of(url(), List.of()), TimeSource.system());
+        SchemaClaim schemaClaim = SchemaClaim.take(CheckedSchema.find(checkSqlSession))) {
+      new StoreTables(CheckedSchema.find(checkSqlSession), schemaClaim).make();
     }
     assertThat(tables()).contains(SchemaClaim.TABLE, "mq_message");
 
@@ -267,7 +268,7 @@ final class PostgresCheckIT {
     String url = url();
     return EscrowNode.start(
         NodeSettingsFactory.from(
-            SettingsText.bind(
+            CommandSettingsBinder.bind(
                 Map.of(
                     "escrowmq.data-dir",
                     directory.resolve(schema).toString(),

@@ -32,23 +32,23 @@ public final class InMemoryStorage extends AssembledStorage {
 
   /** The state that the components of the store share. */
   private record SharedState(
-      MemoryStoreLock gate, MemoryContents contents, MemoryWriter writer, MemoryLog log) {
+      MemoryStoreLock storeLock, MemoryContents contents, MemoryWriter writer, MemoryLog log) {
 
     static SharedState of(MemoryContents contents, StorageSettings settings, TimeSource time) {
       requireLocal("in-memory", settings.durability());
-      MemoryStoreLock gate = new MemoryStoreLock();
+      MemoryStoreLock storeLock = new MemoryStoreLock();
       MemoryWriter writer = new MemoryWriter(contents, time, settings.decisionRetention());
-      return new SharedState(gate, contents, writer, new MemoryLog(gate, contents));
+      return new SharedState(storeLock, contents, writer, new MemoryLog(storeLock, contents));
     }
 
     Parts parts(StorageSettings settings, TimeSource time) {
       return new Parts(
           log,
-          new MemoryEscrow(gate, contents, writer),
-          new MemoryTables(gate, contents),
-          new MemoryIndex(gate, contents),
-          new MemoryMaintenance(gate, contents, writer, settings.retention()),
-          new MemorySnapshots(gate, contents, time, settings.decisionRetention()));
+          new MemoryEscrow(storeLock, contents, writer),
+          new MemoryTables(storeLock, contents),
+          new MemoryIndex(storeLock, contents),
+          new MemoryMaintenance(storeLock, contents, writer, settings.retention()),
+          new MemorySnapshots(storeLock, contents, time, settings.decisionRetention()));
     }
   }
 
@@ -95,7 +95,7 @@ public final class InMemoryStorage extends AssembledStorage {
   public CompletionStage<WriteReceipt> write(WriteBatch batch) {
     CompletableFuture<WriteReceipt> receipt = new CompletableFuture<>();
     try {
-      return shared.gate().withLock(() -> enqueue(shared.writer().apply(batch), receipt));
+      return shared.storeLock().withLock(() -> enqueue(shared.writer().apply(batch), receipt));
     } catch (StorageException refused) {
       receipt.completeExceptionally(refused);
       return receipt;
@@ -104,7 +104,7 @@ public final class InMemoryStorage extends AssembledStorage {
 
   @Override
   public void close() {
-    if (shared.gate().close()) {
+    if (shared.storeLock().close()) {
       stopCompletions.run();
     }
   }

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Reads held messages. */
-record MemoryEscrow(MemoryStoreLock gate, MemoryContents contents, MemoryWriter writer)
+record MemoryEscrow(MemoryStoreLock storeLock, MemoryContents contents, MemoryWriter writer)
     implements Escrow {
 
   private static final Comparator<HoldEntry> BY_WAKE_UP =
@@ -25,17 +25,17 @@ record MemoryEscrow(MemoryStoreLock gate, MemoryContents contents, MemoryWriter 
 
   @Override
   public Optional<HeldMessage> get(HoldId id) {
-    return gate.withLock(() -> Optional.ofNullable(contents.held.get(id)));
+    return storeLock.withLock(() -> Optional.ofNullable(contents.held.get(id)));
   }
 
   @Override
   public HoldStatus status(HoldId id) {
-    return gate.withLock(() -> writer.status(id));
+    return storeLock.withLock(() -> writer.status(id));
   }
 
   @Override
   public List<HoldEntry> due(HoldKind kind, Optional<HoldEntry> after, long beforeMs, int limit) {
-    return gate.withLock(() ->
+    return storeLock.withLock(() ->
         entries(kind)
             .filter(entry -> entry.wakeAtMs() < beforeMs)
             .filter(entry -> after.isEmpty() || BY_WAKE_UP.compare(entry, after.get()) > 0)
@@ -46,7 +46,7 @@ record MemoryEscrow(MemoryStoreLock gate, MemoryContents contents, MemoryWriter 
 
   @Override
   public List<HoldEntry> scan(HoldKind kind, Optional<HoldId> after, int limit) {
-    return gate.withLock(() ->
+    return storeLock.withLock(() ->
         entries(kind)
             .filter(entry -> after.isEmpty() || entry.id().compareTo(after.get()) > 0)
             .limit(limit)
@@ -55,7 +55,7 @@ record MemoryEscrow(MemoryStoreLock gate, MemoryContents contents, MemoryWriter 
 
   @Override
   public List<DecidedHold> decided(Optional<HoldId> after, int limit) {
-    return gate.withLock(() ->
+    return storeLock.withLock(() ->
         contents.decided.entrySet().stream()
             .map(decision -> new DecidedHold(decision.getKey(), decision.getValue()))
             .filter(decision -> !writer.isExpired(decision.status()))
@@ -67,7 +67,7 @@ record MemoryEscrow(MemoryStoreLock gate, MemoryContents contents, MemoryWriter 
 
   @Override
   public Map<HoldGroup, Long> counts() {
-    return gate.withLock(() ->
+    return storeLock.withLock(() ->
         contents.held.values().stream()
             .map(HeldMessage::entry)
             .collect(

@@ -13,10 +13,10 @@ import java.util.TreeSet;
  * Looks up messages. Positions increase with the store time, so descending positions yield the
  * newest message first.
  */
-record MemoryIndex(MemoryStoreLock gate, MemoryContents contents) implements MessageIndex {
+record MemoryIndex(MemoryStoreLock storeLock, MemoryContents contents) implements MessageIndex {
   @Override
   public Answer find(Query query) {
-    return gate.withLock(() -> {
+    return storeLock.withLock(() -> {
       List<Message> matches = matches(query);
       if (matches.size() <= query.limit()) {
         return new Answer(matches, Optional.empty());

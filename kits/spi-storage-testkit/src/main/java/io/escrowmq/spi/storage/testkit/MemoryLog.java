@@ -17,28 +17,28 @@ import java.util.Optional;
 /** Reads visible messages. */
 final class MemoryLog implements MessageLog {
 
-  private final MemoryStoreLock gate;
+  private final MemoryStoreLock storeLock;
   private final MemoryContents contents;
   private final AppendListeners listeners = new AppendListeners();
 
-  MemoryLog(MemoryStoreLock gate, MemoryContents contents) {
-    this.gate = gate;
+  MemoryLog(MemoryStoreLock storeLock, MemoryContents contents) {
+    this.storeLock = storeLock;
     this.contents = contents;
   }
 
   @Override
   public MessageBatch read(QueueId id, long fromOffset, ReadLimits limits) {
-    return gate.withLock(() -> MessageBatch.owned(take(id, fromOffset, limits), boundsOf(id)));
+    return storeLock.withLock(() -> MessageBatch.owned(take(id, fromOffset, limits), boundsOf(id)));
   }
 
   @Override
   public QueueBounds bounds(QueueId id) {
-    return gate.withLock(() -> boundsOf(id));
+    return storeLock.withLock(() -> boundsOf(id));
   }
 
   @Override
   public long offsetAt(QueueId id, long timeMs) {
-    return gate.withLock(() ->
+    return storeLock.withLock(() ->
         queue(id).messages.values().stream()
             .filter(message -> message.storeTimeMs() >= timeMs)
             .findFirst()
@@ -48,12 +48,12 @@ final class MemoryLog implements MessageLog {
 
   @Override
   public Optional<Message> at(long position) {
-    return gate.withLock(() -> Optional.ofNullable(contents.visible.get(position)));
+    return storeLock.withLock(() -> Optional.ofNullable(contents.visible.get(position)));
   }
 
   @Override
   public List<QueueId> queues(Optional<QueueId> after, int limit) {
-    return gate.withLock(() ->
+    return storeLock.withLock(() ->
         contents.queues.entrySet().stream()
             .filter(queue -> queue.getValue().max > 0)
             .map(Map.Entry::getKey)

@@ -19,18 +19,18 @@ import java.util.Map;
  */
 final class MemoryMaintenance implements Maintenance {
 
-  private final MemoryStoreLock gate;
+  private final MemoryStoreLock storeLock;
   private final MemoryContents contents;
   private final MemoryWriter writer;
   private final RetentionPolicy retention;
   private final ToldReaders readers = new ToldReaders();
 
   MemoryMaintenance(
-      MemoryStoreLock gate,
+      MemoryStoreLock storeLock,
       MemoryContents contents,
       MemoryWriter writer,
       RetentionPolicy retention) {
-    this.gate = gate;
+    this.storeLock = storeLock;
     this.contents = contents;
     this.writer = writer;
     this.retention = retention;
@@ -40,7 +40,7 @@ final class MemoryMaintenance implements Maintenance {
   public void retain() {
     Map<QueueId, QueueBounds> gone = new HashMap<>();
     boolean _ =
-        gate.withLock(() -> {
+        storeLock.withLock(() -> {
           for (Message oldest : new ArrayList<>(contents.visible.values())) {
             if (!isDeletable(oldest)) {
               break;
@@ -58,23 +58,24 @@ final class MemoryMaintenance implements Maintenance {
   }
 
   @Override
-  public Registration readBy(QueueReaders told) {
-    return readers.tell(told);
+  public Registration readBy(QueueReaders queueReaders) {
+    return readers.tell(queueReaders);
   }
 
   @Override
   public void checkpoint() {
-    gate.withLock(() -> contents);
+    storeLock.withLock(() -> contents);
   }
 
   @Override
   public Verification verify() {
-    return gate.withLock(() -> new Verification(contents.visible.size(), contents.visibleBytes));
+    return storeLock.withLock(
+        () -> new Verification(contents.visible.size(), contents.visibleBytes));
   }
 
   @Override
   public Map<String, Long> statistics() {
-    return gate.withLock(() ->
+    return storeLock.withLock(() ->
         Map.of(
             "visible-messages", (long) contents.visible.size(),
             "visible-bytes", contents.visibleBytes,
@@ -84,7 +85,7 @@ final class MemoryMaintenance implements Maintenance {
 
   @Override
   public StorageHealth health() {
-    return gate.isClosed()
+    return storeLock.isClosed()
         ? new StorageHealth(StorageHealth.State.DOWN, "the store is closed", "Open it again.")
         : StorageHealth.UP;
   }

@@ -11,7 +11,7 @@ import java.util.function.Function;
 
 /** Takes snapshots by copying the collections. */
 record MemorySnapshots(
-    MemoryStoreLock gate, MemoryContents contents, TimeSource time, Duration decisionRetention)
+    MemoryStoreLock storeLock, MemoryContents contents, TimeSource time, Duration decisionRetention)
     implements Snapshots.OfReads {
 
   private record SnapshotReads(MessageLog log, Escrow escrow, Tables tables)
@@ -19,7 +19,7 @@ record MemorySnapshots(
 
   @Override
   public <T> T read(Function<StoreReads, T> reader) {
-    MemoryContents now = gate.withLock(contents::copy);
+    MemoryContents now = storeLock.withLock(contents::copy);
     MemoryStoreLock open = new MemoryStoreLock();
     MemoryWriter writer = new MemoryWriter(now, time, decisionRetention);
     return reader.apply(

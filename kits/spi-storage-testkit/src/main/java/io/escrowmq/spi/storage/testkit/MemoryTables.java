@@ -10,15 +10,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Reads table rows. */
-record MemoryTables(MemoryStoreLock gate, MemoryContents contents) implements Tables {
+record MemoryTables(MemoryStoreLock storeLock, MemoryContents contents) implements Tables {
   @Override
   public Optional<TableRow> get(String table, Bytes key) {
-    return gate.withLock(() -> Optional.ofNullable(rows(table).get(key)));
+    return storeLock.withLock(() -> Optional.ofNullable(rows(table).get(key)));
   }
 
   @Override
   public List<TableRow> scan(String table, Bytes prefix, Optional<Bytes> after, int limit) {
-    return gate.withLock(() ->
+    return storeLock.withLock(() ->
         rows(table).tailMap(prefix).values().stream()
             .takeWhile(row -> row.key().startsWith(prefix))
             .filter(row -> after.isEmpty() || row.key().compareTo(after.get()) > 0)
@@ -28,7 +28,7 @@ record MemoryTables(MemoryStoreLock gate, MemoryContents contents) implements Ta
 
   @Override
   public List<String> names() {
-    return gate.withLock(() ->
+    return storeLock.withLock(() ->
         contents.tables.entrySet().stream()
             .filter(table -> !table.getValue().isEmpty())
             .map(Map.Entry::getKey)

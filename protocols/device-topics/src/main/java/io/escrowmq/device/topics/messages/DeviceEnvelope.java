@@ -72,7 +72,9 @@ public record DeviceEnvelope(
   }
 
   /**
-   * Decodes an envelope. A producer of another protocol can store arbitrary bytes in its place, so its strings are sanitized for clients.
+   * Decodes an envelope. A producer of another protocol can store arbitrary bytes in its place, so
+   * its strings are sanitized for clients.
+   *
    * @throws IllegalArgumentException if the envelope is truncated or has another format
    */
   public static DeviceEnvelope read(ByteReader in) {

@@ -2,7 +2,7 @@ package io.escrowmq.device.topics.messages;
 
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
-import io.escrowmq.codec.Packing;
+import io.escrowmq.codec.CompressionFormat;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -161,13 +161,13 @@ public final class DeviceMessageCodec {
       ByteBuffer body, List<PublishProperties.Property> properties) {
     String compression;
     try {
-      long length = Packing.ZLIB.length(body, Packing.MAX_BODY_BYTES);
-      if (length <= Packing.MAX_BODY_BYTES) {
-        return ByteBuffer.wrap(Packing.ZLIB.unpack(body, (int) length));
+      long length = CompressionFormat.ZLIB.length(body, CompressionFormat.MAX_BODY_BYTES);
+      if (length <= CompressionFormat.MAX_BODY_BYTES) {
+        return ByteBuffer.wrap(CompressionFormat.ZLIB.decompress(body, (int) length));
       }
       compression = "zlib";
     } catch (IOException _) {
-      compression = Packing.unsupportedFormat(body);
+      compression = CompressionFormat.unsupportedFormat(body);
     }
     properties.add(new PublishProperties.Property(PACKED, compression));
     return body;

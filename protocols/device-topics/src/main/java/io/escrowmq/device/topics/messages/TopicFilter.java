@@ -84,7 +84,8 @@ public record TopicFilter(
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
           "the shared subscription '" + text + "' covers all topics",
-          "Subscribe to each topic separately, with the topic as the first level of the" + " filter.");
+          "Subscribe to each topic separately, with the topic as the first level of the"
+              + " filter.");
     }
   }
 }

@@ -38,9 +38,7 @@ public record SessionRow(
     Map<QueueId, Long> lagging,
     List<StoredDelivery> inFlight) {
 
-  /**
-   * The value of {@link #awaySinceMs} while the session is connected.
-   */
+  /** The value of {@link #awaySinceMs} while the session is connected. */
   public static final long CONNECTED = 0;
 
   private static final int FORMAT = 1;
@@ -54,9 +52,12 @@ public record SessionRow(
 
   /**
    * A stored subscription.
+   *
    * @param from the start offsets, for the queues in which the session has not reached them yet
-   * @param retainedAfter the last path whose retained message was sent; empty before the first retained message, and null once all have been sent
-   * @param sinceMs when the retained messages were requested, in milliseconds since the epoch; 0 once all have been sent
+   * @param retainedAfter the last path whose retained message was sent; empty before the first
+   *     retained message, and null once all have been sent
+   * @param sinceMs when the retained messages were requested, in milliseconds since the epoch; 0
+   *     once all have been sent
    */
   public record StoredSubscription(
       TopicFilter topicFilter,
@@ -151,7 +152,7 @@ public record SessionRow(
     write(caughtUp, out);
     write(lagging, out);
     out.int16(inFlight.size());
-    inFlight.forEach(flight -> write(flight, out));
+    inFlight.forEach(delivery -> write(delivery, out));
     return Bytes.wrap(out.toArray());
   }
 
@@ -170,15 +171,15 @@ public record SessionRow(
     write(subscription.from(), out);
   }
 
-  private static void write(StoredDelivery flight, ByteWriter out) {
+  private static void write(StoredDelivery delivery, ByteWriter out) {
     int flags =
-        flight.qos()
-            | bit(flight.retain(), RETAIN)
-            | bit(flight.released(), RELEASED)
-            | bit(flight.source() instanceof RetainedAt, FROM_RETAINED);
-    out.int16(flight.packetId()).int8(flags).int16(flight.filterIds().size());
-    flight.filterIds().forEach(id -> out.int32(id));
-    switch (flight.source()) {
+        delivery.qos()
+            | bit(delivery.retain(), RETAIN)
+            | bit(delivery.released(), RELEASED)
+            | bit(delivery.source() instanceof RetainedAt, FROM_RETAINED);
+    out.int16(delivery.packetId()).int8(flags).int16(delivery.filterIds().size());
+    delivery.filterIds().forEach(id -> out.int32(id));
+    switch (delivery.source()) {
       case RetainedAt it -> out.text16(it.path()).int64(it.version());
       case InQueue it ->
           out.text16(it.queue().topic()).int32(it.queue().queue()).int64(it.offset());

@@ -35,8 +35,8 @@ public final class SessionWriter {
 
   private final DeviceRows rows;
   private final Executor owner;
-  private Round next = new Round();
-  private @Nullable Round writing;
+  private WriteRound next = new WriteRound();
+  private @Nullable WriteRound writing;
   private @Nullable String failure;
 
   private record Row(String table, Bytes key) {}
@@ -44,7 +44,7 @@ public final class SessionWriter {
   /**
    * A group of rows that is written before any later change, and the tasks that wait for the write.
    */
-  private static final class Round {
+  private static final class WriteRound {
     private final Map<Row, Optional<Bytes>> values = new LinkedHashMap<>();
     private final List<Runnable> waiting = new ArrayList<>();
   }
@@ -114,14 +114,14 @@ public final class SessionWriter {
     if (next.values.isEmpty() && next.waiting.isEmpty()) {
       return;
     }
-    Round round = next;
-    writing = round;
-    next = new Round();
-    Deque<List<Mutation>> batches = batches(round);
+    WriteRound writeRound = next;
+    writing = writeRound;
+    next = new WriteRound();
+    Deque<List<Mutation>> batches = batches(writeRound);
     if (batches.isEmpty()) {
-      owner.execute(() -> write(round, batches));
+      owner.execute(() -> write(writeRound, batches));
     } else {
-      write(round, batches);
+      write(writeRound, batches);
     }
   }
 
@@ -129,8 +129,8 @@ public final class SessionWriter {
    * Splits a round into batches. Reader offsets go last, because they apply to every session whose
    * row does not override them.
    */
-  private static Deque<List<Mutation>> batches(Round round) {
-    List<Map.Entry<Row, Optional<Bytes>>> ordered = new ArrayList<>(round.values.entrySet());
+  private static Deque<List<Mutation>> batches(WriteRound writeRound) {
+    List<Map.Entry<Row, Optional<Bytes>>> ordered = new ArrayList<>(writeRound.values.entrySet());
     ordered.sort(
         Comparator.comparing(it -> it.getKey().table().equals(DeviceTable.READERS.table())));
     Deque<List<Mutation>> batches = new ArrayDeque<>();
@@ -155,15 +155,15 @@ public final class SessionWriter {
     return batches;
   }
 
-  private void write(Round round, Deque<List<Mutation>> batches) {
+  private void write(WriteRound writeRound, Deque<List<Mutation>> batches) {
     if (batches.isEmpty()) {
       writing = null;
-      round.waiting.forEach(SessionWriter::run);
+      writeRound.waiting.forEach(SessionWriter::run);
       return;
     }
     var _ =
         rows.write(batches.getFirst())
-            .whenCompleteAsync((_, refusal) -> written(round, batches, refusal), owner);
+            .whenCompleteAsync((_, refusal) -> written(writeRound, batches, refusal), owner);
   }
 
   private static void run(Runnable task) {
@@ -175,14 +175,15 @@ public final class SessionWriter {
     }
   }
 
-  private void written(Round round, Deque<List<Mutation>> batches, @Nullable Throwable refusal) {
+  private void written(
+      WriteRound writeRound, Deque<List<Mutation>> batches, @Nullable Throwable refusal) {
     if (refusal == null) {
       if (failure != null) {
         LOG.info("Device sessions can be written again");
       }
       failure = null;
       batches.removeFirst();
-      write(round, batches);
+      write(writeRound, batches);
       return;
     }
     if (failure == null) {
@@ -190,6 +191,6 @@ public final class SessionWriter {
     }
     failure = String.valueOf(refusal.getMessage());
     CompletableFuture.delayedExecutor(RETRY_BACKOFF_MS, TimeUnit.MILLISECONDS, owner)
-        .execute(() -> write(round, batches));
+        .execute(() -> write(writeRound, batches));
   }
 }

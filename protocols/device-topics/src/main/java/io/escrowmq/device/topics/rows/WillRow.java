@@ -45,14 +45,14 @@ public record WillRow(
     ByteReader in = ByteReader.ofRow("a will", value.toArray());
     DeviceTable.WILLS.requireFormat(in.uint8(), FORMAT);
     InetAddress from = address(in.bytes16());
-    long login = in.int64();
+    long credentialHash = in.int64();
     long delaySeconds = in.uint32();
     String path = in.text16();
     ByteBuffer payload = ByteBuffer.wrap(in.bytes16());
     DeviceEnvelope rest = DeviceEnvelope.read(in);
     return new WillRow(
         from,
-        login,
+        credentialHash,
         delaySeconds,
         new DeviceMessage(path, payload, rest.qos(), rest.retain(), rest.publishProperties()));
   }
@@ -61,7 +61,8 @@ public record WillRow(
     try {
       return InetAddress.getByAddress(bytes);
     } catch (UnknownHostException e) {
-      throw new IllegalStateException("a stored will has an invalid address length of " + bytes.length + " bytes", e);
+      throw new IllegalStateException(
+          "a stored will has an invalid address length of " + bytes.length + " bytes", e);
     }
   }
 }

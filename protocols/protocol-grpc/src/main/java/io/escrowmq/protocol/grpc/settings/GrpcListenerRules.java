@@ -16,11 +16,11 @@ public final class GrpcListenerRules implements ListenerRules {
 
   private static final String ID = GrpcOptions.ID;
   private static final String REMOTING = "remoting";
-  private static final SecondaryListenerRules LATER = new SecondaryListenerRules(ID);
+  private static final SecondaryListenerRules SECONDARY = new SecondaryListenerRules(ID);
 
   @Override
   public Map<String, String> options(ListenerPlace place, ServerPlan plan) {
-    Map<String, String> options = LATER.options(place, plan);
+    Map<String, String> options = SECONDARY.options(place, plan);
     options.put(GrpcOptions.TLS.key(), tls(plan));
     return options;
   }
@@ -44,7 +44,7 @@ public final class GrpcListenerRules implements ListenerRules {
 
   @Override
   public Optional<String> notice(ServerPlan plan) {
-    return LATER.lacksPort(plan)
+    return SECONDARY.lacksPort(plan)
         ? Optional.of(
             "gRPC is off: this server appears to its clients as several brokers; set"
                 + " escrowmq.grpc.port to serve gRPC clients too")

@@ -38,13 +38,14 @@ public record AlibabaSendRequest(
     FlatXml request = FlatXml.read(MESSAGE, xml).only(Set.of(BODY, TAG, PROPERTIES));
     String text =
         request.one(BODY).orElseThrow(() -> FlatXml.refused("The message has no '" + BODY + "'"));
-    Map<String, String> properties = PropertyText.read(request.one(PROPERTIES).orElse(""));
+    Map<String, String> properties = AlibabaPropertyCodec.read(request.one(PROPERTIES).orElse(""));
     OptionalLong checkAfter =
-        number(properties.remove(PropertyText.CHECK_AFTER), MAX_CHECK_SECONDS);
-    OptionalLong deliverAt = number(properties.remove(PropertyText.DELIVER_AT), Long.MAX_VALUE);
-    String keys = properties.remove(PropertyText.KEYS);
-    String orderingKey = properties.remove(PropertyText.ORDERING_KEY);
-    ByteBuffer body = BodyText.bytes(text, properties.remove(BodyText.ENCODING));
+        number(properties.remove(AlibabaPropertyCodec.CHECK_AFTER), MAX_CHECK_SECONDS);
+    OptionalLong deliverAt =
+        number(properties.remove(AlibabaPropertyCodec.DELIVER_AT), Long.MAX_VALUE);
+    String keys = properties.remove(AlibabaPropertyCodec.KEYS);
+    String orderingKey = properties.remove(AlibabaPropertyCodec.ORDERING_KEY);
+    ByteBuffer body = XmlMessageBody.bytes(text, properties.remove(XmlMessageBody.ENCODING));
     return new AlibabaSendRequest(
         new PlainMessage(
             topic,
@@ -55,7 +56,7 @@ public record AlibabaSendRequest(
             deliverAt.orElse(0),
             properties),
         checkAfter,
-        BodyText.md5(text));
+        XmlMessageBody.md5(text));
   }
 
   private static OptionalLong number(@Nullable String text, long max) {
@@ -99,7 +100,7 @@ public record AlibabaSendRequest(
     xml.text("MessageId", receipt.uniqueKey());
     xml.text("MessageBodyMD5", bodyMd5);
     if (checkAfterSeconds.isPresent()) {
-      xml.text(ReceiptFault.RECEIPT, HalfDecisions.handle(receipt));
+      xml.text(ReceiptFault.RECEIPT, HalfMessageDecider.handle(receipt));
     }
     return xml.done();
   }

@@ -66,7 +66,9 @@ final class FlatXml {
   }
 
   /**
-   * Decodes the bytes for the parser. The parser must not decode them itself: it prints a line to standard error for each document with an invalid byte, which would let clients flood the server's output.
+   * Decodes the bytes for the parser. The parser must not decode them itself: it prints a line to
+   * standard error for each document with an invalid byte, which would let clients flood the
+   * server's output.
    */
   private static Reader characters(byte[] bytes) {
     String start = new String(bytes, 0, Math.min(bytes.length, DECLARATION_BYTES), ISO_8859_1);
@@ -146,9 +148,7 @@ final class FlatXml {
     return all.stream().findFirst();
   }
 
-  /**
-   * Rejects elements with other names, which would otherwise be silently ignored.
-   */
+  /** Rejects elements with other names, which would otherwise be silently ignored. */
   FlatXml only(Set<String> names) {
     for (Element element : elements) {
       if (!names.contains(element.name())) {

@@ -57,7 +57,7 @@ public final class HalfMessagePoller {
    * @param times how often the message was returned, including this time
    * @param firstMs when it was first returned, in milliseconds since the epoch
    */
-  public record Half(String handle, Message message, int times, long firstMs) {}
+  public record DueHalfMessage(String handle, Message message, int times, long firstMs) {}
 
   /**
    * A producer's poll.
@@ -84,9 +84,9 @@ public final class HalfMessagePoller {
    *
    * @param open false once the client no longer waits
    */
-  public CompletionStage<List<Half>> await(
+  public CompletionStage<List<DueHalfMessage>> await(
       PollRequest pollRequest, Duration timeout, BooleanSupplier open) {
-    CompletableFuture<List<Half>> found = new CompletableFuture<>();
+    CompletableFuture<List<DueHalfMessage>> found = new CompletableFuture<>();
     poll(pollRequest, time.nanos() + timeout.toNanos(), open, found);
     return found;
   }
@@ -96,9 +96,9 @@ public final class HalfMessagePoller {
       PollRequest pollRequest,
       long endNanos,
       BooleanSupplier open,
-      CompletableFuture<List<Half>> found) {
+      CompletableFuture<List<DueHalfMessage>> found) {
     try {
-      List<Half> due = open.getAsBoolean() ? take(pollRequest) : List.of();
+      List<DueHalfMessage> due = open.getAsBoolean() ? take(pollRequest) : List.of();
       if (!due.isEmpty() || !open.getAsBoolean() || endNanos - time.nanos() <= 0) {
         found.complete(due);
       } else {
@@ -111,9 +111,9 @@ public final class HalfMessagePoller {
     }
   }
 
-  private List<Half> take(PollRequest pollRequest) {
+  private List<DueHalfMessage> take(PollRequest pollRequest) {
     String group = AlibabaSendRequest.producerGroup(pollRequest.topic());
-    List<Half> taken = new ArrayList<>();
+    List<DueHalfMessage> taken = new ArrayList<>();
     Optional<String> cursor = Optional.empty();
     do {
       TransactionDesk.Page page = pollRequest.checks().open(group, PAGE, cursor);
@@ -127,7 +127,7 @@ public final class HalfMessagePoller {
     return taken;
   }
 
-  private Optional<Half> take(PullChecks checks, String group, TransactionEntry entry) {
+  private Optional<DueHalfMessage> take(PullChecks checks, String group, TransactionEntry entry) {
     // These producers have no connection that receives check-backs, so the next check-back time
     // stays at that of the first.
     boolean isDue = entry.open().filter(it -> it.nextCheckAtMs() <= time.nowMs()).isPresent();
@@ -135,7 +135,7 @@ public final class HalfMessagePoller {
     return checkLease.flatMap(it ->
         checks
             .message(entry.handle(), group)
-            .map(message -> new Half(entry.handle(), message, it.times(), it.firstMs())));
+            .map(message -> new DueHalfMessage(entry.handle(), message, it.times(), it.firstMs())));
   }
 
   /** Leases a message; empty if it is still leased. */

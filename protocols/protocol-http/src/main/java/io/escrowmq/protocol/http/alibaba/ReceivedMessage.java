@@ -9,14 +9,14 @@ import java.util.Map;
  *
  * @param id the message id that the producer received
  * @param receipt the receipt with which the message is acknowledged or decided
- * @param properties keyed by the names in {@link PropertyText}; empty values are omitted
+ * @param properties keyed by the names in {@link AlibabaPropertyCodec}; empty values are omitted
  */
 public record ReceivedMessage(
     String id,
     String receipt,
     String tag,
     Map<String, String> properties,
-    BodyText body,
+    XmlMessageBody body,
     DeliveryTimes deliveryTimes) {
 
   /**
@@ -47,7 +47,7 @@ public record ReceivedMessage(
     xml.begin(AlibabaSendRequest.MESSAGE);
     xml.text("MessageId", id);
     xml.text(ReceiptFault.RECEIPT, receipt);
-    xml.text("MessageBodyMD5", BodyText.md5(body.text()));
+    xml.text("MessageBodyMD5", XmlMessageBody.md5(body.text()));
     xml.text(AlibabaSendRequest.BODY, body.text());
     xml.text("PublishTime", Long.toString(deliveryTimes.bornMs()));
     xml.text("NextConsumeTime", Long.toString(deliveryTimes.nextMs()));
@@ -57,8 +57,8 @@ public record ReceivedMessage(
       xml.text(AlibabaSendRequest.TAG, tag);
     }
     Map<String, String> all = new LinkedHashMap<>(properties);
-    all.put(BodyText.ENCODING, body.base64() ? BodyText.BASE64 : "");
-    String text = PropertyText.write(all);
+    all.put(XmlMessageBody.ENCODING, body.base64() ? XmlMessageBody.BASE64 : "");
+    String text = AlibabaPropertyCodec.write(all);
     if (!text.isEmpty()) {
       xml.text(AlibabaSendRequest.PROPERTIES, text);
     }

@@ -33,13 +33,14 @@ final class SentMessageTest {
   }
 
   /** As messages are written for consumers. */
-  private static ByteBuffer written(BodyText body, String tag, Map<String, String> properties) {
+  private static ByteBuffer written(
+      XmlMessageBody body, String tag, Map<String, String> properties) {
     Map<String, String> all = new TreeMap<>(properties);
-    all.put(BodyText.ENCODING, body.base64() ? BodyText.BASE64 : "");
+    all.put(XmlMessageBody.ENCODING, body.base64() ? XmlMessageBody.BASE64 : "");
     XmlDocumentWriter xml = new XmlDocumentWriter("Message");
     xml.text("MessageBody", body.text());
     xml.text("MessageTag", tag);
-    xml.text("Properties", PropertyText.write(all));
+    xml.text("Properties", AlibabaPropertyCodec.write(all));
     return ByteBuffer.wrap(xml.done());
   }
 
@@ -102,7 +103,7 @@ final class SentMessageTest {
       String text = text(random);
       Map<String, String> properties = Map.of("p" + i, "größe " + random.nextInt(9));
       AlibabaSendRequest sent =
-          AlibabaSendRequest.read("t", written(BodyText.of(text), "a&b", properties));
+          AlibabaSendRequest.read("t", written(XmlMessageBody.of(text), "a&b", properties));
       assertThat(sent.message())
           .isEqualTo(
               PlainMessage.of("t", text.getBytes(UTF_8)).withTag("a&b").withProperties(properties));
@@ -113,7 +114,8 @@ final class SentMessageTest {
   @Test
   void aTextMayBeFullOfMarkup() {
     String text = "<".repeat(200_000);
-    assertThat(AlibabaSendRequest.read("t", written(BodyText.of(text), "", Map.of())).message())
+    assertThat(
+            AlibabaSendRequest.read("t", written(XmlMessageBody.of(text), "", Map.of())).message())
         .isEqualTo(PlainMessage.of("t", text.getBytes(UTF_8)));
   }
 
@@ -122,7 +124,7 @@ final class SentMessageTest {
   void propertiesThatTheFormCannotHaveAreLeftOut() {
     Map<String, String> properties =
         new TreeMap<>(Map.of("a", "x|b:y", "c", "1", "d", "", "e:f", "2", "g", "\u0001"));
-    assertThat(PropertyText.write(properties)).isEqualTo("c:1");
+    assertThat(AlibabaPropertyCodec.write(properties)).isEqualTo("c:1");
   }
 
   @ParameterizedTest
@@ -162,7 +164,7 @@ final class SentMessageTest {
       ByteBuffer body = AlibabaSendRequest.read("t", ByteBuffer.wrap(bytes)).message().body();
       String base64 = UTF_8.decode(Base64.getEncoder().encode(body.duplicate())).toString();
       AlibabaSendRequest again =
-          AlibabaSendRequest.read("t", written(new BodyText(base64, true), "", Map.of()));
+          AlibabaSendRequest.read("t", written(new XmlMessageBody(base64, true), "", Map.of()));
       Assertions.assertEquals(body, again.message().body());
     } catch (BrokerException expected) {
       Assertions.assertNotNull(expected.getMessage());

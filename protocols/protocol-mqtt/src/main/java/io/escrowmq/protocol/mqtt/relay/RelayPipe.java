@@ -67,7 +67,8 @@ final class RelayPipe extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Resumes reading from the target, whose bytes are written to the source, when the source is writable again.
+   * Resumes reading from the target, whose bytes are written to the source, when the source is
+   * writable again.
    */
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
@@ -100,7 +101,8 @@ final class RelayPipe extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-    LOG.debug("Closing the relayed connection of {}: {}", source.remoteAddress(), failure.toString());
+    LOG.debug(
+        "Closing the relayed connection of {}: {}", source.remoteAddress(), failure.toString());
     var _ = context.close();
   }
 }

@@ -43,7 +43,7 @@ final class ConnectReader {
     check(mqttVersion, flags);
     int keepAlive = in.twoBytes();
     boolean clean = (flags & CLEAN) != 0;
-    MqttPacket.ConnectProperties connectProperties = terms(mqttVersion, in, clean);
+    MqttPacket.ConnectProperties connectProperties = readConnectProperties(mqttVersion, in, clean);
     String clientId = in.text();
     Optional<ConnectRequest.Will> will =
         (flags & WILL) == 0 ? Optional.empty() : Optional.of(will(mqttVersion, in, flags));
@@ -63,7 +63,7 @@ final class ConnectReader {
     }
   }
 
-  private static MqttPacket.ConnectProperties terms(
+  private static MqttPacket.ConnectProperties readConnectProperties(
       MqttVersion mqttVersion, PacketFieldReader in, boolean clean) {
     PacketProperties properties =
         PacketProperties.read(

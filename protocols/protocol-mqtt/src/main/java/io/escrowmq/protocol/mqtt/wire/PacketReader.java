@@ -20,7 +20,8 @@ record PacketReader(MqttVersion mqttVersion) {
   private static final int AS_PUBLISHED = 0x08;
 
   /**
-   * The reason codes that a client may send in PUBACK and PUBREC. The next two sets are for PUBREL and PUBCOMP, and for DISCONNECT.
+   * The reason codes that a client may send in PUBACK and PUBREC. The next two sets are for PUBREL
+   * and PUBCOMP, and for DISCONNECT.
    */
   private static final Set<Integer> PUBACK_CODES =
       Set.of(0x00, 0x10, 0x80, 0x83, 0x87, 0x90, 0x91, 0x97, 0x99);
@@ -52,7 +53,9 @@ record PacketReader(MqttVersion mqttVersion) {
               case 0x10, 0x20, 0x90, 0xB0, 0xD0, 0xF0 ->
                   throw MqttException.protocol(
                       "the client may not send a packet of type " + (first >> 4) + " now");
-              default -> throw MqttException.malformed("invalid packet type or flags in the first byte: " + first);
+              default ->
+                  throw MqttException.malformed(
+                      "invalid packet type or flags in the first byte: " + first);
             };
     in.end();
     return mqttPacket;
@@ -100,7 +103,8 @@ record PacketReader(MqttVersion mqttVersion) {
       throw MqttException.protocol("a PUBLISH has neither a topic nor an alias");
     }
     if (hasWildcard(path)) {
-      throw new MqttException(ReasonCode.TOPIC_INVALID, "the topic of a PUBLISH must not contain a wildcard");
+      throw new MqttException(
+          ReasonCode.TOPIC_INVALID, "the topic of a PUBLISH must not contain a wildcard");
     }
   }
 
@@ -152,7 +156,9 @@ record PacketReader(MqttVersion mqttVersion) {
           case 0 -> SubscribeRequest.RetainHandling.ALWAYS;
           case 1 -> SubscribeRequest.RetainHandling.IF_NEW;
           case 2 -> SubscribeRequest.RetainHandling.NEVER;
-          default -> throw MqttException.protocol("a subscription has the invalid Retain Handling value 3");
+          default ->
+              throw MqttException.protocol(
+                  "a subscription has the invalid Retain Handling value 3");
         });
   }
 

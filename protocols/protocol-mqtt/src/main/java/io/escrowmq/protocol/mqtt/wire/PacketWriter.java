@@ -76,7 +76,7 @@ public record PacketWriter(MqttVersion mqttVersion, long maxBytes, boolean wants
 
   /** PUBACK or PUBREC. */
   public static byte[] publishAck(int qos, int packetId) {
-    return brief(qos == 1 ? 0x40 : 0x50, packetId);
+    return packetWithIdOnly(qos == 1 ? 0x40 : 0x50, packetId);
   }
 
   /** Encodes an MQTT 5.0 PUBACK or PUBREC for a message that was not stored. */
@@ -87,12 +87,12 @@ public record PacketWriter(MqttVersion mqttVersion, long maxBytes, boolean wants
 
   /** PUBREL. */
   public static byte[] pubRel(int packetId) {
-    return brief(0x62, packetId);
+    return packetWithIdOnly(0x62, packetId);
   }
 
   /** PUBCOMP. */
   public static byte[] pubComp(int packetId) {
-    return brief(0x70, packetId);
+    return packetWithIdOnly(0x70, packetId);
   }
 
   /** PINGRESP. */
@@ -100,7 +100,7 @@ public record PacketWriter(MqttVersion mqttVersion, long maxBytes, boolean wants
     return new byte[] {(byte) 0xD0, 0};
   }
 
-  private static byte[] brief(int first, int packetId) {
+  private static byte[] packetWithIdOnly(int first, int packetId) {
     return new byte[] {(byte) first, 2, (byte) (packetId >> 8), (byte) packetId};
   }
 

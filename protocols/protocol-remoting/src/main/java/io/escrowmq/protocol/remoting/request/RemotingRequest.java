@@ -80,7 +80,7 @@ public sealed interface RemotingRequest {
     public enum Kind {
       /** One message. */
       SINGLE,
-      /** Several messages, see {@link BatchBody}. */
+      /** Several messages, see {@link BatchBodyDecoder}. */
       BATCH,
       /** The reply of a request-reply exchange. */
       REPLY

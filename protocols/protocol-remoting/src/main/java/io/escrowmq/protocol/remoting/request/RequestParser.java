@@ -44,7 +44,8 @@ public final class RequestParser {
       case RequestCodes.UPDATE_AND_CREATE_TOPIC -> createTopic(requestFields);
       case RequestCodes.GET_ROUTEINFO_BY_TOPIC ->
           new RemotingRequest.Route(requestFields.text("topic"), requestFields.wantsQuotedKeys());
-      case RequestCodes.HEART_BEAT -> HeartbeatBody.parse(bodies.object(body, "the heartbeat"));
+      case RequestCodes.HEART_BEAT ->
+          HeartbeatBodyParser.parse(bodies.object(body, "the heartbeat"));
       case RequestCodes.UNREGISTER_CLIENT ->
           new RemotingRequest.Unregister(
               requestFields.text("clientID"),
@@ -204,7 +205,7 @@ public final class RequestParser {
     return new RemotingRequest.CheckSubscription(
         root.textOr("clientId", ""),
         root.textOr("group", ""),
-        HeartbeatBody.subscription(subscription));
+        HeartbeatBodyParser.subscription(subscription));
   }
 
   private QueueLocks locks(ByteBuffer body) {

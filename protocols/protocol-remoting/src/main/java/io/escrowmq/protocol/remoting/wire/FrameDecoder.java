@@ -97,7 +97,8 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     if (length < 4) {
       throw new ProtocolException(
           Fault.BAD_FRAME,
-          ("a frame declares %s bytes, but the allowed range is 4 to %s. Is the peer a" + " RocketMQ remoting client?")
+          ("a frame declares %s bytes, but the allowed range is 4 to %s. Is the peer a"
+                  + " RocketMQ remoting client?")
               .formatted(length, limits.maxFrameBytes()));
     }
     if (in.readableBytes() < LENGTHS_BYTES) {
@@ -251,8 +252,8 @@ public final class FrameDecoder extends ByteToMessageDecoder {
   /** Decodes a header without its fields and remark, which may be of any length. */
   private static RemotingCommand decodeFixedFields(HeaderEncoding encoding, ByteBuf header) {
     return switch (encoding) {
-      case JSON -> JsonHeader.decodeFixedFields(header);
-      case BINARY -> BinaryHeader.decodeFixedFields(header);
+      case JSON -> JsonHeaderCodec.decodeFixedFields(header);
+      case BINARY -> BinaryHeaderCodec.decodeFixedFields(header);
     };
   }
 
@@ -265,8 +266,8 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     ByteBuf header = frame.readSlice(headerBytes);
     RemotingCommand command =
         switch (encoding) {
-          case JSON -> JsonHeader.decode(header, limits);
-          case BINARY -> BinaryHeader.decode(header, limits);
+          case JSON -> JsonHeaderCodec.decode(header, limits);
+          case BINARY -> BinaryHeaderCodec.decode(header, limits);
         };
     return new RemotingFrame(command, frame.readRetainedSlice(frame.readableBytes()));
   }

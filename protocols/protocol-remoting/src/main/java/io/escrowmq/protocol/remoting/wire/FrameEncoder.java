@@ -30,8 +30,8 @@ public final class FrameEncoder {
     try {
       out.writeLong(0);
       switch (command.encoding()) {
-        case JSON -> JsonHeader.encode(command, out);
-        case BINARY -> BinaryHeader.encode(command, out);
+        case JSON -> JsonHeaderCodec.encode(command, out);
+        case BINARY -> BinaryHeaderCodec.encode(command, out);
       }
       int headerBytes = out.writerIndex() - start - 8;
       out.setInt(start, 4 + headerBytes + bodyBytes(body));

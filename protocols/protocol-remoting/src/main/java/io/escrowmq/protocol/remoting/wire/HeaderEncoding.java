@@ -17,15 +17,14 @@ public enum HeaderEncoding {
     this.code = code;
   }
 
-  /**
-   * Returns the number in the high byte of the header length word.
-   */
+  /** Returns the number in the high byte of the header length word. */
   public int code() {
     return code;
   }
 
   /**
    * Returns the encoding for a number read from the wire.
+   *
    * @throws ProtocolException if no encoding has that number
    */
   public static HeaderEncoding of(int code) {

@@ -126,7 +126,8 @@ public final class LenientJsonParser {
       built++;
       if (built > MAX_VALUES) {
         throw new ProtocolException(
-            Fault.BAD_BODY, "the JSON text has more than " + MAX_VALUES + " values; send a smaller request");
+            Fault.BAD_BODY,
+            "the JSON text has more than " + MAX_VALUES + " values; send a smaller request");
       }
       JsonToken token = parser.currentToken();
       return switch (token) {

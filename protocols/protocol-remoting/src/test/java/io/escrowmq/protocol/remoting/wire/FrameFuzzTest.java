@@ -36,7 +36,7 @@ final class FrameFuzzTest {
     ByteBuf in = Unpooled.wrappedBuffer(bytes);
     RemotingCommand quick = FastJsonHeaderDecoder.decode(in, FrameLimits.DEFAULT);
     if (quick != null) {
-      Assertions.assertEquals(JsonHeader.decodeAny(in, FrameLimits.DEFAULT), quick);
+      Assertions.assertEquals(JsonHeaderCodec.decodeAny(in, FrameLimits.DEFAULT), quick);
     }
   }
 

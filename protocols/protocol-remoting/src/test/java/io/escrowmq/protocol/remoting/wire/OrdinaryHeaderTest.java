@@ -116,7 +116,7 @@ final class OrdinaryHeaderTest {
 
     assertThat(FastJsonHeaderDecoder.decode(header, FrameLimits.DEFAULT))
         .isNotNull()
-        .isEqualTo(JsonHeader.decodeAny(header, FrameLimits.DEFAULT));
+        .isEqualTo(JsonHeaderCodec.decodeAny(header, FrameLimits.DEFAULT));
   }
 
   @Test
@@ -177,9 +177,9 @@ final class OrdinaryHeaderTest {
     for (int seed = 0; seed < HEADERS; seed++) {
       RemotingCommand command = command(new Random(seed));
       ByteBuf any = Unpooled.buffer();
-      JsonHeader.encodeAny(command, any);
+      JsonHeaderCodec.encodeAny(command, any);
       ByteBuf ascii = Unpooled.buffer().writeByte('!');
-      boolean plain = AsciiJsonHeader.encode(command, ascii);
+      boolean plain = AsciiJsonHeaderEncoder.encode(command, ascii);
       String expected = any.toString(UTF_8);
       boolean ordinary =
           command.extFields().values().stream().allMatch(OrdinaryHeaderTest::plain)
@@ -198,7 +198,7 @@ final class OrdinaryHeaderTest {
     fields.put("a", null);
     fields.put("b", "c");
     ByteBuf out = Unpooled.buffer();
-    JsonHeader.encode(RemotingCommand.request(1, 2, false, fields, HeaderEncoding.JSON), out);
+    JsonHeaderCodec.encode(RemotingCommand.request(1, 2, false, fields, HeaderEncoding.JSON), out);
     assertThat(out.toString(UTF_8)).contains("\"extFields\":{\"b\":\"c\"}");
   }
 
@@ -222,7 +222,7 @@ final class OrdinaryHeaderTest {
   }
 
   private static RemotingCommand complete(byte[] header) {
-    return JsonHeader.decodeAny(Unpooled.wrappedBuffer(header), FrameLimits.DEFAULT);
+    return JsonHeaderCodec.decodeAny(Unpooled.wrappedBuffer(header), FrameLimits.DEFAULT);
   }
 
   private static String ordinary(Random random) {

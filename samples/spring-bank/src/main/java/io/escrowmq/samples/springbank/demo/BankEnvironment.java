@@ -70,7 +70,8 @@ record BankEnvironment(
     } catch (IllegalStateException e) {
       throw new DemoFailure(
           "The server failed to start: " + e.getMessage(),
-          "Read its last log lines above; check --storage and --set, and that the Java" + " version is 25.",
+          "Read its last log lines above; check --storage and --set, and that the Java"
+              + " version is 25.",
           e);
     }
   }

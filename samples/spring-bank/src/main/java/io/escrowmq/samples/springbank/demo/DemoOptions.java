@@ -74,7 +74,8 @@ record DemoOptions(
     return new DemoOptions(
         given
             .serverJar()
-            .orElseThrow(() -> new UsageException("--server-jar is required: it names the server's jar.")),
+            .orElseThrow(
+                () -> new UsageException("--server-jar is required: it names the server's jar.")),
         given.java(),
         settings,
         byHand && !given.has("--seconds") ? Optional.empty() : Optional.of(duration),

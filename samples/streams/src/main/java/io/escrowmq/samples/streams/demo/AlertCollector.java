@@ -35,21 +35,21 @@ record AlertCollector(ServerProcess server, EscrowClient client) {
     try (Streams streams = Streams.over(client).start(new FraudAlert().alerts())) {
       long payments = stored("payments");
       ConditionPoller.await(
-          "all payments to be processed", () -> taken(streams, "payments@") >= payments);
+          "all payments to be processed", () -> processedEvents(streams, "payments@") >= payments);
       boolean busy = true;
       while (busy) {
         ConditionPoller.await(
             "the tasks to catch up", () -> streams.tasks().stream().allMatch(it -> it.lag() == 0));
-        long before = taken(streams, "");
+        long before = processedEvents(streams, "");
         busy =
             ConditionPoller.holdsWithin(
-                () -> taken(streams, "") != before,
+                () -> processedEvents(streams, "") != before,
                 stored("alerts") < expected ? MISSING_ALERTS_TIMEOUT : QUIET_PERIOD);
       }
     }
   }
 
-  private static long taken(Streams streams, String tasks) {
+  private static long processedEvents(Streams streams, String tasks) {
     return streams.tasks().stream()
         .filter(it -> it.name().startsWith(tasks))
         .mapToLong(Task::events)

@@ -82,20 +82,20 @@ public final class StreamsDemo implements DemoCommand.Run {
 
   @Override
   public boolean run() throws IOException, InterruptedException {
-    StreamsEnvironment set =
+    StreamsEnvironment environment =
         new StreamsEnvironment(java, serverJar, demoArguments.settings(), folder);
-    streamsEnvironment = set;
-    try (EscrowClient client = EscrowClient.at(set.server.nameServer()).start();
+    streamsEnvironment = environment;
+    try (EscrowClient client = EscrowClient.at(environment.server.nameServer()).start();
         AlertPage page = new AlertPage(client)) {
       out.println("Watch the alerts at " + page.address());
-      out.println("and the tasks at " + set.server.http() + "/console/#/streams");
+      out.println("and the tasks at " + environment.server.http() + "/console/#/streams");
       FutureTask<ExpectedAlerts> shopping = new FutureTask<>(() -> shop(new Shoppers(client)));
       Thread shoppers = new Thread(shopping, "shoppers");
       shoppers.setDaemon(true);
       shoppers.start();
       out.println("2,000 cards pay fifty times a second. Instances A and B look for fraud.");
-      set.open(INSTANCES);
-      new KillSchedule(set, page, shopping, out).run();
+      environment.open(INSTANCES);
+      new KillSchedule(environment, page, shopping, out).run();
       if (demoArguments.has("--page")) {
         out.println("Press Enter to end.");
         System.in.read();
@@ -104,10 +104,10 @@ public final class StreamsDemo implements DemoCommand.Run {
       ConditionPoller.await("the last payment to be stored", shopping::isDone);
       ExpectedAlerts expectedAlerts = outcome(shopping);
       for (String instance : INSTANCES) {
-        set.kill(instance);
+        environment.kill(instance);
       }
       announce(page, out, "kill -9 of both instances; a final instance processes the rest");
-      AlertCollector alertCollector = new AlertCollector(set.server, client);
+      AlertCollector alertCollector = new AlertCollector(environment.server, client);
       alertCollector.finish(expectedAlerts.alerts().size());
       return expectedAlerts.agreesWith(alertCollector.alerts(), out);
     }
@@ -146,7 +146,7 @@ public final class StreamsDemo implements DemoCommand.Run {
    * one.
    */
   private record KillSchedule(
-      StreamsEnvironment set,
+      StreamsEnvironment environment,
       AlertPage page,
       FutureTask<ExpectedAlerts> shopping,
       PrintStream out) {
@@ -155,21 +155,21 @@ public final class StreamsDemo implements DemoCommand.Run {
         for (String instance : INSTANCES) {
           awaitAlerts();
           announce(page, out, "kill -9 of instance " + instance + "; the other takes its tasks");
-          set.kill(instance);
+          environment.kill(instance);
           awaitAlerts();
-          set.open(List.of(instance));
+          environment.open(List.of(instance));
         }
         awaitAlerts();
         announce(page, out, "kill -9 of the server");
-        set.killServer();
+        environment.killServer();
       }
       awaitAlerts();
       announce(page, out, "kill -9 of both instances and the server");
       for (String instance : INSTANCES) {
-        set.kill(instance);
+        environment.kill(instance);
       }
-      set.killServer();
-      set.open(INSTANCES);
+      environment.killServer();
+      environment.open(INSTANCES);
       awaitAlerts();
     }
 
@@ -185,9 +185,9 @@ public final class StreamsDemo implements DemoCommand.Run {
   @Override
   public void close() {
     paying = false;
-    StreamsEnvironment set = streamsEnvironment;
-    if (set != null) {
-      set.close();
+    StreamsEnvironment environment = streamsEnvironment;
+    if (environment != null) {
+      environment.close();
     }
   }
 }

@@ -76,34 +76,37 @@ public final class TravelDemo implements DemoCommand.Run {
 
   @Override
   public boolean run() throws IOException, SQLException, InterruptedException {
-    TravelEnvironment set =
+    TravelEnvironment environment =
         new TravelEnvironment(java, serverJar, demoArguments.settings(), folder);
-    travelEnvironment = set;
-    out.println("Watch the sagas at " + set.server.http() + "/console/#/sagas");
-    set.open(List.of(Airline.class, Hotel.class, Payments.class, Agency.class));
-    TravelAudit travelAudit = new TravelAudit(set.databases);
+    travelEnvironment = environment;
+    out.println("Watch the sagas at " + environment.server.http() + "/console/#/sagas");
+    environment.open(List.of(Airline.class, Hotel.class, Payments.class, Agency.class));
+    TravelAudit travelAudit = new TravelAudit(environment.databases);
     out.println(
         "Customers book ten trips a second. Some flights and hotels are full, some cards are declined.");
     for (Class<?> application : List.of(Airline.class, Payments.class, Agency.class)) {
       awaitProgress(travelAudit, "kill -9 of " + application.getSimpleName());
-      set.kill(application);
-      set.open(List.of(application));
+      environment.kill(application);
+      environment.open(List.of(application));
     }
     awaitProgress(travelAudit, "kill -9 of the server");
-    set.server.kill();
-    set.server.restart();
+    environment.server.kill();
+    environment.server.restart();
     awaitProgress(travelAudit, "kill -9 of Hotel, which stays down beyond its time limit of 10 s");
-    set.kill(Hotel.class);
+    environment.kill(Hotel.class);
     ConditionPoller.await(
         "a saga to turn back",
         () ->
-            set.server.get("/api/v1/sagas?status=turning-back&limit=1000").contains("time limit"));
-    set.open(List.of(Hotel.class));
+            environment
+                .server
+                .get("/api/v1/sagas?status=turning-back&limit=1000")
+                .contains("time limit"));
+    environment.open(List.of(Hotel.class));
     if (demoArguments.has("--page")) {
       out.println("Press Enter to end.");
       System.in.read();
     }
-    set.stopBookings();
+    environment.stopBookings();
     awaitQuiet(travelAudit);
     return travelAudit.audit(out);
   }
@@ -136,9 +139,9 @@ public final class TravelDemo implements DemoCommand.Run {
 
   @Override
   public void close() {
-    TravelEnvironment set = travelEnvironment;
-    if (set != null) {
-      set.close();
+    TravelEnvironment environment = travelEnvironment;
+    if (environment != null) {
+      environment.close();
     }
   }
 }

@@ -46,7 +46,8 @@ final class TravelEnvironment implements AutoCloseable {
       databases.close();
       throw new DemoFailure(
           "The server failed to start: " + e.getMessage(),
-          "Read its last log lines above; check --storage and --set, and that the Java" + " version is 25.",
+          "Read its last log lines above; check --storage and --set, and that the Java"
+              + " version is 25.",
           e);
     }
   }

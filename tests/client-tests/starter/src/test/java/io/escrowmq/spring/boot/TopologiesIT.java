@@ -206,7 +206,8 @@ class TopologiesIT {
     fails(counting.withPropertyValues("escrowmq.streams.lease=10"), "escrowmq.streams.lease is");
     fails(counting.withPropertyValues("escrowmq.streams.memory=-1"), "escrowmq.streams.memory is");
     fails(counting.withPropertyValues("escrowmq.streams.idle-after=0"), "streams.idle-after is");
-    fails(counting.withBean(Topology.class, () -> copying("page-counts", "a")), "Two Topology beans");
+    fails(
+        counting.withBean(Topology.class, () -> copying("page-counts", "a")), "Two Topology beans");
     fails(application(NOWHERE).withBean(Topology.class, () -> Topology.of("a")), "reads no topic");
   }
 

@@ -80,7 +80,7 @@ public abstract class AppendContract extends StorageContract {
     int each = 300;
     QueueId[] queues = {ORDERS, ORDERS_1, PAYMENTS};
     Map<String, Outcome> acknowledged = new ConcurrentHashMap<>();
-    ParallelRun.of(
+    ParallelTasks.of(
         threads,
         thread -> {
           List<CompletableFuture<?>> pending = new ArrayList<>();
@@ -149,7 +149,7 @@ public abstract class AppendContract extends StorageContract {
 
   @Test
   void aReceiptMeansReadable() {
-    ParallelRun.of(
+    ParallelTasks.of(
         4,
         thread -> {
           QueueId queue = new QueueId("orders", thread % 2);

@@ -41,7 +41,7 @@ public abstract class ConcurrencyContract extends StorageContract {
   @Test
   void whatThreadsWereToldFitsTogether() {
     long seed = Seeds.seed("ConcurrencyContract");
-    ParallelRun.of(
+    ParallelTasks.of(
         THREADS,
         thread -> {
           Random random = new Random(seed + thread);

@@ -198,7 +198,7 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
         try (MessageBatch batch = storage.log().read(queue, bounds.max() - 1, ONE)) {
           for (Message message : batch.messages()) {
             String marker = CrashPlan.markerOf(message);
-            out.println(CrashReport.view(number, message.queueOffset(), marker));
+            out.println(CrashReport.observation(number, message.queueOffset(), marker));
           }
         }
       }

@@ -61,8 +61,8 @@ public abstract class CrashContract extends StorageContract {
     Path notes = Files.createDirectories(scratch("notes"));
     int acknowledged = 0;
     for (int round = 0; round < (engine().persistent() ? rounds : 1); round++) {
-      CrashRun.Task task =
-          new CrashRun.Task(
+      CrashRun.ChildParameters childParameters =
+          new CrashRun.ChildParameters(
               engine(),
               crashed,
               notes,
@@ -72,10 +72,10 @@ public abstract class CrashContract extends StorageContract {
               seed,
               round,
               ledger.heldIds());
-      CrashReport report = runAndKill(task, random);
+      CrashReport report = runAndKill(childParameters, random);
       acknowledged += report.acknowledgedBatches();
       try (StorageFixture reopened = fixture(engine(), crashed, durability)) {
-        check(reopened.open(), report, task);
+        check(reopened.open(), report, childParameters);
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError(
             "seed " + seed + ", round " + round + ", directory " + crashed + ": " + e.getMessage(),
@@ -88,23 +88,26 @@ public abstract class CrashContract extends StorageContract {
         durability, acknowledged, ledger.visibleMessages());
   }
 
-  private static CrashReport runAndKill(CrashRun.Task task, Random random) throws IOException {
-    boolean duringRecovery = task.round() % 4 == 3;
+  private static CrashReport runAndKill(CrashRun.ChildParameters childParameters, Random random)
+      throws IOException {
+    boolean duringRecovery = childParameters.round() % 4 == 3;
     if (duringRecovery) {
-      return CrashRun.start(task).killAfterOpening(random.nextInt(MAX_RECOVERY_TIME_MS));
+      return CrashRun.start(childParameters).killAfterOpening(random.nextInt(MAX_RECOVERY_TIME_MS));
     }
-    return CrashRun.start(task).killAfterReady(100 + random.nextInt(MAX_RUN_TIME_MS));
+    return CrashRun.start(childParameters).killAfterReady(100 + random.nextInt(MAX_RUN_TIME_MS));
   }
 
-  private void check(Storage storage, CrashReport report, CrashRun.Task task) {
+  private void check(
+      Storage storage, CrashReport report, CrashRun.ChildParameters childParameters) {
     if (!engine().persistent()) {
       for (QueueId queue : CrashPlan.QUEUES) {
         assertThat(storage.log().bounds(queue)).isEqualTo(QueueBounds.EMPTY);
       }
       return;
     }
-    ledger.check(storage, report, CrashRun.THREADS, task::plan);
-    assertThat(CrashLedger.verifyWritable(storage, "after-the-crash")).isEqualTo(task.round());
+    ledger.check(storage, report, CrashRun.THREADS, childParameters::plan);
+    assertThat(CrashLedger.verifyWritable(storage, "after-the-crash"))
+        .isEqualTo(childParameters.round());
   }
 
   /**

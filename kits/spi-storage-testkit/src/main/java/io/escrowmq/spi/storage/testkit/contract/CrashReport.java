@@ -72,7 +72,7 @@ final class CrashReport {
     return ACKNOWLEDGED + thread + " " + index + " " + outcomes + END;
   }
 
-  static String view(int queue, long offset, String marker) {
+  static String observation(int queue, long offset, String marker) {
     return "V " + queue + " " + offset + " " + marker + END;
   }
 

@@ -35,7 +35,7 @@ record CrashRun(Process process, Path output, Path errors) {
    * @param weakest the durability of batches that only reschedule
    * @param environment environment variables for the child, for example {@code LD_PRELOAD}
    */
-  record Task(
+  record ChildParameters(
       EngineUnderTest engine,
       Path directory,
       Path scratch,
@@ -54,28 +54,29 @@ record CrashRun(Process process, Path output, Path errors) {
   }
 
   /** Starts a child JVM with the class path of this JVM. */
-  static CrashRun start(Task task) throws IOException {
-    Path ids = task.scratch().resolve("inherited-ids");
-    Files.write(ids, task.inherited().stream().map(HoldId::toString).toList());
+  static CrashRun start(ChildParameters childParameters) throws IOException {
+    Path ids = childParameters.scratch().resolve("inherited-ids");
+    Files.write(ids, childParameters.inherited().stream().map(HoldId::toString).toList());
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(flagsOfThisJvm());
     command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m", "-cp"));
     command.add(System.getProperty("java.class.path"));
     command.add(CrashChild.class.getName());
-    command.add(task.engine().provider().id());
-    command.add(task.directory().toString());
-    command.add(task.durability().name());
-    command.add(task.weakest().name());
-    command.add(Long.toString(task.seed()));
-    command.add(Integer.toString(task.round()));
+    command.add(childParameters.engine().provider().id());
+    command.add(childParameters.directory().toString());
+    command.add(childParameters.durability().name());
+    command.add(childParameters.weakest().name());
+    command.add(Long.toString(childParameters.seed()));
+    command.add(Integer.toString(childParameters.round()));
     command.add(ids.toString());
-    Map<String, String> options = task.engine().options(task.directory());
-    Path output = task.scratch().resolve("child-" + task.round() + ".txt");
-    Path errors = task.scratch().resolve("child-" + task.round() + "-errors.txt");
+    Map<String, String> options = childParameters.engine().options(childParameters.directory());
+    Path output = childParameters.scratch().resolve("child-" + childParameters.round() + ".txt");
+    Path errors =
+        childParameters.scratch().resolve("child-" + childParameters.round() + "-errors.txt");
     ProcessBuilder child =
         new ProcessBuilder(command).redirectOutput(output.toFile()).redirectError(errors.toFile());
-    child.environment().putAll(task.environment());
+    child.environment().putAll(childParameters.environment());
     Process process = child.start();
     // Both maps may contain passwords, and every account on the machine can see a command line. The
     // pipe stays open, so that the child can detect the exit of this JVM.

@@ -157,7 +157,7 @@ public abstract class DiskFaultContract extends StorageContract {
       if (failed && !engine().readsAfterFailure()) {
         assertRejectsReads(victim.storage(), what);
       } else {
-        TornRecords.Findings alive = TornRecords.inspect(victim.storage(), attempted);
+        NumberedBatches.Findings alive = NumberedBatches.inspect(victim.storage(), attempted);
         assertThat(alive.whole())
             .as("%s: readable while read-only", what)
             .containsAll(acknowledged);
@@ -167,7 +167,7 @@ public abstract class DiskFaultContract extends StorageContract {
     disk.heal();
     disk.restorePower();
     try (StorageFixture reopened = new StorageFixture(engine(), directory).disk(disk)) {
-      TornRecords.Findings findings = TornRecords.inspect(reopened.open(), attempted);
+      NumberedBatches.Findings findings = NumberedBatches.inspect(reopened.open(), attempted);
       assertThat(findings.whole()).as("%s: after the restart", what).containsAll(acknowledged);
       assertThat(findings.corrupt()).as(what).isEmpty();
     }
@@ -184,7 +184,7 @@ public abstract class DiskFaultContract extends StorageContract {
 
   private boolean acknowledged(Storage storage, int number) {
     try {
-      await(storage.write(TornRecords.batch(number)));
+      await(storage.write(NumberedBatches.batch(number)));
       return true;
     } catch (StorageException.Unavailable | StorageException.Full refused) {
       assertThat(refused.remedy()).isNotBlank();
@@ -199,7 +199,7 @@ public abstract class DiskFaultContract extends StorageContract {
       Storage storage, FaultyDisk disk, Random random, IntFunction<CrashPlan> plans) {
     CrashReport report = new CrashReport();
     long calls = disk.calls(Call.WRITE) + 20 + random.nextInt(400);
-    ParallelRun.of(
+    ParallelTasks.of(
         THREADS,
         thread -> {
           CrashPlan plan = plans.apply(thread);

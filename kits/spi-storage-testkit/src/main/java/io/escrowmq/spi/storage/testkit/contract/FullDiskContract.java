@@ -100,8 +100,8 @@ public abstract class FullDiskContract {
   private void runAndCheck(StoreSetup storeSetup, int round, Random random) throws IOException {
     Path notes = Files.createDirectories(scratch.resolve("notes"));
     Path pause = notes.resolve("pause-" + round);
-    CrashRun.Task task =
-        new CrashRun.Task(
+    CrashRun.ChildParameters childParameters =
+        new CrashRun.ChildParameters(
             storeSetup.engine(),
             storeSetup.store(),
             notes,
@@ -113,7 +113,7 @@ public abstract class FullDiskContract {
             storeSetup.ledger().heldIds());
     try {
       CrashReport report =
-          CrashRun.start(task)
+          CrashRun.start(childParameters)
               .killAfter(child -> runScenario(child, storeSetup.disk(), pause, random));
       acknowledged += report.acknowledgedBatches();
       ended += (int) report.answered().values().stream().filter(failed -> failed).count();
@@ -123,7 +123,7 @@ public abstract class FullDiskContract {
       storeSetup.disk().free();
       try (StorageFixture fixture = fixture(storeSetup)) {
         Storage storage = fixture.open();
-        storeSetup.ledger().check(storage, report, CrashRun.THREADS, task::plan);
+        storeSetup.ledger().check(storage, report, CrashRun.THREADS, childParameters::plan);
         long _ = CrashLedger.verifyWritable(storage, "after-the-full-disk");
       }
     } catch (AssertionError | RuntimeException e) {

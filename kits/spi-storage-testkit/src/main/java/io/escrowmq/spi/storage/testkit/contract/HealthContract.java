@@ -62,7 +62,7 @@ public abstract class HealthContract extends StorageContract {
 
   @Test
   void maintenanceRunsBesideWrites() {
-    ParallelRun.of(
+    ParallelTasks.of(
         3,
         thread -> {
           for (int i = 0; i < 60; i++) {
@@ -124,7 +124,7 @@ public abstract class HealthContract extends StorageContract {
   @Test
   void writersThatRaceWithCloseGetAnAnswer() {
     Storage storage = storage();
-    ParallelRun.of(
+    ParallelTasks.of(
         4,
         thread -> {
           if (thread == 0) {

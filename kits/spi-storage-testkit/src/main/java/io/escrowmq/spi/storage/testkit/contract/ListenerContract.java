@@ -47,7 +47,7 @@ public abstract class ListenerContract extends StorageContract {
     assumeTrue(pushes(), "the engine does not push notifications");
     RecordingListener recordingListener = new RecordingListener();
     try (Registration _ = storage().log().onAppend(recordingListener::appended)) {
-      ParallelRun.of(
+      ParallelTasks.of(
           2,
           thread -> {
             for (int i = 0; i < 200; i++) {

@@ -47,7 +47,9 @@ public abstract class OwnershipContract extends StorageContract {
     Lease second = ownership().acquire("s", "b", TTL).orElseThrow();
     assertThat(second.epoch()).isGreaterThan(first.epoch());
     ownership().release(first);
-    assertThat(ownership().acquire("s", "c", TTL)).as("releasing a lost lease must not free the scope").isEmpty();
+    assertThat(ownership().acquire("s", "c", TTL))
+        .as("releasing a lost lease must not free the scope")
+        .isEmpty();
   }
 
   @Test
@@ -74,7 +76,7 @@ public abstract class OwnershipContract extends StorageContract {
     Set<Long> epochs = new HashSet<>();
     for (int round = 0; round < 10; round++) {
       AtomicInteger winners = new AtomicInteger();
-      ParallelRun.of(
+      ParallelTasks.of(
           4,
           thread -> {
             if (ownership().acquire("s", "server-" + thread, TTL).isPresent()) {

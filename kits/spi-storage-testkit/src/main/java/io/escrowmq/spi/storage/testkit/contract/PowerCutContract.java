@@ -66,7 +66,10 @@ public abstract class PowerCutContract {
         cuts.surviveAll(CUTS);
       } else {
         assertThat(cuts.countLoss(CUTS / 2))
-            .as("acknowledged batches lost at %s, which the engine does not declare to survive" + " a power cut", durability)
+            .as(
+                "acknowledged batches lost at %s, which the engine does not declare to survive"
+                    + " a power cut",
+                durability)
             .isPositive();
       }
     }

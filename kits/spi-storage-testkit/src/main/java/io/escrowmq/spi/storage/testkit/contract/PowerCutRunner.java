@@ -106,7 +106,7 @@ final class PowerCutRunner implements AutoCloseable {
       CrashLedger ledger = new CrashLedger(true);
       try {
         var _ = runAndCheck(freshDisk(), 2 * round, ledger);
-      } catch (BrokenAfterCut broken) {
+      } catch (BrokenAfterCutError broken) {
         print(0, "the store is broken: " + String.valueOf(broken.getMessage()).strip());
         return true;
       }
@@ -122,8 +122,8 @@ final class PowerCutRunner implements AutoCloseable {
   private StoreSetup runAndCheck(StoreSetup storeSetup, int round, CrashLedger ledger)
       throws IOException {
     Path notes = Files.createDirectories(run.scratch().resolve("notes"));
-    CrashRun.Task task =
-        new CrashRun.Task(
+    CrashRun.ChildParameters childParameters =
+        new CrashRun.ChildParameters(
             storeSetup.engine(),
             storeSetup.store(),
             notes,
@@ -133,7 +133,7 @@ final class PowerCutRunner implements AutoCloseable {
             run.seed(),
             round,
             ledger.heldIds());
-    CrashReport report = runUntilCut(storeSetup, task);
+    CrashReport report = runUntilCut(storeSetup, childParameters);
     acknowledged += report.acknowledgedBatches();
     companion.kill();
     storeSetup.disk().restorePower();
@@ -141,23 +141,24 @@ final class PowerCutRunner implements AutoCloseable {
       StoreSetup again = boot(storeSetup.disk());
       try (StorageFixture fixture = fixture(again)) {
         Storage storage = fixture.open();
-        ledger.check(storage, report, CrashRun.THREADS, task::plan);
+        ledger.check(storage, report, CrashRun.THREADS, childParameters::plan);
         long _ = CrashLedger.verifyWritable(storage, "after-the-cut");
       }
       return again;
     } catch (AssertionError | StorageException | IOException e) {
-      throw new BrokenAfterCut(
+      throw new BrokenAfterCutError(
           "seed " + run.seed() + ", round " + round + ": " + e.getMessage(), e);
     }
   }
 
-  private CrashReport runUntilCut(StoreSetup storeSetup, CrashRun.Task task) throws IOException {
-    boolean whileOpening = task.round() % 4 == 3;
+  private CrashReport runUntilCut(StoreSetup storeSetup, CrashRun.ChildParameters childParameters)
+      throws IOException {
+    boolean whileOpening = childParameters.round() % 4 == 3;
     int ms = random.nextInt(whileOpening ? MAX_RECOVERY_TIME_MS : MAX_RUN_TIME_MS);
     cuts++;
     cutsWhileOpening += whileOpening ? 1 : 0;
     try (RandomWriteback _ = new RandomWriteback(storeSetup.disk(), random.nextLong())) {
-      return CrashRun.start(task).cutPower(storeSetup.disk(), whileOpening, ms);
+      return CrashRun.start(childParameters).cutPower(storeSetup.disk(), whileOpening, ms);
     }
   }
 
@@ -207,11 +208,11 @@ final class PowerCutRunner implements AutoCloseable {
   }
 
   /** Thrown if the store cannot be opened after a cut or has invalid contents. */
-  private static final class BrokenAfterCut extends AssertionError {
+  private static final class BrokenAfterCutError extends AssertionError {
 
     private static final long serialVersionUID = 1L;
 
-    BrokenAfterCut(String message, Throwable cause) {
+    BrokenAfterCutError(String message, Throwable cause) {
       super(message, cause);
     }
   }

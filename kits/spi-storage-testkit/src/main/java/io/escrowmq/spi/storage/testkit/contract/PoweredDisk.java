@@ -81,7 +81,9 @@ final class PoweredDisk implements AutoCloseable {
               + (SHELL_MB * 2 + 200)
               + " MB of memory in "
               + memory
-              + ": run this test as root on a machine or in a container that may mount file" + " systems (docker run --privileged); to use another directory, set" + " -Descrowmq.power.directory=");
+              + ": run this test as root on a machine or in a container that may mount file"
+              + " systems (docker run --privileged); to use another directory, set"
+              + " -Descrowmq.power.directory=");
     }
   }
 

@@ -138,7 +138,7 @@ public abstract class PreconditionContract extends StorageContract {
   void compareAndSetLosesNoUpdate() {
     put("counter", "0");
     AtomicInteger won = new AtomicInteger();
-    ParallelRun.of(
+    ParallelTasks.of(
         4,
         thread -> {
           for (int i = 0; i < 60; i++) {

@@ -147,7 +147,7 @@ public abstract class ReadContract extends StorageContract {
   @Test
   void readersFollowAWriter() {
     int count = 400;
-    ParallelRun.of(
+    ParallelTasks.of(
         3,
         thread -> {
           if (thread == 0) {

@@ -233,13 +233,17 @@ public abstract class RetentionContract extends StorageContract {
     disk.report(12L << 40, 100L << 40);
     fixture().reopen();
     retainAgain();
-    assertThat(bounds(ORDERS).min()).as("nothing is deleted while no readers are registered").isZero();
+    assertThat(bounds(ORDERS).min())
+        .as("nothing is deleted while no readers are registered")
+        .isZero();
 
     StubReaders stubReaders = new StubReaders();
     Registration _ = storage().maintenance().readBy(stubReaders);
     stubReaders.read.put(ORDERS, bounds(ORDERS).max());
     retainAgain();
-    assertThat(bounds(PAYMENTS).min()).as("nothing is deleted while the oldest message is unread").isZero();
+    assertThat(bounds(PAYMENTS).min())
+        .as("nothing is deleted while the oldest message is unread")
+        .isZero();
     assertThat(stubReaders.forgotten).isEmpty();
 
     stubReaders.read.put(PAYMENTS, 1L);

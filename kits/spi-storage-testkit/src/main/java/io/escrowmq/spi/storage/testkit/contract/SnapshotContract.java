@@ -72,7 +72,7 @@ public abstract class SnapshotContract extends StorageContract {
     int[] minBatches = new int[WRITERS];
     int[] maxBatches = new int[WRITERS];
     Storage[] taken = new Storage[1];
-    ParallelRun.of(
+    ParallelTasks.of(
         WRITERS + 1,
         thread -> {
           if (thread < WRITERS) {
@@ -139,7 +139,7 @@ public abstract class SnapshotContract extends StorageContract {
     time().advance(Duration.ofDays(4));
     append(ORDERS, "young");
     Storage[] taken = new Storage[1];
-    ParallelRun.of(
+    ParallelTasks.of(
         2,
         thread -> {
           if (thread == 0) {

@@ -150,13 +150,13 @@ public abstract class TornWriteContract extends StorageContract {
 
   private void openTorn(Path damaged, String what, boolean mayRefuse) {
     try (StorageFixture torn = new StorageFixture(engine(), damaged)) {
-      TornRecords.Findings findings = TornRecords.inspect(torn.open(), RECORDS + 1);
+      NumberedBatches.Findings findings = NumberedBatches.inspect(torn.open(), RECORDS + 1);
       assertThat(findings.corrupt()).as(what).isEmpty();
       assertThat(findings.whole()).as(what).containsAll(numbers(RECORDS));
       int next = findings.whole().size();
-      await(torn.storage().write(TornRecords.batch(next)));
+      await(torn.storage().write(NumberedBatches.batch(next)));
       torn.storage().maintenance().verify();
-      assertThat(TornRecords.inspect(torn.reopen(), next + 1).whole())
+      assertThat(NumberedBatches.inspect(torn.reopen(), next + 1).whole())
           .as("%s, after a further write and a restart", what)
           .containsAll(numbers(next + 1));
     } catch (StorageException.Corrupt refused) {
@@ -189,7 +189,7 @@ public abstract class TornWriteContract extends StorageContract {
       if (storage == null) {
         return;
       }
-      TornRecords.Findings findings = TornRecords.inspect(storage, expected.count());
+      NumberedBatches.Findings findings = NumberedBatches.inspect(storage, expected.count());
       TreeSet<Integer> gaps = new TreeSet<>(findings.missing());
       gaps.removeAll(expected.mayBeLost());
       assertThat(gaps).as("acknowledged batches that are missing without an error").isEmpty();
@@ -225,7 +225,7 @@ public abstract class TornWriteContract extends StorageContract {
 
   private void write(int from, int to) {
     for (int number = from; number < to; number++) {
-      assertThat(await(storage().write(TornRecords.batch(number))).outcome(0).queueOffset())
+      assertThat(await(storage().write(NumberedBatches.batch(number))).outcome(0).queueOffset())
           .isEqualTo(number);
     }
   }

@@ -1,0 +1,58 @@
+package io.escrowmq.spring;
+
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.springframework.core.MethodParameter;
+import org.springframework.messaging.Message;
+import org.springframework.messaging.support.GenericMessage;
+
+/**
+ * Builds the list argument of a batch listener. Thread-safe.
+ *
+ * @param template converts payloads
+ * @param element the element type of the list
+ * @param withHeaders whether each payload is wrapped in a Spring message
+ */
+record BatchPayloadBuilder(
+    Supplier<EscrowTemplate> template, MethodParameter element, boolean withHeaders) {
+
+  /**
+   * Creates the builder for a method's list parameter.
+   *
+   * @throws SetupException if the method has no such parameter
+   */
+  static BatchPayloadBuilder of(Method method, Supplier<EscrowTemplate> template) {
+    for (int i = 0; i < method.getParameterCount(); i++) {
+      MethodParameter parameter = new MethodParameter(method, i);
+      if (parameter.getParameterType() == List.class) {
+        MethodParameter element = parameter.nested();
+        boolean withHeaders = element.getNestedParameterType() == Message.class;
+        return new BatchPayloadBuilder(
+            template, withHeaders ? element.nested() : element, withHeaders);
+      }
+    }
+    throw new SetupException(
+        method + " is a batch listener but has no List parameter",
+        "Add a parameter that is a List of payloads.");
+  }
+
+  List<Object> of(List<IncomingMessage> messages) {
+    List<Object> payloads = new ArrayList<>();
+    for (IncomingMessage message : messages) {
+      payloads.add(of(message));
+    }
+    return payloads;
+  }
+
+  private Object of(IncomingMessage message) {
+    Class<?> type = element.getNestedParameterType();
+    if (IncomingMessage.isWhole(type)) {
+      return message.as(type).orElseThrow();
+    }
+    Message<byte[]> received = message.withHeaders();
+    Object payload = template.get().payload(received, element);
+    return withHeaders ? new GenericMessage<>(payload, received.getHeaders()) : payload;
+  }
+}

@@ -1,0 +1,33 @@
+package io.escrowmq.streams;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Detects input topics that do not exist, which would otherwise look like topics without events.
+ */
+final class MissingTopicDetector {
+
+  private final Set<String> unseen;
+  private final Set<String> reported = new HashSet<>();
+  private final Predicate<String> exists;
+
+  /** Creates a detector for the given topics. Not thread-safe. */
+  MissingTopicDetector(Collection<String> topics, Predicate<String> exists) {
+    this.unseen = new LinkedHashSet<>(topics);
+    this.exists = exists;
+  }
+
+  /**
+   * Checks the topics that have not been seen yet, and returns each missing topic only once. May
+   * block.
+   */
+  List<String> findNewlyMissing() {
+    unseen.removeIf(exists);
+    return unseen.stream().filter(reported::add).toList();
+  }
+}

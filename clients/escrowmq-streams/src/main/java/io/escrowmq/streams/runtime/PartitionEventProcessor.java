@@ -1,0 +1,269 @@
+package io.escrowmq.streams.runtime;
+
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.ReadEvents;
+import io.escrowmq.stream.coordinator.TaskRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Processes, within a batch, the partitions' events for one step, or fires the due timers of one
+ * store. Missing state is first loaded in bulk. Not thread-safe.
+ */
+record PartitionEventProcessor(
+    TaskRunner.RunnerContext runnerContext,
+    CommitBatch commitBatch,
+    RepartitionRouter repartitionRouter,
+    PoisonPillHandler poisonPillHandler,
+    StateCache stateCache,
+    List<ActiveTask> partitions) {
+
+  /** The number of events whose state is prefetched into the CPU cache together. */
+  private static final int PREFETCH_EVENTS = 128;
+
+  private record PartitionEvent(
+      ActiveTask activeTask, @Nullable InputQueue inputQueue, RepartitionedEvent event) {}
+
+  void run(CompiledTopology.Repartition step, WatermarkCalculator watermarkCalculator) {
+    List<PartitionEvent> events = new ArrayList<>();
+    for (ActiveTask activeTask : partitions) {
+      for (InputQueue inputQueue : activeTask.inputsOf(step.name())) {
+        addQueued(step, inputQueue, events);
+      }
+    }
+    for (RepartitionedEvent event : commitBatch.drainInMemory(step.name())) {
+      ActiveTask activeTask = repartitionRouter.owner(event.stateKey());
+      if (activeTask.isParked() || waitsForTable(step, activeTask, event.arrivedMs())) {
+        throw new CommitBatch.RerunException(step.name());
+      }
+      events.add(new PartitionEvent(activeTask, null, event));
+    }
+    for (StateStore stateStore : step.stateStores()) {
+      events.forEach(it ->
+          stateCache.request(it.activeTask().storePartition(stateStore), it.event().stateKey()));
+    }
+    stateCache.load(!commitBatch.single);
+    for (int from = 0; from < events.size(); from += PREFETCH_EVENTS) {
+      List<PartitionEvent> next =
+          events.subList(from, Math.min(events.size(), from + PREFETCH_EVENTS));
+      step.stateStores().forEach(stateStore -> prefetch(stateStore, next));
+      next.forEach(it -> process(step, it));
+    }
+    advance(step, watermarkCalculator);
+  }
+
+  /**
+   * Prefetches the events' state into the CPU cache. On its own, each event would stall on about
+   * ten memory accesses; in these short loops the stalls overlap. In {@code ./mq bench streams}
+   * this saves a third of the time that partitions take.
+   */
+  private static void prefetch(StateStore stateStore, List<PartitionEvent> events) {
+    @Nullable KeyState[] states = new KeyState[events.size()];
+    for (int i = 0; i < states.length; i++) {
+      states[i] =
+          events
+              .get(i)
+              .activeTask()
+              .storePartition(stateStore)
+              .find(events.get(i).event().stateKey());
+    }
+    for (KeyState state : states) {
+      if (state != null) {
+        state.prefetchValue();
+      }
+    }
+    for (KeyState state : states) {
+      if (state != null) {
+        state.prefetchChanges();
+      }
+    }
+  }
+
+  private void addQueued(
+      CompiledTopology.Repartition step, InputQueue inputQueue, List<PartitionEvent> events) {
+    ActiveTask activeTask = inputQueue.source.activeTask();
+    inputQueue.blocked = false;
+    for (int i = 0; !activeTask.isParked() && i <= inputQueue.allowed; i++) {
+      ReadEvents.Event event = inputQueue.peek(i);
+      if (event == null) {
+        return;
+      }
+      long arrivedMs = Math.min(event.storedMs(), inputQueue.bounds.answeredMs);
+      if (waitsForTable(step, activeTask, arrivedMs)) {
+        inputQueue.blocked = true;
+        return;
+      }
+      if (i < inputQueue.allowed) {
+        events.add(
+            new PartitionEvent(activeTask, inputQueue, RepartitionedEvent.of(event, arrivedMs)));
+      }
+    }
+  }
+
+  private static boolean waitsForTable(
+      CompiledTopology.Repartition step, ActiveTask activeTask, long arrivedMs) {
+    for (int i = 0; i < step.tables().size(); i++) {
+      if (activeTask.tablesRead.getOrDefault(step.tables().get(i), ActiveTask.NO_TIME)
+          < arrivedMs) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void process(CompiledTopology.Repartition step, PartitionEvent partitionEvent) {
+    ActiveTask activeTask = partitionEvent.activeTask();
+    RepartitionedEvent event = partitionEvent.event();
+    InputQueue inputQueue = partitionEvent.inputQueue();
+    CommitBatch.Failure failure = null;
+    if (!activeTask.isParked()) {
+      failure =
+          commitBatch.attempt(
+              () ->
+                  new ProcessingContext(
+                          commitBatch,
+                          activeTask,
+                          event.origin(),
+                          event.timeMs(),
+                          event.arrivedMs(),
+                          step.name())
+                      .withKey(event.stateKey()),
+              processingContext -> step.sink().accept(event.value(step), processingContext));
+    }
+    boolean taken =
+        !activeTask.isParked()
+            && (failure == null
+                || poisonPillHandler.skipOrDeadLetter(
+                    commitBatch,
+                    activeTask,
+                    event.origin().toString(),
+                    failure,
+                    cause -> deadLetter(step, event, cause),
+                    0));
+    if (taken) {
+      activeTask.current.events++;
+      if (inputQueue != null) {
+        inputQueue.taken++;
+      }
+    } else if (inputQueue == null) {
+      throw new CommitBatch.RerunException(
+          step.name()); // the event needs a place in a queue, where it can wait
+    } else if (failure != null) {
+      poisonPillHandler.park(activeTask, event.origin().toString(), failure);
+    }
+    commitBatch.changed(activeTask);
+  }
+
+  private Optional<Commit.Letter> deadLetter(
+      CompiledTopology.Repartition step, RepartitionedEvent event, String cause) {
+    try {
+      return Optional.of(event.bytes(step))
+          .filter(body ->
+              body.length <= Math.min(runnerContext.maxBodyBytes(), CommitBatch.MAX_EVENT_BYTES))
+          .map(body ->
+              new Commit.Letter(
+                  event.origin().task(), event.origin().number(), event.route(step), body, cause));
+    } catch (RuntimeException unwritable) {
+      // When the event is sent through the queue, it fails for this same reason in the task that
+      // produced it.
+      throw new CommitBatch.RerunException(step.name());
+    }
+  }
+
+  private void advance(CompiledTopology.Repartition step, WatermarkCalculator watermarkCalculator) {
+    int watermark = commitBatch.watermarkOf(step.name());
+    List<CompiledTopology.Upstream> table =
+        List.of(new CompiledTopology.Upstream(step.table(), TaskRow.ARRIVAL, 0));
+    for (ActiveTask activeTask : partitions) {
+      if (!step.upstream().isEmpty() && !activeTask.isParked()) {
+        activeTask.advance(
+            watermark, watermarkCalculator.reached(activeTask, step.name(), step.upstream()));
+      }
+      if (!step.table().isEmpty() && !activeTask.isParked()) {
+        activeTask.tablesRead.put(
+            step.name(), watermarkCalculator.reached(activeTask, step.name(), table));
+      }
+    }
+  }
+
+  /** Fires at most {@code maxTimers} timers, and returns the number fired. */
+  int run(CompiledTopology.TimerStep step, int maxTimers) {
+
+    int requested = 0;
+    for (ActiveTask activeTask : partitions) {
+      StorePartition part = activeTask.storePartition(step.stateStore());
+      long untilMs = repartitionRouter.reached(activeTask, step.stateStore());
+      for (TimerCache.Timer timer : part.timerCache.earliest()) {
+        if (activeTask.isParked() || timer.dueMs() > untilMs || requested++ >= maxTimers) {
+          break;
+        }
+        stateCache.request(part, timer.stateKey());
+      }
+    }
+    stateCache.load(!commitBatch.single);
+    int taken = 0;
+    for (ActiveTask activeTask : partitions) {
+      taken +=
+          fire(
+              step,
+              activeTask.storePartition(step.stateStore()),
+              repartitionRouter.reached(activeTask, step.stateStore()),
+              maxTimers - taken);
+    }
+    return taken;
+  }
+
+  private int fire(
+      CompiledTopology.TimerStep step, StorePartition part, long untilMs, int maxTimers) {
+    int taken = 0;
+    while (taken < maxTimers
+        && !part.activeTask.isParked()
+        && !part.timerCache.earliest().isEmpty()) {
+      TimerCache.Timer timer = part.timerCache.earliest().first();
+      if (timer.dueMs() > untilMs || part.needsLoad(timer.stateKey())) {
+        break;
+      }
+      fire(step, part, timer);
+      taken++;
+    }
+    long firstDueMs = part.timerCache.firstDueMs();
+    if (firstDueMs != Long.MIN_VALUE) {
+      part.activeTask.advance(
+          commitBatch.watermarkOf(step.name()), Math.min(untilMs, firstDueMs - 1));
+    }
+    return taken;
+  }
+
+  private void fire(CompiledTopology.TimerStep step, StorePartition part, TimerCache.Timer timer) {
+    ActiveTask activeTask = part.activeTask;
+    RepartitionedEvent.Origin origin =
+        new RepartitionedEvent.Origin(activeTask.name(), runnerContext.home(), timer.dueMs());
+    Supplier<ProcessingContext> fresh =
+        () ->
+            new ProcessingContext(
+                    commitBatch, activeTask, origin, timer.dueMs(), commitBatch.nowMs, step.name())
+                .withKey(timer.stateKey());
+    CommitBatch.Failure failure =
+        commitBatch.attempt(
+            fresh,
+            processingContext ->
+                step.sink().accept(processingContext.state(step.stateStore()), processingContext));
+    if (failure != null
+        && poisonPillHandler.skipOrDeadLetter(
+            commitBatch, activeTask, origin.toString(), failure, cause -> Optional.empty(), 0)) {
+      failure =
+          commitBatch.attempt(
+              fresh,
+              processingContext ->
+                  step.drop()
+                      .accept(processingContext.state(step.stateStore()), processingContext));
+    }
+    if (failure != null) {
+      poisonPillHandler.park(activeTask, origin.toString(), failure);
+    }
+    commitBatch.changed(activeTask);
+  }
+}

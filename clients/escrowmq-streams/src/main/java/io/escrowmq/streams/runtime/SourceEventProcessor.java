@@ -1,0 +1,106 @@
+package io.escrowmq.streams.runtime;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.light.internal.StoredMessage;
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.ReadEvents;
+import io.escrowmq.stream.coordinator.TaskRow;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.Optional;
+
+/** Processes, within a batch, the messages that source tasks read from topics. Not thread-safe. */
+record SourceEventProcessor(
+    TaskRunner.RunnerContext runnerContext,
+    CommitBatch commitBatch,
+    RepartitionRouter repartitionRouter,
+    PoisonPillHandler poisonPillHandler) {
+
+  void run(InputQueue inputQueue) {
+    ActiveTask activeTask = inputQueue.source.activeTask();
+    int arrival = commitBatch.watermarkOf(TaskRow.ARRIVAL);
+    for (int left = inputQueue.allowed; left > 0 && !activeTask.isParked(); left--) {
+      ReadEvents.Event event = requireNonNull(inputQueue.peek(0));
+      // Cap the arrival time, because a message may have been stored while the clock was ahead.
+      long arrivedMs = Math.min(event.storedMs(), commitBatch.nowMs);
+      if (take(
+          activeTask,
+          event,
+          new RepartitionedEvent.Origin(
+              activeTask.name(), runnerContext.home(), inputQueue.position()),
+          arrivedMs)) {
+        inputQueue.taken++;
+        activeTask.current.events++;
+        if (arrival >= 0) {
+          activeTask.current.watermarks[arrival] = arrivedMs - 1;
+        }
+      }
+      commitBatch.changed(activeTask);
+    }
+  }
+
+  private boolean take(
+      ActiveTask activeTask,
+      ReadEvents.Event event,
+      RepartitionedEvent.Origin origin,
+      long arrivedMs) {
+    String topic = activeTask.name().topic();
+    CommitBatch.Failure failure =
+        commitBatch.attempt(
+            () ->
+                new ProcessingContext(commitBatch, activeTask, origin, arrivedMs, arrivedMs, topic)
+                    .withOrderingKey(event.key()),
+            processingContext ->
+                pass(event.route().isEmpty() ? topic : event.route(), event, processingContext));
+    if (failure == null) {
+      return true;
+    }
+    boolean givenUp =
+        poisonPillHandler.skipOrDeadLetter(
+            commitBatch,
+            activeTask,
+            origin.toString(),
+            failure,
+            cause ->
+                Optional.of(
+                    new Commit.Letter(activeTask.name(), origin.number(), "", new byte[0], cause)),
+            event.body().length);
+    if (!givenUp) {
+      poisonPillHandler.park(activeTask, origin.toString(), failure);
+    }
+    return givenUp;
+  }
+
+  private void pass(String route, ReadEvents.Event event, ProcessingContext processingContext) {
+    byte[] body = StoredMessage.decompress(ByteBuffer.wrap(event.body()), event.systemFlag());
+    CompiledTopology.Source source = runnerContext.compiledTopology().sources().get(route);
+    if (source == null) {
+      routeResent(route, body, processingContext);
+    } else if (source.usesSendTime()) {
+      processingContext.at(
+          event.bornMs(),
+          body,
+          (bytes, it) -> {
+            it.recordSourceTime();
+            source.sink().accept(bytes, it);
+          });
+    } else {
+      processingContext.at(event.bornMs(), body, source.sink());
+    }
+  }
+
+  /** Routes a resent dead letter of a partition back to its step. */
+  private void routeResent(String route, byte[] body, ProcessingContext processingContext) {
+    String[] parts = route.split(":", -1);
+    if (parts.length != 3) {
+      throw new IllegalArgumentException(
+          "a resent message belongs to '" + route + "', which this topology does not read");
+    }
+    processingContext.repartition(
+        repartitionRouter.step(parts[0]).name(),
+        new StateKey(Base64.getUrlDecoder().decode(parts[2])),
+        Long.parseLong(parts[1]),
+        body);
+  }
+}

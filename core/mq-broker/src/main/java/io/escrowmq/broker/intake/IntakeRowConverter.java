@@ -1,0 +1,133 @@
+package io.escrowmq.broker.intake;
+
+import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.sending.AdmittedMessage;
+import io.escrowmq.broker.sending.MessageAdmission;
+import io.escrowmq.broker.sending.SagaChecks;
+import io.escrowmq.broker.sending.SendOrigin;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendRequestBuilder;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.storage.IntakeRow;
+import io.escrowmq.spi.storage.MessageProperties;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Converts rows of an intake table into messages, with the same validation and encoding as for
+ * messages that clients send.
+ */
+public final class IntakeRowConverter {
+
+  private static final String PRODUCER_GROUP = "escrowmq-intake";
+
+  /**
+   * The number of low bits of the row id that go into a unique key. The enqueue time occupies the
+   * bits above them.
+   */
+  private static final int ID_BITS = 20;
+
+  private final TopicManager topicManager;
+  private final SendRequestEncoder sendRequestEncoder;
+  private final MessageAdmission admission;
+  private final int queuesOfNewTopics;
+
+  public IntakeRowConverter(
+      BrokerSettings settings,
+      TopicManager topicManager,
+      SendRequestEncoder sendRequestEncoder,
+      MessageAdmission admission) {
+    this.topicManager = topicManager;
+    this.sendRequestEncoder = sendRequestEncoder;
+    this.admission = admission;
+    this.queuesOfNewTopics = settings.topics().queues();
+  }
+
+  /** An admitted row and the write that stores its message. */
+  public record PlannedRow(IntakeRow row, AdmittedMessage.MessageWrite write) {}
+
+  /**
+   * Determines the destination of a row. Creates the topic if the settings allow it, which blocks.
+   *
+   * @param source the id of the row's source table
+   * @throws BrokerException if the row cannot be sent: permanently if the code's kind is {@link
+   *     ErrorCode.Kind#USER}, otherwise temporarily
+   */
+  public PlannedRow plan(IntakeRow row, long source) {
+    return BrokerExceptions.translate(() -> {
+      if (!row.defect().isEmpty()) {
+        throw illegal(row.defect(), "Correct the row.");
+      }
+      SendRequest request = request(row, text(row, uniqueKey(source, row)));
+      TopicConfig topic = admission.awaitTopic(request, SendOrigin.INTAKE);
+      return new PlannedRow(row, admission.admit(request, topic, SendOrigin.INTAKE).toWrite());
+    });
+  }
+
+  /**
+   * Returns the unique key of a row, the same value that {@code escrowmq_send} returns to the
+   * application. The key includes the enqueue time because row ids can be reused (see {@link
+   * io.escrowmq.spi.storage.MovedRows}), and consumers would then mistake a new message for a
+   * duplicate.
+   */
+  public static String uniqueKey(long source, IntakeRow row) {
+    long number = row.enqueuedAtMs() << ID_BITS | row.id() & (1L << ID_BITS) - 1;
+    HexFormat hex = HexFormat.of();
+    return (hex.toHexDigits(source) + hex.toHexDigits(number)).toUpperCase(Locale.ROOT);
+  }
+
+  /** Returns the row's topic and, if the row starts a saga, the topics to which the saga sends. */
+  public List<String> topicsOf(IntakeRow row) {
+    List<String> all = new ArrayList<>(List.of(row.topic()));
+    if (topicManager.isSagaTopic(row.topic()) && row.defect().isEmpty()) {
+      all.addAll(SagaChecks.read(row.body(), 0).topics());
+    }
+    return all;
+  }
+
+  private static String text(IntakeRow row, String key) {
+    Map<String, String> all = new LinkedHashMap<>(row.properties());
+    if (!row.orderingKey().isEmpty()) {
+      all.put(PropertyNames.ORDERING_KEY, row.orderingKey());
+    }
+    if (row.deliverAtMs() > 0) {
+      all.put(MessageProperties.DELIVER_AT_MS, Long.toString(row.deliverAtMs()));
+    }
+    all.put(MessageProperties.UNIQUE_KEY, key);
+    all.forEach((name, value) -> {
+      if (name.isEmpty() || containsSeparator(name) || containsSeparator(value)) {
+        throw illegal(
+            "a property has an empty name or contains a property separator (U+0001 or U+0002)",
+            "Correct the row.");
+      }
+    });
+    return MessageProperties.format(all);
+  }
+
+  private static boolean containsSeparator(String text) {
+    return text.indexOf(MessageProperties.NAME_END) >= 0
+        || text.indexOf(MessageProperties.VALUE_END) >= 0;
+  }
+
+  private SendRequest request(IntakeRow row, String text) {
+    return new SendRequestBuilder(row.topic())
+        .sender(PRODUCER_GROUP, "", sendRequestEncoder.storeHost(), row.enqueuedAtMs())
+        .newTopic("", queuesOfNewTopics)
+        .contents(text, row.body())
+        .build();
+  }
+
+  private static BrokerException illegal(String problem, String remedy) {
+    return new BrokerException(ErrorCode.MESSAGE_ILLEGAL, problem, remedy);
+  }
+}

@@ -1,0 +1,93 @@
+package io.escrowmq.broker.runtime;
+
+import io.escrowmq.spi.protocol.Flow;
+import io.escrowmq.spi.storage.TimeSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The traffic meters of all topics and groups. A meter that has been idle for a day is removed.
+ * Once there are {@link #MAX_METERS} meters, traffic that would need a new meter counts only
+ * towards the totals. Thread-safe.
+ */
+public final class TrafficMeters implements Flow {
+
+  /** The maximum number of meters. Each takes about 1 KB. */
+  public static final int MAX_METERS = 20_000;
+
+  private record MeterKey(Kind kind, String topic, String group) {}
+
+  final LongAdder sentMessages = new LongAdder();
+  final LongAdder sentBytes = new LongAdder();
+  final LongAdder pulledMessages = new LongAdder();
+  final LongAdder pulledBytes = new LongAdder();
+
+  private final TimeSource time;
+  private final AckLatencyHistogram acknowledged;
+  private final Map<MeterKey, TrafficMeter> meters = new ConcurrentHashMap<>();
+  private long tick;
+
+  public TrafficMeters(TimeSource time) {
+    this.time = time;
+    this.acknowledged = new AckLatencyHistogram(time);
+  }
+
+  public AckLatencyHistogram acknowledged() {
+    return acknowledged;
+  }
+
+  public void sent(String topic, long messages, long bytes) {
+    sentMessages.add(messages);
+    sentBytes.add(bytes);
+    count(new MeterKey(Kind.SENT, topic, ""), messages, bytes);
+  }
+
+  public void pulled(String topic, String group, long messages, long bytes) {
+    pulledMessages.add(messages);
+    pulledBytes.add(bytes);
+    count(new MeterKey(Kind.PULLED, topic, group), messages, bytes);
+  }
+
+  public void givenBack(String topic, String group, long bytes) {
+    count(new MeterKey(Kind.GIVEN_BACK, topic, group), 1, bytes);
+  }
+
+  private void count(MeterKey meterKey, long messages, long bytes) {
+    TrafficMeter meter = meters.get(meterKey);
+    if (meter == null) {
+      meter = begin(meterKey);
+    }
+    if (meter != null) {
+      meter.add(messages, bytes);
+    }
+  }
+
+  private @Nullable TrafficMeter begin(MeterKey meterKey) {
+    return meters.size() >= MAX_METERS
+        ? null
+        : meters.computeIfAbsent(meterKey, _ -> new TrafficMeter(time.nanos()));
+  }
+
+  /** Samples all meters. Must be called every {@link CounterRates#SAMPLE_MS}. */
+  public synchronized void sample() {
+    tick++;
+    long nowNanos = time.nanos();
+    meters.values().forEach(meter -> meter.sample(tick, nowNanos));
+    meters.values().removeIf(meter -> meter.volume(nowNanos).day().messages() == 0);
+  }
+
+  @Override
+  public Optional<Totals> totals() {
+    return Optional.of(
+        new Totals(sentMessages.sum(), pulledMessages.sum(), acknowledged.snapshot()));
+  }
+
+  @Override
+  public Optional<Volume> of(Kind kind, String topic, String consumerGroup) {
+    TrafficMeter meter = meters.get(new MeterKey(kind, topic, consumerGroup));
+    return meter == null ? Optional.empty() : Optional.of(meter.volume(time.nanos()));
+  }
+}

@@ -1,0 +1,169 @@
+package io.escrowmq.broker.sending;
+
+import io.escrowmq.broker.messages.RecallHandle;
+import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.runtime.IdGenerator;
+import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Outcome;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntFunction;
+
+/**
+ * Holds messages until their delivery time, and recalls them. Non-blocking.
+ *
+ * <p>The hold id is derived from the topic, unique key and delivery time, so that a recall handle
+ * can find the hold. An application may send the same message object twice; the second copy then
+ * gets the next id, and a recall discards all of the first {@link #RECALLABLE_COPIES} copies.
+ */
+public final class DelayedMessageWriter {
+
+  /**
+   * The number of copies of one message with the same delivery time, or of retries of one message,
+   * that have derivable hold ids.
+   */
+  public static final int RECALLABLE_COPIES = 8;
+
+  private final MessageWriter messageWriter;
+  private final IdGenerator idGenerator;
+  private final DelayedDelivery delivery;
+  private final BrokerCounters brokerCounters;
+
+  public DelayedMessageWriter(
+      MessageWriter messageWriter,
+      IdGenerator idGenerator,
+      DelayedDelivery delivery,
+      BrokerCounters brokerCounters) {
+    this.messageWriter = messageWriter;
+    this.idGenerator = idGenerator;
+    this.delivery = delivery;
+    this.brokerCounters = brokerCounters;
+  }
+
+  /**
+   * Holds the message under an id derived from its unique key, and writes the audit record if there
+   * is one.
+   */
+  CompletionStage<HoldId> hold(
+      QueueId queue,
+      Message message,
+      String uniqueKey,
+      long deliverAtMs,
+      Optional<Mutation> record) {
+    return holdCopy(
+        new HoldRequest(queue, message, deliverAtMs, record),
+        copy -> IdGenerator.ofDelayed(queue.topic(), uniqueKey, deliverAtMs, copy),
+        0);
+  }
+
+  /**
+   * Holds a message under an id that identifies only this message.
+   *
+   * @return completes with the outcome of the hold, or with the existing state of that id
+   */
+  CompletionStage<Outcome> holdOnce(HoldId id, Message message, long deliverAtMs) {
+    return write(id, new HoldRequest(message.queueId(), message, deliverAtMs, Optional.empty()));
+  }
+
+  /** A message to hold, and the audit record to write with it. */
+  private record HoldRequest(
+      QueueId queue, Message message, long deliverAtMs, Optional<Mutation> record) {}
+
+  /**
+   * Holds the next retry of a message.
+   *
+   * @param position the position of the message that was sent back, from which a trace finds this
+   *     retry
+   */
+  public CompletionStage<HoldId> holdForRetry(
+      QueueId queue, Message message, long position, long deliverAtMs) {
+    return holdCopy(
+        new HoldRequest(queue, message, deliverAtMs, Optional.empty()),
+        copy -> IdGenerator.ofRetry(queue.topic(), position, copy),
+        0);
+  }
+
+  /** Recalls a delayed message. Idempotent. */
+  public CompletionStage<String> recall(RecallHandle handle) {
+    WriteBatch.Builder batch = WriteBatch.builder();
+    for (int copy = 0; copy < RECALLABLE_COPIES; copy++) {
+      batch.add(
+          new Mutation.Discard(
+              IdGenerator.ofDelayed(
+                  handle.topic(), handle.uniqueKey(), handle.deliverAtMs(), copy)));
+    }
+    return messageWriter.write(batch.build(), 0, receipt -> recalled(handle, receipt));
+  }
+
+  private String recalled(RecallHandle handle, WriteReceipt receipt) {
+    boolean gone = false;
+    for (Outcome outcome : receipt.outcomes()) {
+      if (outcome.result() == Outcome.Result.APPLIED) {
+        brokerCounters.recalled.increment();
+        gone = true;
+      } else if (outcome.result() == Outcome.Result.ALREADY_DISCARDED) {
+        gone = true;
+      }
+    }
+    if (!gone) {
+      throw new BrokerException(
+          ErrorCode.ILLEGAL_OPERATION,
+          "message " + handle.uniqueKey() + " was delivered already or never delayed",
+          "A message can be recalled only before its delivery time.");
+    }
+    return handle.uniqueKey();
+  }
+
+  private CompletionStage<HoldId> holdCopy(
+      HoldRequest holdRequest, IntFunction<HoldId> idOf, int copy) {
+    HoldId id = copy < RECALLABLE_COPIES ? idOf.apply(copy) : idGenerator.newHoldId();
+    return write(id, holdRequest)
+        .thenCompose(held ->
+            isFresh(held)
+                ? CompletableFuture.completedFuture(id)
+                : holdCopy(holdRequest, idOf, copy + 1));
+  }
+
+  /** Whether this write created the hold. Otherwise another message already had the id. */
+  static boolean isFresh(Outcome held) {
+    return held.result() == Outcome.Result.APPLIED;
+  }
+
+  private CompletionStage<Outcome> write(HoldId id, HoldRequest holdRequest) {
+    long deliverAtMs = holdRequest.deliverAtMs();
+    WriteBatch.Builder batch = WriteBatch.builder();
+    batch.add(
+        new Mutation.Hold(
+            id,
+            holdRequest.queue(),
+            holdRequest.message(),
+            HoldKind.DELAY,
+            deliverAtMs,
+            Bytes.EMPTY));
+    // If the id is taken, the attempt with the next id writes the same audit row again, so no
+    // duplicate record results.
+    holdRequest.record().ifPresent(batch::add);
+    return messageWriter.write(
+        batch.build(),
+        holdRequest.message().size(),
+        receipt -> {
+          Outcome held = receipt.outcome(0);
+          if (isFresh(held)) {
+            brokerCounters.heldDelayed.increment();
+            delivery.onHoldWritten(id, deliverAtMs);
+          }
+          return held;
+        });
+  }
+}

@@ -1,0 +1,78 @@
+package io.escrowmq.node;
+
+import io.escrowmq.broker.MessageBroker;
+import io.escrowmq.spi.storage.ForeignIntake;
+import io.escrowmq.spi.storage.IntakeProvider;
+import io.escrowmq.spi.storage.IntakeScope;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
+import java.util.ServiceLoader;
+
+/** Opens the intake tables and passes them to the broker. */
+final class IntakeOpener {
+
+  private final NodeSettings settings;
+  private final TimeSource time;
+
+  IntakeOpener(NodeSettings settings, TimeSource time) {
+    this.settings = settings;
+    this.time = time;
+  }
+
+  /** Opens every configured table. Throws if a table is unusable until an operator acts. */
+  void open(MessageBroker messageBroker, Storage storage) {
+    settings
+        .intakes()
+        .forEach((name, intake) -> {
+          String where = "escrowmq.intake." + name;
+          try {
+            if (intake.isInStoreDatabase()) {
+              openInStoreDatabase(messageBroker, storage, name, intake);
+            } else {
+              messageBroker.addIntake(name, openExternal(messageBroker, intake), intake.topics());
+            }
+          } catch (StorageException e) {
+            throw new NodeStartException(
+                "The intake cannot be used", where, e.getMessage() + "", e.remedy(), e);
+          } catch (IllegalArgumentException e) {
+            throw new NodeStartException(
+                "The intake's settings are invalid",
+                where,
+                e.getMessage() + "",
+                "Correct the setting and start again.",
+                e);
+          }
+        });
+  }
+
+  private void openInStoreDatabase(
+      MessageBroker messageBroker, Storage storage, String name, IntakeSettings intake) {
+    IntakeScope scope = new IntakeScope(intake.schema(), intake.part(), intake.parts());
+    messageBroker.addIntake(
+        name,
+        storage
+            .intake(scope)
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "the store cannot read an intake table within its own commits ("
+                        + settings.storageType()
+                        + "): set the application's database in escrowmq.intake."
+                        + name
+                        + ".url")),
+        intake.topics());
+  }
+
+  private ForeignIntake openExternal(MessageBroker messageBroker, IntakeSettings intake) {
+    String url = intake.options().getOrDefault(IntakeSettings.URL, "");
+    for (IntakeProvider provider :
+        ServiceLoader.load(IntakeProvider.class, IntakeOpener.class.getClassLoader())) {
+      if (provider.accepts(url)) {
+        return provider.open(intake.options(), messageBroker.storeName(), time);
+      }
+    }
+    throw new IllegalArgumentException(
+        "no installed intake provider supports the database URL (not shown, because it may"
+            + " contain a password)");
+  }
+}

@@ -1,0 +1,23 @@
+package io.escrowmq.node;
+
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/** Remedies for servers that run under systemd, whose unit restricts the writable directories. */
+public final class SystemdRemedies {
+
+  /** The operating system's error text for a directory that the unit does not allow. */
+  public static final String READ_ONLY = "Read-only file system";
+
+  private SystemdRemedies() {}
+
+  /** Returns instructions for making a read-only directory writable for the server. */
+  public static String writeAccessRemedy(@Nullable Path folder) {
+    return "If systemd runs the server, add the lines '[Service]' and 'ReadWritePaths="
+        + folder
+        + "' with 'systemctl edit escrowmq', then run 'systemctl restart escrowmq'. Otherwise"
+        + " mount "
+        + folder
+        + " writable.";
+  }
+}

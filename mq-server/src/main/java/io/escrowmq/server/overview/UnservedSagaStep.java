@@ -1,0 +1,51 @@
+package io.escrowmq.server.overview;
+
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.protocol.sagas.SagaEntry;
+import io.escrowmq.spi.protocol.sagas.SagaStatus;
+import io.escrowmq.spi.protocol.sagas.StepState;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * A step for which sagas wait, but to which no service has ever subscribed, usually because its
+ * name is misspelled. No group shows lag in this case, because no group exists.
+ *
+ * @param saga the oldest saga that waits for the step
+ */
+record UnservedSagaStep(String name, SagaEntry saga) {
+  /** The number of oldest sagas that are scanned per status. Stuck sagas soon become the oldest. */
+  private static final int MAX_SCANNED_SAGAS = 100;
+
+  private static final Set<StepState> AWAITING_REPLY =
+      Set.of(StepState.DOING, StepState.SETTLING, StepState.CONFIRMING, StepState.UNDOING);
+
+  /**
+   * Returns the unserved steps of sagas that started before the given time, sorted by name. Blocks.
+   */
+  static List<UnservedSagaStep> of(BrokerServices broker, long beforeMs) {
+    Map<String, UnservedSagaStep> pending = new TreeMap<>();
+    for (SagaStatus status : List.of(SagaStatus.TURNING_BACK, SagaStatus.RUNNING)) {
+      SagaDesk.Query oldest =
+          new SagaDesk.Query(Set.of(status), "", "", MAX_SCANNED_SAGAS, Optional.empty());
+      for (SagaEntry saga : broker.operations().sagaDesk().list(oldest).entries()) {
+        saga.steps().stream()
+            .filter(step -> saga.startedAtMs() < beforeMs && AWAITING_REPLY.contains(step.state()))
+            .forEach(
+                step -> pending.putIfAbsent(step.name(), new UnservedSagaStep(step.name(), saga)));
+      }
+    }
+    if (pending.isEmpty()) {
+      return List.of();
+    }
+    Set<String> groups = Set.copyOf(GroupLags.names(broker));
+    return pending.values().stream()
+        .filter(step -> !groups.contains(step.name()))
+        .filter(step -> broker.operations().groups().progress().ofTopic(step.name()).isEmpty())
+        .toList();
+  }
+}

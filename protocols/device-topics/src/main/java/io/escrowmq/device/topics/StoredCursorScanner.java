@@ -1,0 +1,59 @@
+package io.escrowmq.device.topics;
+
+import io.escrowmq.device.topics.rows.DeviceTable;
+import io.escrowmq.device.topics.rows.ReaderRow;
+import io.escrowmq.device.topics.rows.SessionRow;
+import io.escrowmq.device.topics.rows.SessionWriter;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.QueueId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Computes from the session rows where persistent sessions would resume after a crash. Usable on
+ * any thread; blocks.
+ */
+record StoredCursorScanner(SessionWriter sessionWriter) {
+
+  /**
+   * Returns the lowest offset that any session still needs, for each of the given queues that a
+   * session subscribes to.
+   */
+  Map<QueueId, Long> lowest(Set<QueueId> queues) {
+    // The reader offsets are read first, because the row of a lagging session is written before the
+    // readers advance.
+    Map<QueueId, Long> readers = ReaderRow.offsets(sessionWriter);
+    Map<String, List<QueueId>> byTopic =
+        queues.stream().collect(Collectors.groupingBy(QueueId::topic));
+    Map<QueueId, Long> lowest = new HashMap<>();
+    sessionWriter.scan(
+        DeviceTable.SESSIONS,
+        Bytes.EMPTY,
+        row -> {
+          SessionRow session = SessionRow.of(row.value());
+          // Messages are not kept for QoS 0 subscriptions.
+          SubscribedTopics.of(
+                  session.filters().stream()
+                      .map(SessionRow.StoredSubscription::topicFilter)
+                      .filter(it -> it.qos() > 0))
+              .among(byTopic.keySet())
+              .flatMap(topic -> byTopic.getOrDefault(topic, List.of()).stream())
+              .forEach(queue -> lowest.merge(queue, needed(session, queue, readers), Math::min));
+        });
+    return lowest;
+  }
+
+  private static long needed(SessionRow session, QueueId queue, Map<QueueId, Long> readers) {
+    long offset = session.cursorAfterCrash(queue, readers.getOrDefault(queue, 0L));
+    for (SessionRow.StoredDelivery storedDelivery : session.inFlight()) {
+      if (storedDelivery.source() instanceof SessionRow.InQueue place
+          && place.queue().equals(queue)) {
+        offset = Math.min(offset, place.offset());
+      }
+    }
+    return offset;
+  }
+}

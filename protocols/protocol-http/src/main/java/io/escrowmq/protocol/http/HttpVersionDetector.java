@@ -1,0 +1,53 @@
+package io.escrowmq.protocol.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import java.util.List;
+
+/**
+ * Detects the HTTP version from the first bytes of a connection, after TLS if there is any. HTTP/2
+ * always begins with the same preface (RFC 9113, section 3.4), even if the version was negotiated
+ * before.
+ */
+final class HttpVersionDetector extends ByteToMessageDecoder {
+
+  private final PipelineConfigurer pipelineConfigurer;
+
+  /** Adds the handlers for the detected version. */
+  interface PipelineConfigurer {
+
+    /** Adds the handlers for HTTP/1.1. */
+    void http1(ChannelPipeline pipeline);
+
+    /** Adds the handlers for HTTP/2. */
+    void http2(ChannelPipeline pipeline);
+  }
+
+  HttpVersionDetector(PipelineConfigurer pipelineConfigurer) {
+    this.pipelineConfigurer = pipelineConfigurer;
+  }
+
+  @Override
+  protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+    ByteBuf preface = Http2CodecUtil.connectionPrefaceBuf();
+    try {
+      int length = Math.min(in.readableBytes(), preface.readableBytes());
+      boolean isHttp2 =
+          in.slice(in.readerIndex(), length).equals(preface.slice(preface.readerIndex(), length));
+      if (isHttp2 && length < preface.readableBytes()) {
+        return; // either version is still possible
+      }
+      if (isHttp2) {
+        pipelineConfigurer.http2(context.pipeline());
+      } else {
+        pipelineConfigurer.http1(context.pipeline());
+      }
+      context.pipeline().remove(this);
+    } finally {
+      preface.release();
+    }
+  }
+}

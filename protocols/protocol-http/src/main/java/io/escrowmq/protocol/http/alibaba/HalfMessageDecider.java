@@ -1,0 +1,83 @@
+package io.escrowmq.protocol.http.alibaba;
+
+import io.escrowmq.spi.protocol.SendReceipt;
+import io.escrowmq.spi.protocol.TransactionHandle;
+import io.escrowmq.spi.protocol.TransactionServices;
+import io.escrowmq.spi.protocol.TransactionServices.Decision;
+import io.escrowmq.spi.protocol.TransactionServices.EndRequest;
+import io.escrowmq.spi.protocol.TransactionServices.Ended;
+import io.escrowmq.spi.storage.HoldId;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Applies the decisions of producers on their half messages.
+ *
+ * @param topic the topic of the half messages
+ * @param clientId the deciding client, for the audit record
+ */
+public record HalfMessageDecider(TransactionServices transactions, String topic, String clientId) {
+
+  /**
+   * Returns the handle of a newly sent half message, in the format that the server uses elsewhere.
+   */
+  static String handle(SendReceipt receipt) {
+    return new HoldId(receipt.positions().getFirst(), receipt.queueOffset()).toString();
+  }
+
+  private static Optional<TransactionHandle> parsed(String handle) {
+    try {
+      HoldId id = HoldId.parse(handle);
+      return Optional.of(new TransactionHandle(id.low(), id.high()))
+          .filter(it -> it.queueOffset() >= 0 && it.commitLogOffset() >= 0);
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  /** Applies the same decision to all handles, and completes with those that failed. */
+  public CompletionStage<List<ReceiptFault>> decide(Decision decision, List<String> handles) {
+    List<CompletableFuture<Optional<ReceiptFault>>> faults =
+        handles.stream().map(handle -> decide(decision, handle).toCompletableFuture()).toList();
+    return CompletableFuture.allOf(faults.toArray(CompletableFuture[]::new))
+        .thenApply(
+            _ -> faults.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList());
+  }
+
+  private CompletionStage<Optional<ReceiptFault>> decide(Decision decision, String handle) {
+    Optional<TransactionHandle> transaction = parsed(handle);
+    if (transaction.isEmpty()) {
+      return CompletableFuture.completedFuture(Optional.of(ReceiptFault.unknown(handle)));
+    }
+    String group = AlibabaSendRequest.producerGroup(topic);
+    return transactions
+        .end(new EndRequest(transaction.get(), group, clientId, "", decision, false, true))
+        .thenApply(ended -> fault(handle, ended));
+  }
+
+  private static Optional<ReceiptFault> fault(String handle, Ended ended) {
+    return switch (ended) {
+      case Ended.Decided _ -> Optional.empty();
+      case Ended.Conflict it ->
+          Optional.of(
+              new ReceiptFault(
+                  handle,
+                  "TransactionConflict",
+                  "The transaction was already decided as "
+                      + it.recorded()
+                      + "; nothing was changed."));
+      case Ended.NotFound _ ->
+          Optional.of(
+              new ReceiptFault(
+                  handle,
+                  ReceiptFault.GONE,
+                  "There is no such transaction, or it was decided so long ago that the"
+                      + " decision is no longer retained."));
+      case Ended.WrongGroup _ -> Optional.of(ReceiptFault.unknown(handle));
+      case Ended.StillOpen _ ->
+          throw new IllegalStateException("the transaction is still open after a decision");
+    };
+  }
+}

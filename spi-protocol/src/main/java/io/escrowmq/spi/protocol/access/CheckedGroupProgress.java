@@ -1,0 +1,81 @@
+package io.escrowmq.spi.protocol.access;
+
+import io.escrowmq.spi.protocol.GroupProgress;
+import io.escrowmq.spi.protocol.security.Resource;
+import io.escrowmq.spi.storage.QueueId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+record CheckedGroupProgress(
+    GroupProgress progress, PermissionChecker permissionChecker, RetryOffsetGuard retryOffsetGuard)
+    implements GroupProgress {
+
+  @Override
+  public Map<QueueId, Long> of(String consumerGroup) {
+    permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
+    return withoutDeniedTopics(progress.of(consumerGroup));
+  }
+
+  @Override
+  public Map<String, Map<QueueId, Long>> all() {
+    permissionChecker.requireCluster(PermissionChecker.GET);
+    Map<String, Map<QueueId, Long>> all = progress.all();
+    if (permissionChecker.hasDeniedTopics()) {
+      all = new TreeMap<>(all);
+      all.replaceAll((_, offsets) -> withoutDeniedTopics(offsets));
+    }
+    return all;
+  }
+
+  /** Omits the topics that an ACL entry denies to the caller. */
+  private Map<QueueId, Long> withoutDeniedTopics(Map<QueueId, Long> offsets) {
+    if (!permissionChecker.hasDeniedTopics()) {
+      return offsets;
+    }
+    MessagePermissions permissions = permissionChecker.messages(PermissionChecker.READ);
+    Map<QueueId, Long> shown = new LinkedHashMap<>(offsets);
+    List<QueueId> allowed =
+        permissionChecker.filterAllowed(
+            List.copyOf(offsets.keySet()), queue -> permissions.denial(queue.topic(), List.of()));
+    shown.keySet().retainAll(Set.copyOf(allowed));
+    return shown;
+  }
+
+  @Override
+  public Map<String, Map<QueueId, Long>> ofTopic(String topic) {
+    permissionChecker.requireTopic(topic, PermissionChecker.GET);
+    return progress.ofTopic(topic);
+  }
+
+  @Override
+  public Map<QueueId, Place> places(String consumerGroup, Set<String> topics) {
+    permissionChecker.requireDescribe(Resource.group(consumerGroup));
+    return progress.places(consumerGroup, topics);
+  }
+
+  @Override
+  public void move(String consumerGroup, Map<QueueId, Long> offsets) {
+    permissionChecker.requireGroup(consumerGroup, PermissionChecker.UPDATE);
+    for (QueueId queue : offsets.keySet()) {
+      permissionChecker.requireTopic(queue.topic(), PermissionChecker.UPDATE);
+    }
+    offsets.forEach((queue, to) -> retryOffsetGuard.require(consumerGroup, queue, to));
+    progress.move(consumerGroup, offsets);
+  }
+
+  @Override
+  public Map<String, Long> waitingForRetry() {
+    permissionChecker.requireCluster(PermissionChecker.GET);
+    return progress.waitingForRetry();
+  }
+
+  @Override
+  public void announce(String consumerGroup, String topic, Map<QueueId, Long> offsets) {
+    permissionChecker.requireGroup(consumerGroup, PermissionChecker.UPDATE);
+    permissionChecker.requireTopic(topic, PermissionChecker.UPDATE);
+    progress.announce(consumerGroup, topic, offsets);
+  }
+}

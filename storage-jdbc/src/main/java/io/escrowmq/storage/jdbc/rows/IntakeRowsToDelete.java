@@ -1,0 +1,34 @@
+package io.escrowmq.storage.jdbc.rows;
+
+import io.escrowmq.spi.storage.MovedRows;
+import java.sql.SQLException;
+import org.jdbi.v3.core.Handle;
+
+/**
+ * Rows of an intake table that are deleted in the same transaction that stores their messages.
+ *
+ * @param table the qualified name of the table
+ * @param rows committed rows. The writer retries a batch on a new connection, which may lead to a
+ *     replica that assigned the same ids to other rows
+ */
+public record IntakeRowsToDelete(String table, MovedRows rows) {
+
+  /**
+   * Deletes the rows.
+   *
+   * @throws SQLException classified as {@code SqlFailure.REFUSED} if a row is missing or locked;
+   *     the writer never waits for a lock
+   */
+  public void take(Handle handle) throws SQLException {
+    String sql =
+        ("with free as (select id from %1$s where id = any(?) and enqueued_at_ms <= ? for update"
+                + " skip locked) delete from %1$s as taken using free where taken.id = free.id")
+            .formatted(table);
+    int taken = handle.execute(sql, ColumnType.LONG.array(rows.ids().toArray()), rows.newestMs());
+    int expected = rows.ids().size();
+    if (taken != expected) {
+      throw new SQLException(
+          expected - taken + " of " + expected + " rows of " + table + " are gone or locked");
+    }
+  }
+}

@@ -1,0 +1,227 @@
+package io.escrowmq.storage.jdbc.writing;
+
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.HoldEntry;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldStatus;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Outcome;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.engine.Preconditions;
+import io.escrowmq.storage.jdbc.rows.MessageRow;
+import io.escrowmq.storage.jdbc.rows.PreparedBatch;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.Head;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.IdState;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.RowKey;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.RowState;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.Visible;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Evaluates the batches of a group and applies them in memory, to the group's overlay. */
+record GroupBatchEvaluator(GroupOverlay groupOverlay, long clockMs, StoredDecisions storedDecisions)
+    implements Preconditions.Known {
+  /**
+   * Checks all preconditions against the state before the batch, and then applies the changes in
+   * order.
+   *
+   * @throws StorageException.Fenced if the batch belongs to a lease that has ended
+   */
+  WriteReceipt apply(PreparedBatch batch) {
+    List<Mutation> mutations = batch.mutations();
+    Optional<List<Outcome>> rejected = Preconditions.judge(mutations, this);
+    if (rejected.isPresent()) {
+      return new WriteReceipt(false, nowMs(), rejected.get());
+    }
+    groupOverlay.storeCounters.storeMs = nowMs();
+    List<Outcome> outcomes = new ArrayList<>(mutations.size());
+    for (int i = 0; i < mutations.size(); i++) {
+      outcomes.add(change(batch, i));
+    }
+    return new WriteReceipt(true, groupOverlay.storeCounters.storeMs, outcomes);
+  }
+
+  /** Returns the store's time, which follows the clock but never goes backwards. */
+  private long nowMs() {
+    return Math.max(groupOverlay.storeCounters.storeMs, clockMs);
+  }
+
+  @Override
+  public Optional<TableRow> row(String table, Bytes key) {
+    RowState row = groupOverlay.row(new RowKey(table, key));
+    Bytes value = row.value == null ? Bytes.EMPTY : row.value;
+    return row.version == Mutation.Require.ABSENT
+        ? Optional.empty()
+        : Optional.of(new TableRow(key, value, row.version));
+  }
+
+  @Override
+  public HoldStatus status(HoldId id) {
+    IdState state = groupOverlay.id(id);
+    return state.held == null ? storedDecisions.remembered(state.decision) : HoldStatus.HELD;
+  }
+
+  private Outcome change(PreparedBatch batch, int index) {
+    return switch (batch.mutations().get(index)) {
+      case Mutation.Append append -> {
+        MessageRow row = batch.row(index);
+        yield append(groupOverlay.head(append.queue()), row, groupOverlay.storeCounters.storeMs);
+      }
+      case Mutation.Hold hold ->
+          hold(hold.entry(groupOverlay.storeCounters.storeMs), batch.row(index));
+      case Mutation.Release release -> release(release.id());
+      case Mutation.Discard discard -> discard(discard.id());
+      case Mutation.Reschedule reschedule -> reschedule(reschedule);
+      case Mutation.Put put -> {
+        RowState row = groupOverlay.row(new RowKey(put.table(), put.key()));
+        row.version = ++groupOverlay.storeCounters.lastVersion;
+        row.value = put.value();
+        row.changed = true;
+        yield Outcome.APPLIED;
+      }
+      case Mutation.Delete delete -> {
+        RowState row = groupOverlay.row(new RowKey(delete.table(), delete.key()));
+        row.version = Mutation.Require.ABSENT;
+        row.value = null;
+        row.changed = true;
+        yield Outcome.APPLIED;
+      }
+      case Mutation.Trim trim -> trim(trim);
+      case Mutation.Restore.Begin begin -> begin(begin);
+      case Mutation.Restore.Visible visible ->
+          append(
+              groupOverlay.head(visible.queue()),
+              batch.row(index),
+              visible.message().storeTimeMs());
+      case Mutation.Restore.Held held -> hold(held.entry(), batch.row(index));
+      case Mutation.Restore.Decided decided -> decided(decided);
+      case Mutation.Require ignored -> Outcome.APPLIED;
+      case Mutation.RequireHeld ignored -> Outcome.APPLIED;
+      case Mutation.Fence ignored -> Outcome.APPLIED;
+    };
+  }
+
+  private Outcome begin(Mutation.Restore.Begin begin) {
+    Head head = groupOverlay.existingHead(begin.queue());
+    if (head != null && head.next > 0) {
+      return Outcome.NOT_APPLIED;
+    }
+    if (begin.firstOffset() > 0) {
+      groupOverlay.head(begin.queue()).begin(begin.firstOffset());
+    }
+    return Outcome.APPLIED;
+  }
+
+  private Outcome append(Head head, MessageRow row, long storeMs) {
+    MessageRow.Fields fields = row.fields();
+    return append(head, row, null, storeMs, fields.sizeBytes(), fields.properties());
+  }
+
+  private Outcome append(
+      Head head,
+      @Nullable MessageRow message,
+      @Nullable HoldId hold,
+      long storeMs,
+      int sizeBytes,
+      String properties) {
+    long offset = head.next++;
+    long position = ++groupOverlay.storeCounters.lastPosition;
+    groupOverlay.storeCounters.visibleMessages++;
+    groupOverlay.storeCounters.visibleBytes += sizeBytes;
+    groupOverlay.visible.add(
+        new Visible(head, offset, position, storeMs, message, hold, properties));
+    return Outcome.appended(offset, position);
+  }
+
+  private Outcome decided(Mutation.Restore.Decided decided) {
+    Outcome known = stateOf(decided.id(), Outcome.of(Outcome.Result.ALREADY_HELD));
+    if (known.result() != Outcome.Result.UNKNOWN) {
+      return known;
+    }
+    groupOverlay.id(decided.id()).decision = decided.status();
+    return Outcome.APPLIED;
+  }
+
+  private Outcome hold(HoldEntry entry, MessageRow row) {
+    IdState state = groupOverlay.id(entry.id());
+    Outcome known = stateOf(entry.id(), Outcome.of(Outcome.Result.ALREADY_HELD));
+    if (known.result() != Outcome.Result.UNKNOWN) {
+      return known;
+    }
+    groupOverlay.head(entry.queue());
+    state.held = new HeldRow(entry, row.fields().sizeBytes(), row.fields().properties(), row);
+    state.decision = HoldStatus.UNKNOWN;
+    groupOverlay.storeCounters.holds++;
+    return Outcome.APPLIED;
+  }
+
+  private Outcome release(HoldId id) {
+    IdState state = groupOverlay.id(id);
+    HeldRow held = state.held;
+    if (held == null) {
+      return stateOf(id, Outcome.NOT_APPLIED);
+    }
+    Outcome outcome =
+        append(
+            groupOverlay.head(held.entry().queue()),
+            held.message(),
+            held.message() == null ? id : null,
+            groupOverlay.storeCounters.storeMs,
+            held.sizeBytes(),
+            held.properties());
+    decide(
+        state,
+        new HoldStatus(
+            HoldStatus.State.RELEASED,
+            outcome.queueOffset(),
+            outcome.position(),
+            groupOverlay.storeCounters.storeMs));
+    return outcome;
+  }
+
+  private Outcome discard(HoldId id) {
+    IdState state = groupOverlay.id(id);
+    if (state.held == null) {
+      return stateOf(id, Outcome.NOT_APPLIED);
+    }
+    decide(
+        state,
+        new HoldStatus(HoldStatus.State.DISCARDED, -1, -1, groupOverlay.storeCounters.storeMs));
+    return Outcome.APPLIED;
+  }
+
+  private void decide(IdState state, HoldStatus decision) {
+    state.held = null;
+    state.decision = decision;
+    groupOverlay.storeCounters.holds--;
+  }
+
+  private Outcome reschedule(Mutation.Reschedule change) {
+    IdState state = groupOverlay.id(change.id());
+    HeldRow held = state.held;
+    if (held == null) {
+      return stateOf(change.id(), Outcome.NOT_APPLIED);
+    }
+    HoldEntry entry =
+        held.entry().rescheduled(change.kind(), change.wakeAtMs(), change.attributes());
+    state.held = new HeldRow(entry, held.sizeBytes(), held.properties(), held.message());
+    return Outcome.APPLIED;
+  }
+
+  private Outcome trim(Mutation.Trim trim) {
+    Head head = groupOverlay.existingHead(trim.queue());
+    if (head != null) {
+      head.min = Math.max(head.min, Math.min(trim.newMinOffset(), head.next));
+    }
+    return Outcome.APPLIED;
+  }
+
+  private Outcome stateOf(HoldId id, Outcome ifHeld) {
+    HoldStatus status = status(id);
+    return status.state() == HoldStatus.State.HELD ? ifHeld : Outcome.of(status);
+  }
+}

@@ -1,0 +1,246 @@
+package io.escrowmq.storage.jdbc.writing;
+
+import io.escrowmq.spi.storage.HoldEntry;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldStatus;
+import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
+import io.escrowmq.storage.jdbc.buckets.JdbcBucket;
+import io.escrowmq.storage.jdbc.database.HoldIdCodec;
+import io.escrowmq.storage.jdbc.database.SqlDialect;
+import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
+import io.escrowmq.storage.jdbc.rows.BulkStatement;
+import io.escrowmq.storage.jdbc.rows.IndexHash;
+import io.escrowmq.storage.jdbc.rows.MessageRow;
+import io.escrowmq.storage.jdbc.rows.PropertiesJson;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.Head;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.IdState;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.RowKey;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.RowState;
+import io.escrowmq.storage.jdbc.writing.GroupOverlay.Visible;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jdbi.v3.core.Handle;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the changes of a group, with one set-based statement per table. */
+record GroupFlusher(Handle handle, SqlDialect sqlDialect, BucketRegistry bucketRegistry) {
+  /** Writes everything except the row of counters. */
+  void write(GroupOverlay groupOverlay) throws SQLException {
+    writeHeads(groupOverlay);
+    writeMessages(groupOverlay);
+    writeIds(groupOverlay);
+    writeRows(groupOverlay);
+    trim(groupOverlay);
+  }
+
+  /**
+   * Writes only new queues and new minimum offsets, because the next offset is derived from the
+   * messages.
+   */
+  private void writeHeads(GroupOverlay groupOverlay) throws SQLException {
+    List<@Nullable Object[]> fresh = new ArrayList<>();
+    List<@Nullable Object[]> changed = new ArrayList<>();
+    for (Head head : groupOverlay.heads.values()) {
+      if (head.before == null) {
+        fresh.add(values(head.id, head.queue.topic(), head.queue.queue(), head.min, head.next));
+      } else if (head.min > head.before.min()) {
+        changed.add(values(head.min, head.next, head.id));
+      }
+    }
+    execute(BulkStatement.INSERT_QUEUE, fresh);
+    execute(BulkStatement.TRIM_QUEUE, changed);
+  }
+
+  private void writeMessages(GroupOverlay groupOverlay) throws SQLException {
+    if (groupOverlay.visible.isEmpty()) {
+      return;
+    }
+    List<@Nullable Object[]> messages = new ArrayList<>();
+    List<@Nullable Object[]> releases = new ArrayList<>();
+    List<@Nullable Object[]> keys = new ArrayList<>();
+    for (Visible visible : groupOverlay.visible) {
+      if (visible.message() != null) {
+        messages.add(
+            joined(
+                values(visible.head().id, visible.offset(), visible.position(), visible.storeMs()),
+                visible.message().toColumns()));
+      } else if (visible.hold() != null) {
+        releases.add(
+            values(
+                visible.offset(),
+                visible.position(),
+                visible.storeMs(),
+                HoldIdCodec.uuid(visible.hold())));
+      }
+      hashes(visible).forEach(hash -> keys.add(values(hash, visible.position())));
+    }
+    // A group lies in one bucket, so inserting there directly saves the database from routing each
+    // row.
+    Optional<JdbcBucket> jdbcBucket = bucketRegistry.of(groupOverlay.visible.getFirst().position());
+    if (jdbcBucket.isPresent()
+        && jdbcBucket.get().contains(groupOverlay.visible.getLast().position())) {
+      execute(BulkStatement.INSERT_MESSAGE.into(jdbcBucket.get().messages()), messages);
+      execute(BulkStatement.RELEASE.into(jdbcBucket.get().messages()), releases);
+      execute(BulkStatement.INSERT_KEY.into(jdbcBucket.get().keys()), keys);
+    } else {
+      execute(BulkStatement.INSERT_MESSAGE, messages);
+      execute(BulkStatement.RELEASE, releases);
+      execute(BulkStatement.INSERT_KEY, keys);
+    }
+  }
+
+  private static Set<Long> hashes(Visible visible) {
+    return visible.message() == null
+        ? IndexHash.all(visible.head().queue.topic(), PropertiesJson.read(visible.properties()))
+        : visible.message().hashes();
+  }
+
+  private void writeIds(GroupOverlay groupOverlay) throws SQLException {
+    List<@Nullable Object[]> gone = new ArrayList<>();
+    List<@Nullable Object[]> changed = new ArrayList<>();
+    List<@Nullable Object[]> fresh = new ArrayList<>();
+    List<@Nullable Object[]> forgotten = new ArrayList<>();
+    List<@Nullable Object[]> decided = new ArrayList<>();
+    for (Map.Entry<HoldId, IdState> changedId : groupOverlay.ids.entrySet()) {
+      HoldId id = changedId.getKey();
+      IdState state = changedId.getValue();
+      HeldRow held = state.held;
+      if (state.heldBefore != null && held == null) {
+        gone.add(values(HoldIdCodec.uuid(id)));
+      } else if (state.heldBefore != null && held != null && !held.equals(state.heldBefore)) {
+        HoldEntry entry = held.entry();
+        changed.add(
+            values(
+                entry.kind().code(),
+                entry.wakeAtMs(),
+                entry.attributes().toArray(),
+                HoldIdCodec.uuid(id)));
+      } else if (state.heldBefore == null && held != null) {
+        fresh.add(fresh(groupOverlay, held));
+      }
+      if (!state.decision.equals(state.decisionBefore)) {
+        writeDecision(id, state, forgotten, decided);
+      }
+    }
+    execute(BulkStatement.DELETE_HOLD, gone);
+    execute(BulkStatement.RESCHEDULE, changed);
+    execute(BulkStatement.INSERT_HOLD, fresh);
+    execute(BulkStatement.DELETE_DECISION, forgotten);
+    execute(BulkStatement.INSERT_DECISION, decided);
+  }
+
+  private static @Nullable Object[] fresh(GroupOverlay groupOverlay, HeldRow held) {
+    HoldEntry entry = held.entry();
+    MessageRow message = held.message();
+    if (message == null) {
+      throw new IllegalStateException("hold " + entry.id() + " has no message");
+    }
+    return joined(
+        values(
+            HoldIdCodec.uuid(entry.id()),
+            entry.kind().code(),
+            entry.wakeAtMs(),
+            entry.heldAtMs(),
+            entry.attributes().toArray(),
+            groupOverlay.head(entry.queue()).id),
+        message.toColumns());
+  }
+
+  private static void writeDecision(
+      HoldId id,
+      IdState state,
+      List<@Nullable Object[]> forgotten,
+      List<@Nullable Object[]> decided) {
+    if (state.decisionBefore.state() != HoldStatus.State.UNKNOWN) {
+      forgotten.add(values(HoldIdCodec.uuid(id)));
+    }
+    HoldStatus decision = state.decision;
+    if (decision.state() != HoldStatus.State.UNKNOWN) {
+      decided.add(
+          values(
+              HoldIdCodec.uuid(id),
+              StoredDecisions.codeOf(decision),
+              decision.queueOffset(),
+              decision.position(),
+              decision.decidedAtMs()));
+    }
+  }
+
+  private void writeRows(GroupOverlay groupOverlay) throws SQLException {
+    List<@Nullable Object[]> put = new ArrayList<>();
+    List<@Nullable Object[]> deleted = new ArrayList<>();
+    for (Map.Entry<RowKey, RowState> entry : groupOverlay.rows.entrySet()) {
+      RowState row = entry.getValue();
+      if (!row.changed) {
+        continue;
+      }
+      String table = entry.getKey().table();
+      byte[] key = entry.getKey().key().toArray();
+      if (row.value == null) {
+        deleted.add(values(table, key));
+      } else {
+        put.add(values(table, key, row.value.toArray(), row.version));
+      }
+    }
+    dialectExecute(BulkStatement.DELETE_ROW, deleted);
+    dialectExecute(BulkStatement.PUT_ROW, put);
+  }
+
+  /**
+   * Deletes the messages below a raised minimum offset. Their index rows are deleted by the next
+   * retention run.
+   */
+  private void trim(GroupOverlay groupOverlay) {
+    for (Head head : groupOverlay.heads.values()) {
+      if (head.isTrimmed()) {
+        count(groupOverlay.storeCounters, head);
+        handle.execute(
+            "delete from mq_message where queue_id = ? and queue_offset < ?", head.id, head.min);
+      }
+    }
+  }
+
+  private void count(StoreCounters storeCounters, Head head) {
+    long[] sums =
+        handle
+            .select(
+                "select count(*), coalesce(sum(size_bytes), 0) from mq_message"
+                    + " where queue_id = ? and queue_offset < ?",
+                head.id,
+                head.min)
+            .map((row, _) -> new long[] {row.getLong(1), row.getLong(2)})
+            .one();
+    storeCounters.visibleMessages -= sums[0];
+    storeCounters.visibleBytes -= sums[1];
+  }
+
+  /** Executes a statement that must change exactly as many rows as it was given. */
+  private void execute(BulkStatement bulkStatement, List<@Nullable Object[]> rows)
+      throws SQLException {
+    int changed = dialectExecute(bulkStatement, rows);
+    if (changed != rows.size()) {
+      throw new StoreTakenOverException(
+          "a write expected to change " + rows.size() + " rows and changed " + changed);
+    }
+  }
+
+  private int dialectExecute(BulkStatement bulkStatement, List<@Nullable Object[]> rows)
+      throws SQLException {
+    return rows.isEmpty() ? 0 : sqlDialect.execute(handle, bulkStatement, rows);
+  }
+
+  private static @Nullable Object[] values(@Nullable Object... values) {
+    return values;
+  }
+
+  private static @Nullable Object[] joined(@Nullable Object[] first, @Nullable Object[] second) {
+    @Nullable Object[] all = new @Nullable Object[first.length + second.length];
+    System.arraycopy(first, 0, all, 0, first.length);
+    System.arraycopy(second, 0, all, first.length, second.length);
+    return all;
+  }
+}

@@ -1,0 +1,137 @@
+package io.escrowmq.storage.jdbc.writing;
+
+import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.storage.jdbc.database.CommitDurability;
+import io.escrowmq.storage.jdbc.database.SqlFailure;
+import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The health of the store, as its writer last observed it. Thread-safe. */
+public final class StoreHealthTracker {
+
+  private static final Logger LOG = LoggerFactory.getLogger(StoreHealthTracker.class);
+
+  private volatile CommitDurability durability;
+  private volatile StorageHealth health;
+  private volatile StoreCounters storeCounters;
+  private volatile @Nullable StorageHealth hanging;
+  private volatile boolean closed;
+
+  public StoreHealthTracker(CommitDurability durability, StoreCounters storeCounters) {
+    this.durability = durability;
+    this.health = whenUp(durability);
+    this.storeCounters = storeCounters;
+  }
+
+  private static StorageHealth whenUp(CommitDurability durability) {
+    return durability
+        .warning()
+        .map(text ->
+            new StorageHealth(
+                StorageHealth.State.DEGRADED,
+                text,
+                "Change that setting of the database, or choose durability written."))
+        .orElse(StorageHealth.UP);
+  }
+
+  /** Returns the database's durability, as it was when the writer last connected. */
+  public CommitDurability durability() {
+    return durability;
+  }
+
+  public StorageHealth health() {
+    if (closed) {
+      return StorageHealth.CLOSED;
+    }
+    StorageHealth known = health;
+    StorageHealth seen = hanging;
+    return seen == null || known.state() == StorageHealth.State.DOWN ? known : seen;
+  }
+
+  /** Returns the reason why the database cannot be used, for rejected callers. */
+  public String reason() {
+    String reason = health().reason();
+    return reason.isEmpty() ? "the database was briefly unavailable" : reason;
+  }
+
+  /** Whether the database is down, so that queuing a write is pointless. */
+  public boolean isDown() {
+    return health().state() == StorageHealth.State.DOWN;
+  }
+
+  /** Records that the database has not responded for the given time. */
+  public void onHang(Duration silence) {
+    boolean changed = hanging == null;
+    hanging =
+        new StorageHealth(
+            StorageHealth.State.DOWN,
+            "the database has not answered for " + silence.toMillis() + " ms",
+            "Check the database's load (pg_stat_activity, its disk) and the network; the"
+                + " engine resumes automatically when the database responds.");
+    if (changed) {
+      LOG.warn("{}; writes are refused until it responds", health().reason());
+    }
+  }
+
+  /** Records that the database responded, or that its connection was abandoned. */
+  public void onResponse() {
+    if (hanging != null) {
+      LOG.info("the database no longer hangs");
+      hanging = null;
+    }
+  }
+
+  /** Returns the counters as of the last commit. The caller must not modify them. */
+  public StoreCounters storeCounters() {
+    return storeCounters;
+  }
+
+  public void written(StoreCounters committed) {
+    storeCounters = committed;
+    if (!health.writable()) {
+      up(durability);
+    }
+  }
+
+  /** Records that the writer is connected to a database with the given durability. */
+  public void up(CommitDurability found) {
+    if (!health.writable()) {
+      LOG.info("the database is back; writes resume");
+    }
+    durability = found;
+    health = whenUp(found);
+  }
+
+  public void down(Exception reason) {
+    worsen(
+        StorageHealth.State.DOWN,
+        "the database cannot be used: " + SqlFailure.firstLine(reason),
+        reason instanceof StoreTakenOverException
+            ? "Look for another server on the same tables. If this server should own them,"
+                + " stop the other server and restart this one."
+            : "Check that the database is up and reachable with the configured URL; the"
+                + " engine reconnects automatically.");
+  }
+
+  public void full(String reason) {
+    worsen(
+        StorageHealth.State.FULL,
+        "the database is out of space: " + reason,
+        "Add space to the database, or shorten the retention; writes resume automatically.");
+  }
+
+  private void worsen(StorageHealth.State state, String reason, String remedy) {
+    boolean changed = health.state() != state;
+    health = new StorageHealth(state, reason, remedy);
+    if (changed) {
+      LOG.warn("{}", reason);
+    }
+  }
+
+  public void close() {
+    closed = true;
+  }
+}

@@ -1,0 +1,90 @@
+package io.escrowmq.storage.raft;
+
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.util.Endpoint;
+import io.escrowmq.storage.commitlog.replica.LogChunk;
+import io.escrowmq.storage.commitlog.replica.ReplicaCheckpoint;
+import io.escrowmq.storage.commitlog.replica.ReplicaStore;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings a store up to date when JRaft has already dropped the entries that it lacks. Fetches
+ * another member's log, preceded by a copy of that member's files if its log starts too late. Runs
+ * on JRaft's thread.
+ */
+record CatchUpFetcher(MemberStore store, PeerDataClient others) {
+
+  private static final Logger log = LoggerFactory.getLogger(CatchUpFetcher.class);
+
+  /**
+   * The threshold for a large gap. With a smaller gap, the group may be waiting for this member, so
+   * the leader, which is sure to respond, is asked first.
+   */
+  private static final long LARGE_GAP_BYTES = 64 << 20;
+
+  /**
+   * Returns when the store has reached the target state, and throws if no member can supply the
+   * data. The leader, if known, is asked first for a small gap and last for a large gap, because it
+   * is the busiest member.
+   */
+  void catchUpTo(ReplicaCheckpoint target, @Nullable PeerId leader) throws IOException {
+    List<String> reasons = new ArrayList<>();
+    List<Endpoint> all = others.leaderLast(leader);
+    boolean largeGap = target.end() - store.current().end() > LARGE_GAP_BYTES;
+    Iterator<Endpoint> members = (largeGap ? all : all.reversed()).iterator();
+    while (!hasReached(target)) {
+      if (!members.hasNext()) {
+        throw new IOException("no other member has the log up to " + target.end() + ": " + reasons);
+      }
+      try {
+        fetch(target, members.next());
+      } catch (IOException e) {
+        reasons.add(e.getMessage());
+      }
+    }
+  }
+
+  private boolean hasReached(ReplicaCheckpoint target) {
+    ReplicaStore current = store.current();
+    boolean later = current.lastCheckpoint().entry().index() >= target.entry().index();
+    if (!later && current.end() >= target.end()) {
+      current.loaded(target); // the store's own checkpoint does not record this yet
+      return true;
+    }
+    return later;
+  }
+
+  private void fetch(ReplicaCheckpoint target, Endpoint member) throws IOException {
+    long from = store.current().end();
+    String group = others.settings().group();
+    log.info("{} is fetching its log from position {}, from member {}", group, from, member);
+    PeerDataClient.PartSize size = new PeerDataClient.PartSize();
+    while (!hasReached(target)) {
+      ReplicaStore current = store.current();
+      MemberCall call =
+          new MemberCall.ReadLog(others.settings().shard(), current.end(), size.bytes());
+      LogChunk chunk = LogChunkCodec.decode(ByteBuffer.wrap(others.request(member, call, size)));
+      if (chunk.from() > current.end()) {
+        long usableBytes = store.usableBytes();
+        store.replace(folder -> new StoreCopier(others).fetch(member, folder, usableBytes));
+      } else if (chunk.to() == current.end()) {
+        throw new IOException(member + " has the log only up to position " + chunk.to());
+      } else {
+        store.add(open -> open.load(chunk));
+      }
+    }
+    log.info("{} has fetched its log from position {} to {}", group, from, store.current().end());
+    // Without a checkpoint, a restart before the next regular checkpoint would replay the whole
+    // fetched log, however large.
+    store.add(open -> {
+      ReplicaCheckpoint _ = open.checkpoint();
+    });
+  }
+}

@@ -1,0 +1,390 @@
+package io.escrowmq.storage.raft;
+
+import com.alipay.sofa.jraft.util.Endpoint;
+import io.escrowmq.spi.storage.ShardReplicas;
+import io.escrowmq.spi.storage.ShardReplicas.Replica;
+import io.escrowmq.spi.storage.ShardReplicas.Role;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StoreMembers;
+import io.escrowmq.storage.raft.MemberCall.History;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Changes the {@link MemberList}, one member at a time, on the leader of shard 0. All validation
+ * happens before anything changes; the voter sets follow the list afterwards. Thread-safe.
+ */
+final class MembershipManager implements StoreMembers {
+
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(2);
+
+  /** The lag that is tolerated, because a busy machine occasionally falls behind briefly. */
+  private static final long MAX_LAG_MS = Duration.ofSeconds(10).toMillis();
+
+  private final MemberList list;
+  private final List<ShardGroup> groups;
+  private final Supplier<List<MemberState>> states;
+  private final Probe probe;
+  private final Path directory;
+
+  /**
+   * The states are the last reports of all members, with this member's first. The directory holds
+   * this member's replicas.
+   */
+  MembershipManager(
+      MemberList list,
+      List<ShardGroup> groups,
+      MemberTransport memberTransport,
+      Supplier<List<MemberState>> states,
+      Path directory) {
+    this.directory = directory;
+    this.list = list;
+    this.groups = groups;
+    this.states = states;
+    this.probe = new Probe(memberTransport, groups.size());
+  }
+
+  @Override
+  public List<String> addresses() {
+    return list.current().members().stream().map(Endpoint::toString).toList();
+  }
+
+  @Override
+  public Optional<Outsider> outsider() {
+    return groups.stream()
+        .flatMap(group -> group.exclusion().stream())
+        .findFirst()
+        .map(this::toOutsider);
+  }
+
+  private Outsider toOutsider(VoterAdmission.Exclusion exclusion) {
+    String self = probe.self().toString();
+    return switch (exclusion) {
+      case NOT_ADDED ->
+          new Outsider(
+              "this server, " + self + ", is not a member of the store yet",
+              "Run this on a server that is a member: './mq cluster member add " + self + "'.");
+      case REMOVED ->
+          new Outsider(
+              "this server, "
+                  + self
+                  + ", was removed from the members and no longer replicates any data",
+              "Stop this server. To make it a member again, delete "
+                  + directory.toAbsolutePath()
+                  + " first, start it, and add it.");
+    };
+  }
+
+  @Override
+  public List<Warning> warnings() {
+    List<MemberState> reported = states.get();
+    return Stream.concat(
+            PeerSettingsCheck.warnings(reported).stream(),
+            new WitnessWarnings(list, reported).all().stream())
+        .toList();
+  }
+
+  @Override
+  public synchronized void add(String member) {
+    Endpoint added = address(member);
+    MemberList.VersionedList before = list.current();
+    LeaderProposer leading = leading();
+    if (before.members().contains(added)) {
+      throw StorageException.refused(
+          member + " is already a member", "'./mq cluster status' shows whether it has caught up.");
+    }
+    requireSameVersions();
+    if (votesEverywhere(member)) {
+      requireNoPendingChange(
+          member); // the member was being removed, but still has its votes and data
+    } else {
+      requireNoPendingChange("");
+      MemberState state = probe.check(added, before, states.get().getFirst());
+      if (state.isWitness()) {
+        requireWitnessAllowed();
+      }
+    }
+    List<Endpoint> members = new ArrayList<>(before.members());
+    members.add(added);
+    commitList(leading, new MemberList.VersionedList(before.version() + 1, members));
+  }
+
+  @Override
+  public synchronized void remove(String member) {
+    Endpoint removed = address(member);
+    MemberList.VersionedList before = list.current();
+    LeaderProposer leading = leading();
+    List<Endpoint> members = new ArrayList<>(before.members());
+    if (!members.remove(removed)) {
+      throw StorageException.refused(
+          member + " is not a member", "The members are " + before.names() + ".");
+    }
+    if (members.isEmpty()) {
+      throw StorageException.refused(
+          member + " is the only member: no other server has the messages",
+          "Add another member first: './mq cluster member add HOST:PORT'.");
+    }
+    if (list.stores().equals(List.of(removed))) {
+      throw StorageException.refused(
+          member + " is the only member with a store: the witness has no messages",
+          "Add another member first: './mq cluster member add HOST:PORT'.");
+    }
+    requireNoPendingChange(removed.toString());
+    requireMajority(removed.toString());
+    requireSameVersions();
+    commitList(leading, new MemberList.VersionedList(before.version() + 1, members));
+  }
+
+  private void requireWitnessAllowed() {
+    list.witness()
+        .ifPresent(other -> {
+          throw StorageException.refused(
+              "member " + other + " is already a witness, and a store can have only one",
+              "Remove that witness first: './mq cluster member remove " + other + "'.");
+        });
+    if (list.stores().size() < 2) {
+      throw StorageException.refused(
+          "a witness needs two members with stores: it has no messages, so with a single"
+              + " store it would only add a server to wait for",
+          "Add the second machine with a store first, then the witness.");
+    }
+  }
+
+  private static Endpoint address(String text) {
+    Endpoint address = RaftOptions.endpoint(text);
+    if (address == null) {
+      throw StorageException.refused(
+          "'" + text + "' is not a valid member address",
+          "Write host:port, as in escrowmq.storage.raft.members.");
+    }
+    return address;
+  }
+
+  private LeaderProposer leading() {
+    return groups
+        .getFirst()
+        .leadership()
+        .orElseThrow(() ->
+            StorageException.retriable(
+                "this server is not the leader of shard 0, and only that leader can change"
+                    + " the members",
+                "Try again in a few seconds; './mq cluster status' shows the leader."));
+  }
+
+  /**
+   * Allows only one change at a time: every listed member must be a voter in every shard, and no
+   * other server may be. Only {@code except} may be in transition.
+   */
+  private void requireNoPendingChange(String except) {
+    List<String> members = addresses();
+    for (ShardReplicas shard : replicas()) {
+      if (shard.leader().isEmpty()) {
+        throw StorageException.retriable(
+            "shard " + shard.shard() + " has no leader now",
+            "'./mq cluster status' shows the cause; try again when the shard has a leader.");
+      }
+      for (Replica replica : shard.replicas()) {
+        boolean leaving = !members.contains(replica.member());
+        if (!replica.member().equals(except) && (leaving || !votes(replica))) {
+          throw StorageException.retriable(
+              "another change is in progress: "
+                  + replica.member()
+                  + (leaving ? " is being removed from" : " has no vote yet in")
+                  + " shard "
+                  + shard.shard(),
+              leaving
+                  ? "Wait until './mq cluster status' no longer lists that member. If it"
+                      + " stays listed, add it again."
+                  : "Wait until './mq cluster status' reports no problems. If that member"
+                      + " will never catch up, remove it first.");
+        }
+      }
+    }
+  }
+
+  private boolean votesEverywhere(String member) {
+    return replicas().stream()
+        .allMatch(shard ->
+            shard.replicas().stream().anyMatch(it -> it.member().equals(member) && votes(it)));
+  }
+
+  private static boolean votes(Replica replica) {
+    return replica.role() == Role.LEADER || replica.role() == Role.FOLLOWER;
+  }
+
+  /** Checks that the remaining members can form a majority on their own. */
+  private void requireMajority(String removed) {
+    Set<String> answering = probe.reachable(addresses(), states.get().getFirst());
+    for (ShardReplicas shard : replicas()) {
+      List<Replica> staying =
+          shard.replicas().stream().filter(it -> !it.member().equals(removed)).toList();
+      List<String> absent =
+          staying.stream()
+              .filter(it -> !answering.contains(it.member()) || it.behindMs() > MAX_LAG_MS)
+              .map(Replica::member)
+              .toList();
+      int needed = staying.size() / 2 + 1;
+      if (staying.size() - absent.size() < needed) {
+        throw StorageException.refused(
+            ("without %s, shard %s would need %s of the other %s members, and %s is"
+                    + " unreachable or lagging")
+                .formatted(
+                    removed, shard.shard(), needed, staying.size(), String.join(", ", absent)),
+            "Start that member and wait until it has caught up; if it is lost, remove it"
+                + " instead.");
+      }
+    }
+  }
+
+  /**
+   * Checks that no member runs an older version, which could not read the log entry with the member
+   * list.
+   */
+  private void requireSameVersions() {
+    states.get().stream()
+        .filter(state -> state.members().version() < 0 && addresses().contains(state.member()))
+        .findFirst()
+        .ifPresent(old -> {
+          throw StorageException.refused(
+              "member "
+                  + old.member()
+                  + " runs an older version that does not support membership changes",
+              "Update all servers first: docs/operating/cluster.md#update-without-interruption.");
+        });
+  }
+
+  private List<ShardReplicas> replicas() {
+    return ReplicaReport.of(list, states.get()).shards(groups.size());
+  }
+
+  private void commitList(LeaderProposer leading, MemberList.VersionedList next) {
+    try {
+      Object _ =
+          leading
+              .propose(next.entry())
+              .toCompletableFuture()
+              .get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw unknownOutcome(e);
+    } catch (ExecutionException | TimeoutException e) {
+      throw unknownOutcome(e);
+    }
+    if (!list.current().equals(next)) {
+      throw StorageException.retriable(
+          "the members were changed by another server just now", "Check the member list.");
+    }
+  }
+
+  private static StorageException unknownOutcome(Exception cause) {
+    return StorageException.retriable(
+        "the outcome of the membership change is unknown: " + cause.getMessage(),
+        "'./mq cluster member list' shows the outcome in a few seconds.",
+        cause);
+  }
+
+  /** Queries other servers. */
+  private record Probe(MemberTransport memberTransport, int shards) {
+
+    Endpoint self() {
+      return memberTransport.self();
+    }
+
+    /**
+     * Sends {@code own} to the new server and returns its state. Rejects a server that cannot
+     * become a member.
+     */
+    MemberState check(Endpoint added, MemberList.VersionedList members, MemberState own) {
+      if (RaftOptions.isLoopback(added)
+          != members.members().stream().allMatch(RaftOptions::isLoopback)) {
+        throw StorageException.refused(
+            "loopback and non-loopback member addresses cannot be mixed: "
+                + members.names()
+                + " and "
+                + added
+                + " could not all reach each other",
+            "Identify every member by its host name from the first start.");
+      }
+      try {
+        MemberState state =
+            MemberState.decode(
+                memberTransport.request(added, new MemberCall.Heartbeat(own), REQUEST_TIMEOUT));
+        if (!state.member().equals(added.toString())) {
+          throw StorageException.refused(
+              "the server at " + added + " identifies itself as " + state.member(),
+              "Use that address, or correct escrowmq.storage.raft.members on that server.");
+        }
+        if (state.members().version() < 0) {
+          throw StorageException.refused(
+              added + " runs an older version than the members", "Update it and start it again.");
+        }
+        if (state.shards().size() != shards) {
+          throw StorageException.refused(
+              added + " has " + state.shards().size() + " shards, the store has " + shards,
+              "Set escrowmq.cluster.shards=" + shards + " there and start it again.");
+        }
+        if (hasStore(added)) {
+          throw StorageException.refused(
+              added + " already has data, from another cluster or from an earlier membership",
+              "If that data is not needed: stop that server, delete the folder raft in its"
+                  + " data directory, and start it again.");
+        }
+        return state;
+      } catch (IOException e) {
+        throw StorageException.refused(
+            "cannot reach the new member at " + added + ": " + e.getMessage(),
+            "Start its server first, with escrowmq.storage.raft.members="
+                + members.names()
+                + ","
+                + added
+                + "; its port must be open to the members, and all certificates must be"
+                + " signed by the same authority.",
+            e);
+      }
+    }
+
+    /**
+     * Returns the members that respond right now, because their reports may be several seconds old.
+     */
+    Set<String> reachable(List<String> members, MemberState own) {
+      return members.stream()
+          .filter(member -> isReachable(member, own))
+          .collect(Collectors.toSet());
+    }
+
+    private boolean isReachable(String member, MemberState own) {
+      Endpoint address = address(member);
+      try {
+        return address.equals(self())
+            || memberTransport.request(address, new MemberCall.Heartbeat(own), HEARTBEAT_TIMEOUT)
+                    .length
+                > 0;
+      } catch (IOException e) {
+        return false;
+      }
+    }
+
+    private boolean hasStore(Endpoint added) throws IOException {
+      for (int shard = 0; shard < shards; shard++) {
+        MemberCall request = new MemberCall.GetHistory(shard);
+        History history = History.decode(memberTransport.request(added, request, REQUEST_TIMEOUT));
+        if (history.entries() || history.ready()) {
+          return true;
+        }
+      }
+      return false;
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package io.escrowmq.storage.raft;
+
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.util.Endpoint;
+import io.escrowmq.spi.storage.TimeSource;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Requests missing data from the other members of a shard's group, until this member is stopped.
+ */
+record PeerDataClient(
+    GroupSettings settings,
+    MemberTransport memberTransport,
+    BooleanSupplier stopped,
+    TimeSource clock) {
+
+  /**
+   * The timeout of a request. It is short because a disconnected member never responds, and another
+   * member may have the data too.
+   */
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+
+  /** The timeout for creating a copy, which links or copies all files of a store. */
+  private static final Duration COPY_TIMEOUT = Duration.ofSeconds(60);
+
+  /** Returns all other members, with or without a store. */
+  List<Endpoint> all() {
+    return settings.members().stream()
+        .filter(member -> !member.equals(memberTransport.self()))
+        .toList();
+  }
+
+  /** Returns the other members that have a store, with the leader last if it is known. */
+  List<Endpoint> leaderLast(@Nullable PeerId leader) {
+    List<Endpoint> others = new ArrayList<>(settings.list().stores());
+    others.remove(memberTransport.self());
+    if (leader != null && others.remove(leader.getEndpoint())) {
+      others.addLast(leader.getEndpoint());
+    }
+    return others;
+  }
+
+  /**
+   * Sends a request to a member. Blocks. Throws if the member does not respond or reports an error.
+   */
+  byte[] request(Endpoint member, MemberCall call) throws IOException {
+    if (stopped.getAsBoolean()) {
+      throw new IOException("this member is being closed");
+    }
+    boolean copies = call instanceof MemberCall.BeginCopy;
+    return memberTransport.request(member, call, copies ? COPY_TIMEOUT : REQUEST_TIMEOUT);
+  }
+
+  /** Requests one part of a large transfer, and adjusts the size of the next part. */
+  byte[] request(Endpoint member, MemberCall call, PartSize size) throws IOException {
+    long began = clock.nanos();
+    byte[] part = request(member, call);
+    size.onReceived(part.length, Duration.ofNanos(clock.nanos() - began));
+    return part;
+  }
+
+  /**
+   * Adapts the size of each request to the amount that recently arrived in one second. Parts of a
+   * fixed size would always time out on a slow link or a busy machine, and abandoned parts delay
+   * later ones.
+   */
+  static final class PartSize {
+    private static final int MIN_BYTES = 64 << 10;
+    private static final int MAX_BYTES = 4 << 20;
+    private static final Duration TARGET_DURATION = Duration.ofSeconds(1);
+
+    private int bytes = MIN_BYTES;
+
+    int bytes() {
+      return bytes;
+    }
+
+    void onReceived(int sizeBytes, Duration took) {
+      long fitting = sizeBytes * TARGET_DURATION.toNanos() / Math.max(1, took.toNanos());
+      bytes = Math.clamp(fitting, MIN_BYTES, Math.min(MAX_BYTES, 2 * bytes));
+    }
+  }
+}

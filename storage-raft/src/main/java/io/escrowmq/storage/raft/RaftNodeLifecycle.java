@@ -1,0 +1,137 @@
+package io.escrowmq.storage.raft;
+
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.StateMachine;
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import io.escrowmq.storage.raft.library.MemberServiceFactory;
+import io.escrowmq.storage.raft.library.SyncLatencyTracker;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts and stops a JRaft node, and sets the options for which JRaft's defaults are unsuitable.
+ */
+final class RaftNodeLifecycle {
+
+  private static final Logger log = LoggerFactory.getLogger(RaftNodeLifecycle.class);
+
+  /** The maximum number of in-flight messages to a slow follower, each of up to a megabyte. */
+  private static final int MAX_INFLIGHT = 16;
+
+  /** Installing a snapshot includes catching up with the log, so the timeout must cover that. */
+  private static final int SNAPSHOT_TIMEOUT_MS = 30 * 60 * 1000;
+
+  /**
+   * The maximum lag, in entries, at which a new member gets its vote. It is small because an entry
+   * can be up to a megabyte.
+   */
+  private static final int CATCH_UP_MARGIN = 16;
+
+  /** The shutdown timeout, which JRaft exceeds only if a failing disk blocks it. */
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(20);
+
+  private RaftNodeLifecycle() {}
+
+  static void apply(NodeOptions options, GroupSettings settings, SyncLatencyTracker syncs) {
+    options.setElectionTimeoutMs((int) settings.timing().election().toMillis());
+    options.setLogUri(log(settings.directory()).toString());
+    options.setRaftMetaUri(settings.directory().resolve("meta").toString());
+    options.setSnapshotUri(settings.directory().resolve("snapshot").toString());
+    options.setSnapshotIntervalSecs(0); // ShardMember schedules snapshots
+    options.setCatchupMargin(CATCH_UP_MARGIN);
+    options.setRpcInstallSnapshotTimeout(SNAPSHOT_TIMEOUT_MS);
+    options.setServiceFactory(new MemberServiceFactory(syncs));
+    RaftOptions raft = options.getRaftOptions();
+    raft.setMaxReplicatorInflightMsgs(MAX_INFLIGHT);
+    raft.setSync(true);
+    raft.setSyncMeta(true);
+    raft.setOpenStatistics(false);
+  }
+
+  /**
+   * Starts the node from the contents of its directory. Blocks. If the directory is empty, the
+   * initial voters are the founders, or none if this member must be added first. A node that fails
+   * to start is shut down.
+   */
+  static void start(
+      Node node,
+      NodeOptions options,
+      Configuration founders,
+      StateMachine machine,
+      Supplier<@Nullable Throwable> failure)
+      throws IOException {
+    options.setInitialConf(founders);
+    options.setFsm(machine);
+    if (!node.init(options)) {
+      shutDown(node);
+      Throwable cause = failure.get();
+      throw new IOException(
+          node.getGroupId()
+              + " cannot be started on this server"
+              + (cause == null ? "" : ": " + cause),
+          cause);
+    }
+  }
+
+  /**
+   * Shuts the node down. Blocks. JRaft can wait indefinitely, so a node that hangs is abandoned
+   * with its files closed, which allows the member to be reopened.
+   */
+  static void shutDown(Node node) {
+    shutDown(node, SHUTDOWN_TIMEOUT);
+  }
+
+  /** Shuts the node down with the given timeout. For tests. */
+  static void shutDown(Node node, Duration timeout) {
+    node.shutdown();
+    Thread ending =
+        Thread.ofPlatform().daemon().name(node.getGroupId() + "-end").start(() -> join(node));
+    try {
+      if (!ending.join(timeout)) {
+        log.error(
+            "{} has not stopped within {} s and is abandoned, so that it can be opened again",
+            node.getGroupId(),
+            timeout.toSeconds());
+        if (node.getOptions().getServiceFactory() instanceof MemberServiceFactory parts) {
+          parts.closeFiles();
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static void join(Node node) {
+    try {
+      node.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Describes the node's state, for diagnostics. */
+  static String describe(Node node) {
+    return "node "
+        + node.getNodeState()
+        + ", leader "
+        + node.getLeaderId()
+        + ", last entry "
+        + node.getLastLogIndex()
+        + ", committed "
+        + node.getLastCommittedIndex()
+        + ", applied "
+        + node.getLastAppliedLogIndex();
+  }
+
+  /** Returns the location of JRaft's log within its directory. */
+  static Path log(Path directory) {
+    return directory.resolve("entries");
+  }
+}

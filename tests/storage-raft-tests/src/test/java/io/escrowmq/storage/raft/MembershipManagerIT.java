@@ -1,0 +1,295 @@
+package io.escrowmq.storage.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.alipay.sofa.jraft.util.Endpoint;
+import io.escrowmq.spi.storage.ServerRegister.ServerState;
+import io.escrowmq.spi.storage.ShardReplicas;
+import io.escrowmq.spi.storage.ShardReplicas.Role;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StoreMembers;
+import io.escrowmq.storage.raft.MemberCall.History;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The list of members changes while the store is kept, as operators change it. */
+final class MembershipManagerIT {
+
+  private static final int SHARDS = 2;
+
+  @TempDir private Path folder;
+
+  private final List<Endpoint> ports = FreePorts.find(4);
+  private final Endpoint a = ports.get(0);
+  private final Endpoint b = ports.get(1);
+  private final Endpoint c = ports.get(2);
+  private final Endpoint d = ports.get(3);
+
+  /** Where members are changed: the server that leads shard 0. */
+  private static StoreMembers members(TestServers servers) {
+    return servers.server(servers.awaitServing(0)).members();
+  }
+
+  private static void add(TestServers servers, Endpoint member) {
+    members(servers).add(member.toString());
+  }
+
+  /** Everybody who is there knows the same members, and all of them vote everywhere. */
+  private static void awaitVotes(TestServers servers, Endpoint... members) {
+    List<Endpoint> all = List.of(members);
+    for (Endpoint member : members) {
+      boolean _ =
+          servers.await(
+              member + " to see that all vote",
+              () -> seesVotes(servers.server(member), all) ? true : null);
+    }
+  }
+
+  private static boolean seesVotes(RaftCluster server, List<Endpoint> members) {
+    boolean all =
+        server.members().addresses().equals(members.stream().map(Endpoint::toString).toList());
+    for (ShardReplicas shard : server.replicas()) {
+      all &= shard.replicas().size() == members.size() && shard.leader().isPresent();
+      all &=
+          shard.replicas().stream()
+              .allMatch(
+                  it -> it.connected() && (it.role() == Role.LEADER || it.role() == Role.FOLLOWER));
+    }
+    return all;
+  }
+
+  private static StoreMembers.Outsider awaitOutsider(TestServers servers, Endpoint member) {
+    return servers.await(
+        member + " to know that it is none",
+        () -> servers.server(member).members().outsider().orElse(null));
+  }
+
+  private void startThree(TestServers servers) {
+    List<Endpoint> three = List.of(a, b, c);
+    three.forEach(member -> servers.start(member, three));
+    awaitVotes(servers, a, b, c);
+    servers.write();
+  }
+
+  private static void assertRefused(ThrowingCallable change, String why, String remedy) {
+    assertThatThrownBy(change)
+        .isInstanceOf(StorageException.Unavailable.class)
+        .hasMessageContaining(why)
+        .extracting(it -> ((StorageException) it).remedy())
+        .asString()
+        .contains(remedy);
+  }
+
+  @Test
+  void oneServerBecomesThree() throws IOException {
+    try (TestServers servers = new TestServers(folder, SHARDS)) {
+      servers.start(a, List.of(a));
+      servers.write();
+      List<Endpoint> three = List.of(a, b, c);
+      servers.start(b, three);
+      servers.start(c, three);
+      assertThat(awaitOutsider(servers, b).remedy()).contains("member add " + b);
+      add(servers, b);
+      awaitVotes(servers, a, b);
+      assertThat(servers.server(b).members().outsider()).isEmpty();
+      add(servers, c);
+      awaitVotes(servers, a, b, c);
+      servers.write();
+
+      // The first one loses its disk, and its settings name nobody else: the others find it.
+      servers.stop(a);
+      servers.loseDisk(a);
+      servers.start(a, List.of(a));
+      awaitVotes(servers, a, b, c);
+      List<Long> ends =
+          servers.await(
+              "a to have what b has",
+              () -> servers.ends(a).equals(servers.ends(b)) ? servers.ends(a) : null);
+      assertThat(ends).hasSize(SHARDS).doesNotContain(0L);
+    }
+  }
+
+  @Test
+  @Tag("campaign")
+  void aLostServerIsReplacedAndDisturbsNobodyWhenItIsBack() {
+    try (TestServers servers = new TestServers(folder, SHARDS)) {
+      startThree(servers);
+      servers.stop(a);
+      servers.write();
+      assertRefused(
+          () -> members(servers).remove(b.toString()),
+          a + " is unreachable or lagging",
+          "Start that member");
+      members(servers).remove(a.toString());
+      awaitVotes(servers, b, c);
+
+      servers.start(d, List.of(b, c, d));
+      add(servers, d);
+      awaitVotes(servers, b, c, d);
+      Endpoint leader = servers.awaitServing(0);
+      long epoch = servers.epoch(0);
+
+      servers.start(a, List.of(a, b, c));
+      assertThat(awaitOutsider(servers, a).text()).contains("was removed");
+      assertRefused(() -> add(servers, a), "already has data", "delete the folder raft");
+      servers.stop(a);
+      servers.start(a, List.of(a, b, c));
+      assertThat(awaitOutsider(servers, a).text()).contains("was removed");
+      awaitVotes(servers, b, c, d);
+      assertThat(servers.awaitServing(0)).isEqualTo(leader);
+      assertThat(servers.epoch(0)).isEqualTo(epoch);
+    }
+  }
+
+  @Test
+  void aServerThatLeadsHandsOverBeforeItGoes() {
+    try (TestServers servers = new TestServers(folder, 1)) {
+      startThree(servers);
+      Endpoint leader = servers.awaitServing(0);
+      StoreMembers members = servers.server(leader).members();
+      members.remove(leader.toString());
+      // Nobody keeps shards while nobody waits here, so it leads on.
+      assertRefused(
+          () -> members.remove(members.addresses().getFirst()),
+          "another change is in progress: " + leader + " is being removed",
+          "add it again");
+      members.add(leader.toString());
+      assertThat(members.addresses()).hasSize(3).endsWith(leader.toString());
+
+      members(servers).remove(leader.toString());
+      assertThat(awaitOutsider(servers, leader).text()).contains("was removed");
+      awaitVotes(
+          servers,
+          List.of(a, b, c).stream().filter(it -> !it.equals(leader)).toArray(Endpoint[]::new));
+      servers.write();
+    }
+  }
+
+  @Test
+  void whatCannotBeIsRefusedWithItsRemedy() {
+    try (TestServers servers = new TestServers(folder, SHARDS)) {
+      servers.start(a, List.of(a));
+      servers.write();
+      StoreMembers members = members(servers);
+      assertRefused(() -> members.remove(a.toString()), "is the only member", "Add another member");
+      assertRefused(() -> members.remove(b.toString()), "is not a member", a.toString());
+      assertRefused(() -> members.add(a.toString()), "is already a member", "cluster status");
+      assertRefused(() -> members.add("nowhere"), "is not a valid member address", "host:port");
+      assertRefused(
+          () -> members.add(b.toString()),
+          "cannot reach the new member at " + b,
+          "Start its server");
+      assertRefused(
+          () -> members.add("192.0.2.1:9870"),
+          "loopback and non-loopback member addresses cannot be mixed",
+          "name");
+
+      // A server with a store of its own.
+      servers.start(b, List.of(b));
+      boolean _ =
+          servers.await(
+              "b to lead",
+              () -> servers.server(b).replicas().getFirst().leader().isPresent() ? true : null);
+      assertRefused(() -> members.add(b.toString()), "already has data", "delete");
+    }
+  }
+
+  @Test
+  @Tag("campaign")
+  void allServersAreReplacedUnderLoadAndNothingIsLost() {
+    List<Endpoint> old = List.of(a, b, c);
+    List<Endpoint> members = new ArrayList<>(old);
+    try (TestServers servers = new TestServers(folder, SHARDS)) {
+      startThree(servers);
+      long[] acknowledged = new long[SHARDS];
+      List<Endpoint> next = FreePorts.find(old.size());
+      for (int i = 0; i < old.size(); i++) {
+        Endpoint leaving = old.get(i);
+        members(servers).remove(leaving.toString());
+        members.remove(leaving);
+        awaitVotesWriting(servers, members, acknowledged);
+        servers.stop(leaving);
+        members.add(next.get(i));
+        servers.start(next.get(i), List.of(members.get(0), members.get(1), next.get(i)));
+        add(servers, next.get(i));
+        awaitVotesWriting(servers, members, acknowledged);
+      }
+      for (int shard = 0; shard < SHARDS; shard++) {
+        assertThat(acknowledged[shard]).isGreaterThan(50);
+        assertThat(servers.messages(shard)).isGreaterThanOrEqualTo(acknowledged[shard]);
+      }
+    }
+  }
+
+  private static void awaitVotesWriting(
+      TestServers servers, List<Endpoint> members, long[] acknowledged) {
+    boolean _ =
+        servers.await(
+            members + " to vote",
+            () -> {
+              for (int shard = 0; shard < SHARDS; shard++) {
+                for (int i = 0; i < 10; i++) {
+                  acknowledged[shard] += servers.tryToWrite(shard) ? 1 : 0;
+                }
+              }
+              return members.stream().allMatch(it -> seesVotes(servers.server(it), members))
+                  ? true
+                  : null;
+            });
+  }
+
+  /** Answers as a server that waits to be added; it never becomes more than that. */
+  private static MemberTransport newcomer(Endpoint at, String name, int shards) {
+    MemberTransport memberTransport = new MemberTransport(at, Optional.empty());
+    memberTransport.listen(call ->
+        switch (call) {
+          case MemberCall.Heartbeat _ ->
+              new MemberState(
+                      name,
+                      new ServerState("", "", "", false),
+                      Collections.nCopies(shards, new MemberState.ShardStatus(0, 0, "", 0)),
+                      List.of(),
+                      new MemberList.VersionedList(0, List.of(at)))
+                  .encode();
+          case MemberCall.GetHistory _ -> new History(false, false).encode();
+          default -> throw new IOException("not yet");
+        });
+    return memberTransport;
+  }
+
+  @Test
+  void thereIsOneChangeAtATime() {
+    try (TestServers servers = new TestServers(folder, SHARDS);
+        MemberTransport _ = newcomer(b, b.toString(), SHARDS);
+        MemberTransport _ = newcomer(c, "c.bank:9870", SHARDS);
+        MemberTransport _ = newcomer(d, d.toString(), SHARDS + 1)) {
+      servers.start(a, List.of(a));
+      servers.write();
+      StoreMembers members = members(servers);
+      assertRefused(
+          () -> members.add(c.toString()), "identifies itself as c.bank:9870", "that address");
+      assertRefused(() -> members.add(d.toString()), "has 3 shards", "escrowmq.cluster.shards=2");
+      members.add(b.toString());
+      assertThat(members.addresses()).containsExactly(a.toString(), b.toString());
+      assertRefused(
+          () -> members.add(c.toString()),
+          "another change is in progress: " + b,
+          "remove it first");
+
+      // It has no vote, so that nobody needs it.
+      servers.write();
+      members.remove(b.toString());
+      assertThat(members.addresses()).containsExactly(a.toString());
+      servers.write();
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package io.escrowmq.commandline;
+
+import io.escrowmq.inbox.Inbox;
+import io.escrowmq.journal.Journal;
+import io.escrowmq.storage.jdbc.intake.IntakeSchema;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code mq intake}, {@code mq inbox} and {@code mq journal}: print the DDL for the tables in
+ * applications' databases.
+ */
+final class ApplicationTableCommands {
+
+  private static final List<String> VENDORS = List.of("postgresql", "mariadb", "mysql", "h2");
+  static final String VENDOR = "postgresql, mariadb, mysql or h2.";
+
+  private ApplicationTableCommands() {}
+
+  @Command(
+      name = "inbox",
+      description = "The table with which an application processes each message only once.")
+  static final class InboxCommand extends ParentCommand {
+
+    @Command(name = "ddl", description = "Prints the script that creates the table escrow_inbox.")
+    int ddl(
+        @Mixin ScriptPrinter scriptPrinter,
+        @Option(names = "--vendor", required = true, description = VENDOR) String name) {
+      return scriptPrinter.print(() -> Inbox.ddl(vendor(this, name)));
+    }
+  }
+
+  @Command(
+      name = "journal",
+      description = "The table that records whether an application's transaction committed.")
+  static final class JournalCommand extends ParentCommand {
+
+    @Command(name = "ddl", description = "Prints the script that creates the table escrow_tx.")
+    int ddl(
+        @Mixin ScriptPrinter scriptPrinter,
+        @Option(names = "--vendor", required = true, description = VENDOR) String name) {
+      return scriptPrinter.print(() -> {
+        String _ = vendor(this, name);
+        return Journal.ddl();
+      });
+    }
+  }
+
+  @Command(name = "intake", description = "Prepares databases whose transactions enqueue messages.")
+  static final class IntakeCommand extends ParentCommand {
+
+    @Command(
+        name = "ddl",
+        description =
+            "Prints the script that creates the intake in an application's database:"
+                + " tables, functions and the privileges that roles need. An administrator must"
+                + " run it; servers never do.")
+    int ddl(
+        @Mixin ScriptPrinter scriptPrinter,
+        @Option(
+                names = "--vendor",
+                required = true,
+                description =
+                    "postgresql, postgresql-plain (YugabyteDB, CockroachDB), or h2 for development.")
+            String vendor,
+        @Option(
+                names = "--schema",
+                paramLabel = "NAME",
+                required = true,
+                description = "The schema of the application's tables, for example public.")
+            String schema) {
+      return scriptPrinter.print(() -> IntakeSchema.script(vendor, schema));
+    }
+  }
+
+  static String vendor(ParentCommand parentCommand, String name) {
+    String vendor = name.strip().toLowerCase(Locale.ROOT);
+    if (!VENDORS.contains(vendor)) {
+      throw parentCommand.usageError("--vendor must be " + VENDOR + " Got: '" + name + "'.");
+    }
+    return vendor;
+  }
+}

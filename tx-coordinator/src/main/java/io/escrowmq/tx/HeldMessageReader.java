@@ -1,0 +1,82 @@
+package io.escrowmq.tx;
+
+import io.escrowmq.spi.protocol.transactions.TransactionContents.Part;
+import io.escrowmq.spi.storage.HeldMessage;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.tx.requests.TxHandle;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads the messages of undecided transactions. Blocks. Thread-safe. */
+public final class HeldMessageReader {
+
+  private static final int MAX_BYTES = 1 << 20;
+
+  private final Storage storage;
+  private final HandleGenerator handleGenerator;
+  private final MultiMessageRows members;
+
+  HeldMessageReader(Storage storage, HandleGenerator handleGenerator) {
+    this.storage = storage;
+    this.handleGenerator = handleGenerator;
+    this.members = new MultiMessageRows(storage);
+  }
+
+  /** See {@link io.escrowmq.spi.protocol.transactions.TransactionContents#of}. */
+  public List<Part> of(TxHandle txHandle, int from, int contents) {
+    Optional<HeldMessage> held =
+        storage
+            .escrow()
+            .get(txHandle.holdId())
+            .filter(
+                it -> TransactionStateReader.ofHeld(it.entry()) instanceof TransactionState.Open);
+    if (held.isEmpty()) {
+      return List.of();
+    }
+    if (!held.get().entry().queue().equals(MultiMessageCoordinator.QUEUE)) {
+      return from > 0 ? List.of() : List.of(singlePart(held.get()));
+    }
+    List<Part> parts = new ArrayList<>();
+    int bytes = 0;
+    for (Map.Entry<Integer, MultiMessageRows.Member> member :
+        members.read(txHandle).members().tailMap(from).entrySet()) {
+      Optional<Message> message =
+          parts.size() < contents && bytes < MAX_BYTES
+              ? read(handleGenerator.member(txHandle, member.getKey()))
+              : Optional.empty();
+      bytes += message.map(Message::size).orElse(0);
+      parts.add(
+          new Part(
+              member.getKey(),
+              member.getValue().queue(),
+              member.getValue().deliverAtMs(),
+              message,
+              false));
+    }
+    return parts;
+  }
+
+  /** Returns the first message of a multi-message transaction that has the given key. */
+  Optional<HoldId> firstWith(TxHandle transaction, String key) {
+    return members.read(transaction).members().keySet().stream()
+        .map(sequence -> handleGenerator.member(transaction, sequence))
+        .filter(id -> read(id).filter(message -> message.keys().contains(key)).isPresent())
+        .findFirst();
+  }
+
+  private static Part singlePart(HeldMessage held) {
+    long deliverAtMs =
+        HoldAttributes.decode(held.entry().attributes())
+            .map(HoldAttributes::deliverAtMs)
+            .orElse(0L);
+    return new Part(0, held.entry().queue(), deliverAtMs, Optional.of(held.message()), false);
+  }
+
+  private Optional<Message> read(HoldId id) {
+    return storage.escrow().get(id).map(HeldMessage::message);
+  }
+}

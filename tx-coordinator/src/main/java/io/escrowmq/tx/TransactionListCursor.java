@@ -1,0 +1,79 @@
+package io.escrowmq.tx;
+
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.HoldId;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Optional;
+
+/**
+ * The position of a listing: a source and a position in that source. Callers see it as opaque text.
+ *
+ * @param position empty at the beginning of the source
+ */
+record TransactionListCursor(Source source, String position) {
+
+  static final TransactionListCursor FIRST = new TransactionListCursor(Source.PARKED, "");
+
+  /**
+   * The sources of a listing, in order. The {@code _BY_WORD} sources are searched for one of the
+   * messages' keys, the others for a unique key.
+   */
+  enum Source {
+    PARKED,
+    HELD,
+    DECIDED,
+    PARKED_BY_WORD,
+    HELD_BY_WORD,
+    MEMBERS_BY_WORD
+  }
+
+  static TransactionListCursor hold(Source source, HoldId id) {
+    return new TransactionListCursor(source, id.toString());
+  }
+
+  static TransactionListCursor audit(long offset) {
+    return new TransactionListCursor(Source.DECIDED, Long.toString(offset));
+  }
+
+  static TransactionListCursor key(Bytes continuation) {
+    return new TransactionListCursor(Source.DECIDED, continuation.toString());
+  }
+
+  static TransactionListCursor parse(String text) {
+    int dot = text.indexOf('.');
+    try {
+      return new TransactionListCursor(
+          Source.valueOf(text.substring(0, Math.max(0, dot))), text.substring(dot + 1));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("the cursor is malformed: " + text, e);
+    }
+  }
+
+  /** Returns the beginning of the next source; empty after the last source. */
+  Optional<TransactionListCursor> nextSource() {
+    return Arrays.stream(Source.values())
+        .filter(later -> later.compareTo(source) > 0)
+        .findFirst()
+        .map(next -> new TransactionListCursor(next, ""));
+  }
+
+  Optional<HoldId> hold() {
+    return position.isEmpty() ? Optional.empty() : Optional.of(HoldId.parse(position));
+  }
+
+  long offset() {
+    return Long.parseLong(position);
+  }
+
+  Optional<Bytes> continuation() {
+    return position.isEmpty()
+        ? Optional.empty()
+        : Optional.of(Bytes.wrap(HexFormat.of().parseHex(position)));
+  }
+
+  @Override
+  public String toString() {
+    return source + "." + position;
+  }
+}

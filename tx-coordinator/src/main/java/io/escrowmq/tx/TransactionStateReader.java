@@ -1,0 +1,71 @@
+package io.escrowmq.tx;
+
+import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
+import io.escrowmq.spi.storage.HeldMessage;
+import io.escrowmq.spi.storage.HoldEntry;
+import io.escrowmq.spi.storage.HoldStatus;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.tx.requests.TxHandle;
+import java.util.Optional;
+
+/** Reads the state of a transaction from the store. Blocks. Thread-safe. */
+record TransactionStateReader(Storage storage) {
+
+  /** A decided hold is never held again, so a second read always gives a definite result. */
+  private static final int MAX_READS = 3;
+
+  TransactionState read(TxHandle txHandle) {
+    for (int attempt = 0; attempt < MAX_READS; attempt++) {
+      Optional<HeldMessage> held = storage.escrow().get(txHandle.holdId());
+      if (held.isPresent()) {
+        TransactionState state = ofHeld(held.get().entry());
+        return state instanceof TransactionState.Open open
+            ? new TransactionState.Open(
+                open.queue(), open.attributes(), held.get().message().keys())
+            : state;
+      }
+      HoldStatus status = storage.escrow().status(txHandle.holdId());
+      switch (status.state()) {
+        case RELEASED -> {
+          return new TransactionState.Decided(Decision.COMMIT);
+        }
+        case DISCARDED -> {
+          return ofDiscarded(txHandle);
+        }
+        case UNKNOWN -> {
+          return new TransactionState.Nothing();
+        }
+        case HELD -> {
+          // The hold was created between the two reads: read again.
+        }
+      }
+    }
+    throw new IllegalStateException(
+        "the store reports " + txHandle + " as held but does not return it: verify the store");
+  }
+
+  static TransactionState ofHeld(HoldEntry entry) {
+    Optional<HoldAttributes> attributes = HoldAttributes.decode(entry.attributes());
+    if (attributes.isEmpty()) {
+      return new TransactionState.Nothing();
+    }
+    return attributes.get().decided().isPresent()
+        ? new TransactionState.Decided(Decision.COMMIT)
+        : new TransactionState.Open(entry.queue(), attributes.get());
+  }
+
+  /**
+   * A committed message that was recalled before its delivery time is discarded, but still counts
+   * as committed.
+   */
+  private TransactionState ofDiscarded(TxHandle txHandle) {
+    boolean committed =
+        storage
+            .tables()
+            .get(
+                TransactionStateMachine.DECIDED_TABLE,
+                TransactionStateMachine.rowKey(txHandle.holdId()))
+            .isPresent();
+    return new TransactionState.Decided(committed ? Decision.COMMIT : Decision.ROLLBACK);
+  }
+}
