@@ -119,7 +119,7 @@
 #escrowmq.storage.raft.tls-authority:
 # A leader that has not been heard from for this time is replaced.
 #escrowmq.storage.raft.election-timeout: 1s
-# true for the third, small server beside two machines with stores: it votes, keeps the last part of the log, has no store and serves no messages. Of all members one can be a witness; the others' settings do not name it.
+# true for a small third server next to two servers with stores: it votes and keeps the tail of the log, but has no store and serves no messages. At most one member can be a witness, and only that member sets this option.
 #escrowmq.storage.raft.witness: false
 # The amount of log that a witness keeps for an absent member, for all shards together. Data beyond this limit has only one copy until that member is back.
 #escrowmq.storage.raft.witness-log-bytes: 10GB
