@@ -125,29 +125,8 @@ final class BrokerComponents {
             DeliveryTimes.by(settings),
             core.registry().table());
     SendService.Dependencies sendDependencies =
-        new SendService.Dependencies(
-            core.brokerAdmissionControl(),
-            core.topicManager(),
-            core.registry().table(),
-            messageWriter,
-            admission,
-            core.idGenerator(),
-            core.delivery(),
-            delayed,
-            new IdempotentMessageWriter(
-                admission, core.brokerRuntime(), messageWriter, delayed, core.brokerCounters()),
-            new SendDeduplicator(
-                core.storage(), core.brokerRuntime(), core.idGenerator(), core.brokerCounters()),
-            new TransactionService(
-                core.coordinator(), core.brokerAdmissionControl(), core.checks(), acknowledged),
-            redeliveryService,
-            new ReplyForwarder(
-                core.registry().clients(), sendRequestEncoder, time, core.authority()),
-            core.audit(),
-            core.brokerCounters());
+        sendDependencies(admission, sendRequestEncoder, messageWriter, delayed, redeliveryService);
     sendService = new SendService(sendDependencies, settings, core.coordinator().multiMessage());
-    DeviceSupport.RetentionDependencies retentionDependencies =
-        new DeviceSupport.RetentionDependencies(core.sessions(), core.retentionClock());
     deviceSupport =
         new DeviceSupport(
             sendDependencies,
@@ -155,7 +134,7 @@ final class BrokerComponents {
             settings,
             core.brokerRuntime(),
             core.authority(),
-            retentionDependencies);
+            new DeviceSupport.RetentionDependencies(core.sessions(), core.retentionClock()));
     ReadContext readContext = createReadContext(redeliveryService);
     pullService = createPullService(readContext);
     StartOffsets startOffsets =
@@ -173,6 +152,38 @@ final class BrokerComponents {
             streams(readContext, messageWriter, sendRequestEncoder, admission));
     operations = operations(readContext, messageWriter, sendRequestEncoder, sendBackDeduplicator);
     periodicTaskRunner = new PeriodicTaskRunner(core.brokerRuntime(), core.brokerCounters());
+  }
+
+  private SendService.Dependencies sendDependencies(
+      MessageAdmission admission,
+      SendRequestEncoder sendRequestEncoder,
+      MessageWriter messageWriter,
+      DelayedMessageWriter delayed,
+      RedeliveryService redeliveryService) {
+    AckLatencyHistogram acknowledged = core.brokerCounters().flow.acknowledged();
+    return new SendService.Dependencies(
+        core.brokerAdmissionControl(),
+        core.topicManager(),
+        core.registry().table(),
+        messageWriter,
+        admission,
+        core.idGenerator(),
+        core.delivery(),
+        delayed,
+        new IdempotentMessageWriter(
+            admission, core.brokerRuntime(), messageWriter, delayed, core.brokerCounters()),
+        new SendDeduplicator(
+            core.storage(), core.brokerRuntime(), core.idGenerator(), core.brokerCounters()),
+        new TransactionService(
+            core.coordinator(), core.brokerAdmissionControl(), core.checks(), acknowledged),
+        redeliveryService,
+        new ReplyForwarder(
+            core.registry().clients(),
+            sendRequestEncoder,
+            core.brokerRuntime().time(),
+            core.authority()),
+        core.audit(),
+        core.brokerCounters());
   }
 
   private MessageAdmission admission(

@@ -58,24 +58,21 @@ record BrokerCore(
 
   /** Creates the components and loads their state from the store. Blocks. */
   static BrokerCore load(
-      BrokerSettings settings,
-      Storage storage,
-      BrokerRuntime brokerRuntime,
-      RandomBytesSource random) {
-    TimeSource time = brokerRuntime.time();
+      BrokerSettings settings, Storage storage, BrokerRuntime runtime, RandomBytesSource random) {
+    TimeSource time = runtime.time();
     IdGenerator idGenerator = new IdGenerator(random);
     StoredAuditLog audit = new StoredAuditLog(storage, time, idGenerator.firstNumber());
     TransactionRules rules = settings.transactions();
     Authority authority =
         new StoredAuthority(storage, settings.security(), rules.fourEyes().required(), audit);
-    BrokerCounters brokerCounters = new BrokerCounters(time);
+    BrokerCounters counters = new BrokerCounters(time);
     GroupTable table = new GroupTable(storage, time, settings.topics(), audit);
     TopicManager topicManager = new TopicManager(storage, settings, table::contains, audit);
     MembershipService.Registry registry =
-        registry(settings, table, brokerRuntime, idGenerator, authority);
-    DelayedDelivery delivery = new DelayedDelivery(storage, brokerRuntime, brokerCounters);
+        registry(settings, table, runtime, idGenerator, authority);
+    DelayedDelivery delivery = new DelayedDelivery(storage, runtime, counters);
     DelayRescheduler correction =
-        new DelayRescheduler(storage, brokerRuntime, delivery, DeliveryTimes.by(settings), table);
+        new DelayRescheduler(storage, runtime, delivery, DeliveryTimes.by(settings), table);
     ExternalChecks checks = new ExternalChecks(rules.external().get(), registry.producers(), time);
     TransactionCoordinator coordinator =
         TransactionCoordinator.open(
@@ -84,26 +81,22 @@ record BrokerCore(
             random,
             rules.policy(),
             checks,
-            event -> onTransactionEvent(event, brokerCounters, delivery, correction));
+            event -> onTransactionEvent(event, counters, delivery, correction));
     checks.decideWith(coordinator::end);
     registry.producers().setJoinListener(coordinator::memberArrived);
     OffsetTable offsets =
         new OffsetTable(
-            storage,
-            brokerRuntime,
-            brokerCounters,
-            settings.timings().offsetFlush().toMillis(),
-            audit);
+            storage, runtime, counters, settings.timings().offsetFlush().toMillis(), audit);
     RetentionClock retentionClock = retentionClockOf(storage, time);
     DeviceSessionAdmin sessions = new DeviceSessionAdmin(audit);
     return new BrokerCore(
         settings,
-        brokerRuntime,
+        runtime,
         idGenerator,
         storage,
         audit,
-        new BrokerAdmissionControl(settings.limits().maxInFlightBytes(), brokerCounters),
-        brokerCounters,
+        new BrokerAdmissionControl(settings.limits().maxInFlightBytes(), counters),
+        counters,
         topicManager,
         registry,
         offsets,
@@ -111,7 +104,7 @@ record BrokerCore(
         coordinator,
         checks,
         authority,
-        clock(brokerRuntime, coordinator, correction),
+        clock(runtime, coordinator, correction),
         retentionClock,
         sessions,
         new UnreadMessageTracker(
@@ -122,7 +115,7 @@ record BrokerCore(
             offsets,
             sessions::readUntil,
             settings,
-            brokerCounters,
+            counters,
             time));
   }
 

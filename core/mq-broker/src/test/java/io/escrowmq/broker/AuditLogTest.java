@@ -69,76 +69,65 @@ final class AuditLogTest {
 
   /** Everything that operators can do, in an order that works, by the action that it is. */
   private Map<String, Runnable> changes() {
-    MessageBroker messageBroker = fixture.messageBroker;
+    MessageBroker broker = fixture.messageBroker;
     Map<String, Runnable> changes = new LinkedHashMap<>();
-    changes.put(
-        "topic.create", () -> messageBroker.topics().createOrUpdate(TopicConfig.of("orders", 2)));
-    changes.put(
-        "topic.update", () -> messageBroker.topics().createOrUpdate(TopicConfig.of("orders", 4)));
+    changes.put("topic.create", () -> broker.topics().createOrUpdate(TopicConfig.of("orders", 2)));
+    changes.put("topic.update", () -> broker.topics().createOrUpdate(TopicConfig.of("orders", 4)));
     changes.put(
         "group.create",
-        () -> messageBroker.operations().groups().createOrUpdate(GroupConfig.of("billing", 3)));
+        () -> broker.operations().groups().createOrUpdate(GroupConfig.of("billing", 3)));
     changes.put(
         "group.update",
-        () -> messageBroker.operations().groups().createOrUpdate(GroupConfig.of("billing", 5)));
+        () -> broker.operations().groups().createOrUpdate(GroupConfig.of("billing", 5)));
     changes.put(
         "group.reading",
-        () -> messageBroker.operations().groups().readRules().forbid("billing", "orders", true));
+        () -> broker.operations().groups().readRules().forbid("billing", "orders", true));
     changes.put(
         "group.request-mode",
         () ->
-            messageBroker
+            broker
                 .consuming()
                 .popping()
                 .modes()
                 .set(new RequestModes.Mode("billing", "orders", true, 0)));
     changes.put(
         "offsets.move",
-        () -> messageBroker.operations().groups().progress().move("billing", Map.of(ORDERS, 0L)));
+        () -> broker.operations().groups().progress().move("billing", Map.of(ORDERS, 0L)));
     changes.put(
         "rules.set",
         () ->
-            messageBroker
-                .operations()
-                .transactionDesk()
-                .rules()
-                .put(Scope.GROUP, "shop", limit(), "ann"));
+            broker.operations().transactionDesk().rules().put(Scope.GROUP, "shop", limit(), "ann"));
     changes.put(
         "rules.remove",
         () -> {
           boolean _ =
-              messageBroker
-                  .operations()
-                  .transactionDesk()
-                  .rules()
-                  .remove(Scope.GROUP, "shop", "ann");
+              broker.operations().transactionDesk().rules().remove(Scope.GROUP, "shop", "ann");
         });
-    changes.put(
-        "value.set", () -> messageBroker.operations().values().put("space", "key", "s3cret"));
-    changes.put("value.delete", () -> messageBroker.operations().values().remove("space", "key"));
-    addUsers(messageBroker, changes);
-    changes.put("offsets.delete", () -> messageBroker.operations().groups().delete("none", true));
-    changes.put("group.delete", () -> messageBroker.operations().groups().delete("billing", false));
+    changes.put("value.set", () -> broker.operations().values().put("space", "key", "s3cret"));
+    changes.put("value.delete", () -> broker.operations().values().remove("space", "key"));
+    addUsers(broker, changes);
+    changes.put("offsets.delete", () -> broker.operations().groups().delete("none", true));
+    changes.put("group.delete", () -> broker.operations().groups().delete("billing", false));
     changes.put(
         "message.send",
         () -> {
           var _ =
-              messageBroker
+              broker
                   .sending()
                   .sendByHand(Requests.to("orders").body("s3cret").build())
                   .toCompletableFuture()
                   .join();
         });
-    changes.put("topic.delete", () -> messageBroker.topics().delete("orders"));
+    changes.put("topic.delete", () -> broker.topics().delete("orders"));
     return changes;
   }
 
-  private static void addUsers(MessageBroker messageBroker, Map<String, Runnable> changes) {
-    changes.put("user.create", () -> messageBroker.authority().users().create(APP));
+  private static void addUsers(MessageBroker broker, Map<String, Runnable> changes) {
+    changes.put("user.create", () -> broker.authority().users().create(APP));
     changes.put(
         "user.update",
         () ->
-            messageBroker
+            broker
                 .authority()
                 .users()
                 .change(
@@ -148,8 +137,8 @@ final class AuditLogTest {
                         User.Type.NORMAL,
                         User.Status.ENABLED,
                         Set.of(Role.LOOK))));
-    changes.put("rights.update", () -> messageBroker.authority().acls().put(rights()));
-    changes.put("user.delete", () -> messageBroker.authority().users().delete("app"));
+    changes.put("rights.update", () -> broker.authority().acls().put(rights()));
+    changes.put("user.delete", () -> broker.authority().users().delete("app"));
   }
 
   private static Rules limit() {

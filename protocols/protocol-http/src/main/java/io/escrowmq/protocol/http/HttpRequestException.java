@@ -1,6 +1,8 @@
 package io.escrowmq.protocol.http;
 
 import io.escrowmq.http.api.HttpProblemException;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -23,5 +25,23 @@ final class HttpRequestException extends HttpProblemException {
 
   Map<String, String> headers() {
     return headers;
+  }
+
+  /** Returns the error for a request that the HTTP decoder rejected. */
+  static HttpRequestException malformed(Throwable cause, String reason) {
+    return switch (cause) {
+      case TooLongHttpLineException _ -> unreadable(414, "its request line is too long");
+      case TooLongHttpHeaderException _ -> unreadable(431, "its headers are too long");
+      default -> unreadable(400, reason);
+    };
+  }
+
+  private static HttpRequestException unreadable(int status, String reason) {
+    return new HttpRequestException(
+        status,
+        "INVALID_REQUEST",
+        "The request cannot be read: " + reason,
+        "The request line and the headers are each limited to 16 KiB. Send longer values in"
+            + " a JSON body.");
   }
 }

@@ -19,8 +19,6 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.handler.codec.http.TooLongHttpHeaderException;
-import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.codec.http2.DefaultHttp2ResetFrame;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2StreamChannel;
@@ -410,25 +408,11 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
     if (incomingRequest != null) {
       end(incomingRequest);
     }
-    HttpRequestException httpRequestException =
-        switch (cause) {
-          case TooLongHttpLineException _ -> unreadable(414, "its request line is too long");
-          case TooLongHttpHeaderException _ -> unreadable(431, "its headers are too long");
-          default -> unreadable(400, reason);
-        };
-    FullHttpResponse response = ProblemResponses.toResponse(httpRequestException).response(true);
+    HttpRequestException malformed = HttpRequestException.malformed(cause, reason);
+    FullHttpResponse response = ProblemResponses.toResponse(malformed).response(true);
     HttpUtil.setKeepAlive(response, false);
     var _ = context.writeAndFlush(response);
     closeConnection(context);
-  }
-
-  private static HttpRequestException unreadable(int status, String reason) {
-    return new HttpRequestException(
-        status,
-        "INVALID_REQUEST",
-        "The request cannot be read: " + reason,
-        "The request line and the headers are each limited to 16 KiB. Send longer values in"
-            + " a JSON body.");
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.escrowmq.protocol.mqtt;
 
+import static io.escrowmq.dev.mqtt.PacketBytes.lengthPrefixed;
+import static io.escrowmq.dev.mqtt.PacketBytes.packet;
 import static io.escrowmq.protocol.mqtt.MqttFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -62,11 +64,7 @@ final class ConnectTest extends WithServer {
   void otherVersionsAreToldSo() {
     for (byte[] start : List.of(PacketBytes.bytes("MQIsdp", 3), PacketBytes.bytes("MQTT", 6))) {
       MqttTestClient mqttTestClient = server.closing(MqttTestClient.at(server.address(), 4));
-      assertThat(
-              mqttTestClient
-                  .send(PacketBytes.packet(0x10, start, 2, (short) 0, "old"))
-                  .next()
-                  .code())
+      assertThat(mqttTestClient.send(packet(0x10, start, 2, (short) 0, "old")).next().code())
           .isEqualTo(1);
       assertThat(mqttTestClient.read()).isEmpty();
     }
@@ -74,7 +72,7 @@ final class ConnectTest extends WithServer {
 
   @Test
   void nothingIsAnsweredBeforeAConnect() {
-    for (byte[] first : List.of(PacketBytes.packet(0xC0), PacketBytes.packet(0x10, "HTTP", 5, 2))) {
+    for (byte[] first : List.of(packet(0xC0), packet(0x10, "HTTP", 5, 2))) {
       assertThat(server.closing(MqttTestClient.at(server.address(), 5)).send(first).read())
           .isEmpty();
     }
@@ -99,7 +97,7 @@ final class ConnectTest extends WithServer {
     MqttTestClient mqttTestClient = server.closing(MqttTestClient.at(server.address(), 5));
     mqttTestClient.send(
         ConnectBuilder.of("hasty").durable().bytes(),
-        PacketBytes.packet(0x82, (short) 7, 0, "hasty", 0),
+        packet(0x82, (short) 7, 0, "hasty", 0),
         mqttTestClient.message(0, 0, "hasty", "one"));
     assertThat(List.of(mqttTestClient.next().type(), mqttTestClient.next().type()))
         .containsExactly(ServerPacket.CONNACK, ServerPacket.SUBACK);
@@ -145,7 +143,7 @@ final class ConnectTest extends WithServer {
   }
 
   private static byte[] connect(int flags, Object... rest) {
-    return PacketBytes.packet(0x10, "MQTT", 5, flags, (short) 0, rest);
+    return packet(0x10, "MQTT", 5, flags, (short) 0, rest);
   }
 
   Stream<Arguments> badConnects() {
@@ -163,18 +161,12 @@ final class ConnectTest extends WithServer {
         bad("a field without its flag", 0x81, connect(2, 0, "a", "user")),
         bad("no client id", 0x81, connect(2, 0)),
         bad("a client id that is no UTF-8", 0x81, connect(2, 0, (short) 1, 0xFF)),
-        bad(
-            "a window of 0",
-            0x82,
-            connect(2, PacketBytes.lengthPrefixed(RECEIVE_MAXIMUM, (short) 0), "a")),
-        bad(
-            "a largest packet of 0",
-            0x82,
-            connect(2, PacketBytes.lengthPrefixed(PACKET_SIZE, 0L), "a")),
+        bad("a window of 0", 0x82, connect(2, lengthPrefixed(RECEIVE_MAXIMUM, (short) 0), "a")),
+        bad("a largest packet of 0", 0x82, connect(2, lengthPrefixed(PACKET_SIZE, 0L), "a")),
         bad(
             "a property twice",
             0x82,
-            connect(2, PacketBytes.lengthPrefixed(SESSION_EXPIRY, 1L, SESSION_EXPIRY, 1L), "a")));
+            connect(2, lengthPrefixed(SESSION_EXPIRY, 1L, SESSION_EXPIRY, 1L), "a")));
   }
 
   @ParameterizedTest
@@ -190,73 +182,61 @@ final class ConnectTest extends WithServer {
     short id = 1;
     return Stream.of(
         bad("a second CONNECT", 0x82, ConnectBuilder.of("again").bytes()),
-        bad("an AUTH", 0x82, PacketBytes.packet(0xF0)),
-        bad("type 0", 0x81, PacketBytes.packet(0)),
+        bad("an AUTH", 0x82, packet(0xF0)),
+        bad("type 0", 0x81, packet(0)),
         bad("a length of five bytes", 0x81, PacketBytes.bytes(0x30, 0x80, 0x80, 0x80, 0x80, 1)),
         bad("a length with a needless byte", 0x81, PacketBytes.bytes(0xC0, 0x80, 0)),
         bad("a length beyond the limit", 0x95, PacketBytes.bytes(0x30, 0xFF, 0xFF, 0xFF, 0x7F)),
-        bad("QoS 3", 0x81, PacketBytes.packet(0x36, "t", id, 0)),
-        bad("DUP with QoS 0", 0x81, PacketBytes.packet(0x38, "t", 0)),
-        bad("the packet id 0", 0x82, PacketBytes.packet(0x32, "t", (short) 0, 0)),
-        bad("no length of properties", 0x81, PacketBytes.packet(0x30, "t")),
-        bad(
-            "half a surrogate pair",
-            0x81,
-            PacketBytes.packet(0x30, (short) 3, 0xED, 0xA0, 0x80, 0)),
-        bad("the null character", 0x81, PacketBytes.packet(0x30, "a\0", 0)),
-        bad("a wildcard in a topic", 0x90, PacketBytes.packet(0x30, "a/+", 0)),
-        bad("no topic", 0x82, PacketBytes.packet(0x30, "", 0)),
+        bad("QoS 3", 0x81, packet(0x36, "t", id, 0)),
+        bad("DUP with QoS 0", 0x81, packet(0x38, "t", 0)),
+        bad("the packet id 0", 0x82, packet(0x32, "t", (short) 0, 0)),
+        bad("no length of properties", 0x81, packet(0x30, "t")),
+        bad("half a surrogate pair", 0x81, packet(0x30, (short) 3, 0xED, 0xA0, 0x80, 0)),
+        bad("the null character", 0x81, packet(0x30, "a\0", 0)),
+        bad("a wildcard in a topic", 0x90, packet(0x30, "a/+", 0)),
+        bad("no topic", 0x82, packet(0x30, "", 0)),
         bad(
             "a user property that is no UTF-8",
             0x81,
-            PacketBytes.packet(0x30, "t", PacketBytes.lengthPrefixed(USER, "a", (short) 1, 0xFF))),
+            packet(0x30, "t", lengthPrefixed(USER, "a", (short) 1, 0xFF))),
         bad(
             "a content type that is no UTF-8",
             0x81,
-            PacketBytes.packet(0x30, "t", PacketBytes.lengthPrefixed(3, (short) 1, 0xFF))),
+            packet(0x30, "t", lengthPrefixed(3, (short) 1, 0xFF))),
         bad(
             "a response topic that is no UTF-8",
             0x81,
-            PacketBytes.packet(0x30, "t", PacketBytes.lengthPrefixed(8, (short) 1, 0xFF))),
-        bad(
-            "a response topic with a wildcard",
-            0x82,
-            PacketBytes.packet(0x30, "t", PacketBytes.lengthPrefixed(8, "#"))),
+            packet(0x30, "t", lengthPrefixed(8, (short) 1, 0xFF))),
+        bad("a response topic with a wildcard", 0x82, packet(0x30, "t", lengthPrefixed(8, "#"))),
         bad(
             "a subscription id in a PUBLISH",
             0x81,
-            PacketBytes.packet(0x30, "t", PacketBytes.lengthPrefixed(SUBSCRIPTION_ID, 1))),
-        bad(
-            "the alias 0",
-            0x94,
-            PacketBytes.packet(0x30, "t", PacketBytes.lengthPrefixed(ALIAS, (short) 0))),
+            packet(0x30, "t", lengthPrefixed(SUBSCRIPTION_ID, 1))),
+        bad("the alias 0", 0x94, packet(0x30, "t", lengthPrefixed(ALIAS, (short) 0))),
         bad(
             "an alias beyond the limit",
             0x94,
-            PacketBytes.packet(0x30, "t", PacketBytes.lengthPrefixed(ALIAS, (short) 33))),
-        bad("flags of PUBREL", 0x81, PacketBytes.packet(0x60, id)),
-        bad("flags of SUBSCRIBE", 0x81, PacketBytes.packet(0x80, id, 0, "t", 0)),
-        bad("flags of UNSUBSCRIBE", 0x81, PacketBytes.packet(0xA0, id, 0, "t")),
-        bad("flags of DISCONNECT", 0x81, PacketBytes.packet(0xE1)),
-        bad("a code that PUBACK has not", 0x82, PacketBytes.packet(0x40, id, 1)),
-        bad("a code that PUBREC has not", 0x82, PacketBytes.packet(0x50, id, 1)),
-        bad("a code that PUBREL has not", 0x82, PacketBytes.packet(0x62, id, 0x80)),
-        bad("a code that PUBCOMP has not", 0x82, PacketBytes.packet(0x70, id, 0x80)),
-        bad("a code that DISCONNECT has not", 0x82, PacketBytes.packet(0xE0, 3)),
-        bad("a SUBSCRIBE without a filter", 0x82, PacketBytes.packet(0x82, id, 0)),
-        bad("an UNSUBSCRIBE without a filter", 0x82, PacketBytes.packet(0xA2, id, 0)),
-        bad("a filter that is no UTF-8", 0x81, PacketBytes.packet(0x82, id, 0, (short) 1, 0xFF, 0)),
-        bad(
-            "a filter to remove that is no UTF-8",
-            0x81,
-            PacketBytes.packet(0xA2, id, 0, (short) 1, 0xFF)),
-        bad("reserved options", 0x81, PacketBytes.packet(0x82, id, 0, "t", 0x40)),
-        bad("retain handling 3", 0x82, PacketBytes.packet(0x82, id, 0, "t", 0x30)),
-        bad("no local for a shared one", 0x82, PacketBytes.packet(0x82, id, 0, "$share/g/t", 4)),
+            packet(0x30, "t", lengthPrefixed(ALIAS, (short) 33))),
+        bad("flags of PUBREL", 0x81, packet(0x60, id)),
+        bad("flags of SUBSCRIBE", 0x81, packet(0x80, id, 0, "t", 0)),
+        bad("flags of UNSUBSCRIBE", 0x81, packet(0xA0, id, 0, "t")),
+        bad("flags of DISCONNECT", 0x81, packet(0xE1)),
+        bad("a code that PUBACK has not", 0x82, packet(0x40, id, 1)),
+        bad("a code that PUBREC has not", 0x82, packet(0x50, id, 1)),
+        bad("a code that PUBREL has not", 0x82, packet(0x62, id, 0x80)),
+        bad("a code that PUBCOMP has not", 0x82, packet(0x70, id, 0x80)),
+        bad("a code that DISCONNECT has not", 0x82, packet(0xE0, 3)),
+        bad("a SUBSCRIBE without a filter", 0x82, packet(0x82, id, 0)),
+        bad("an UNSUBSCRIBE without a filter", 0x82, packet(0xA2, id, 0)),
+        bad("a filter that is no UTF-8", 0x81, packet(0x82, id, 0, (short) 1, 0xFF, 0)),
+        bad("a filter to remove that is no UTF-8", 0x81, packet(0xA2, id, 0, (short) 1, 0xFF)),
+        bad("reserved options", 0x81, packet(0x82, id, 0, "t", 0x40)),
+        bad("retain handling 3", 0x82, packet(0x82, id, 0, "t", 0x30)),
+        bad("no local for a shared one", 0x82, packet(0x82, id, 0, "$share/g/t", 4)),
         bad(
             "an expiry only at the end",
             0x82,
-            PacketBytes.packet(0xE0, 0, PacketBytes.lengthPrefixed(SESSION_EXPIRY, 5L))));
+            packet(0xE0, 0, lengthPrefixed(SESSION_EXPIRY, 5L))));
   }
 
   @ParameterizedTest
@@ -275,7 +255,7 @@ final class ConnectTest extends WithServer {
     assertThat(
             server
                 .connect(new ConnectBuilder(4, "wordless"))
-                .send(PacketBytes.packet(0x36, "t", (short) 1))
+                .send(packet(0x36, "t", (short) 1))
                 .read())
         .isEmpty();
   }
