@@ -63,6 +63,19 @@ final class PopGroupTest {
   }
 
   @Test
+  void messagesConsumedWithoutALimitDoNotCountAgainstALaterLimit() {
+    configure(Map.of("consume.max.tps", "1"), RetryPolicy.LEVELS);
+    send("a", "b", "c", "d", "e", "f");
+    assertThat(member.pop(1, MINUTE)).hasSize(1);
+    configure(Map.of(), RetryPolicy.LEVELS);
+    assertThat(member.pop(4, MINUTE)).hasSize(4);
+
+    configure(Map.of("consume.max.tps", "1"), RetryPolicy.LEVELS);
+    fixture.pass(Duration.ofSeconds(1));
+    assertThat(bodies(member.pop(1, MINUTE))).containsExactly("f");
+  }
+
+  @Test
   void whatItGivesBackWaitsAsItsPolicySays() {
     configure(Map.of(), new RetryPolicy.Exponential(1_000, 5_000, 3));
     send("a");

@@ -43,6 +43,8 @@ public final class GroupRateLimiter {
   public void admit(GroupConfig group) {
     String text = group.attributes().get(ATTRIBUTE);
     if (text == null) {
+      // A remaining bucket would accumulate a debt that stalls the group under a later limit.
+      buckets.remove(group.name());
       return;
     }
     long perSecond = Math.max(1, limit(text));
@@ -64,6 +66,8 @@ public final class GroupRateLimiter {
     GroupConfig config = groups.stored(group);
     if (config != null) {
       admit(config);
+    } else {
+      buckets.remove(group);
     }
   }
 
