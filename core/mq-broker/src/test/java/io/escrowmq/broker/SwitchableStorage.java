@@ -2,6 +2,7 @@ package io.escrowmq.broker;
 
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Durability;
+import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -21,6 +22,7 @@ final class SwitchableStorage extends ForwardingStorage {
   private final Set<Capability> capabilities;
   private final List<Runnable> waiting = new ArrayList<>();
   private volatile StorageException failure;
+  private volatile RuntimeException logFailure;
   private volatile boolean slow;
   private volatile Runnable meanwhile = () -> {};
   private volatile Optional<Durability> lastDurability = Optional.empty();
@@ -34,6 +36,19 @@ final class SwitchableStorage extends ForwardingStorage {
   /** Every write fails from now on, without effect; null: they work again. */
   void failWith(StorageException failure) {
     this.failure = failure;
+  }
+
+  /** Makes every access to the log fail; null ends the failures. */
+  void failLogWith(RuntimeException failure) {
+    logFailure = failure;
+  }
+
+  @Override
+  public MessageLog log() {
+    if (logFailure != null) {
+      throw logFailure;
+    }
+    return super.log();
   }
 
   /** This happens while something is written. */

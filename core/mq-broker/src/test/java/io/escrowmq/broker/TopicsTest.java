@@ -1,6 +1,7 @@
 package io.escrowmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.SendReceipt;
@@ -104,6 +105,16 @@ final class TopicsTest {
     assertThat(
             BrokerFixture.codeOf(() -> fixture.messageBroker.topics().delete("EMQ_SYS_TX_AUDIT")))
         .isEqualTo(ErrorCode.INVALID_PARAMETER);
+  }
+
+  @Test
+  void keepsATopicIfTheStoreCannotBeReadDuringItsDeletion() {
+    TopicConfig topic = fixture.topic("orders", 1);
+    fixture.storage.failLogWith(new IllegalStateException("the store is away"));
+    assertThatThrownBy(() -> fixture.messageBroker.topics().delete("orders"))
+        .hasMessageContaining("the store is away");
+    fixture.storage.failLogWith(null);
+    assertThat(fixture.messageBroker.topics().route("orders")).contains(topic);
   }
 
   @Test

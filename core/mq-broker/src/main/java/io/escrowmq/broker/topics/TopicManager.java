@@ -207,7 +207,12 @@ public final class TopicManager implements TopicServices {
     synchronized (changeLock) {
       TopicConfig known = topics.remove(topic);
       if (known != null) {
-        delete(known);
+        try {
+          delete(known);
+        } catch (RuntimeException e) {
+          topics.putIfAbsent(known);
+          throw e;
+        }
       }
     }
   }
@@ -228,12 +233,7 @@ public final class TopicManager implements TopicServices {
     // The audit record goes first, so that no queue is emptied without a record if the change needs
     // several batches.
     changes.addFirst(audit.record("topic.delete", topic, before, Map.of()));
-    try {
-      ChunkedWrite.write(storage, changes);
-    } catch (RuntimeException e) {
-      topics.putIfAbsent(known);
-      throw e;
-    }
+    ChunkedWrite.write(storage, changes);
     LOG.info("topic {} deleted", topic);
   }
 
