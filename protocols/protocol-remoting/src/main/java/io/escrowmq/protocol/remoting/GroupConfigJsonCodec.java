@@ -30,7 +30,12 @@ final class GroupConfigJsonCodec {
 
   static GroupConfig config(JsonObject group) {
     Map<String, String> others = new LinkedHashMap<>();
-    IGNORED_SETTINGS.forEach((name, absent) -> others.put(name, group.textOr(name, absent)));
+    IGNORED_SETTINGS.forEach((name, absent) ->
+        others.put(
+            name,
+            isBoolean(absent)
+                ? Boolean.toString(group.flagOr(name, Boolean.parseBoolean(absent)))
+                : Long.toString(group.numberOr(name, Long.parseLong(absent)))));
     return new GroupConfig(
         group.text("groupName"),
         group.flagOr("consumeEnable", true),
@@ -84,10 +89,7 @@ final class GroupConfigJsonCodec {
     Map<Object, Object> json = object("attributes", group.attributes());
     Map<String, String> others = new TreeMap<>(IGNORED_SETTINGS);
     others.putAll(group.others());
-    others.forEach((name, value) -> {
-      boolean isBoolean = value.equals("true") || value.equals("false");
-      json.put(name, isBoolean ? Boolean.valueOf(value) : Long.valueOf(value));
-    });
+    others.forEach((name, value) -> json.put(name, typedValue(name, value)));
     json.putAll(
         object(
             "consumeBroadcastEnable", group.broadcasts(),
@@ -99,6 +101,24 @@ final class GroupConfigJsonCodec {
             "retryMaxTimes", group.maxRetries(),
             "retryQueueNums", group.retryQueues()));
     return json;
+  }
+
+  /** Returns a stored value as a boolean or a number, or the default if the value is neither. */
+  private static Object typedValue(String name, String value) {
+    if (isBoolean(value)) {
+      return Boolean.valueOf(value);
+    }
+    try {
+      return Long.valueOf(value);
+    } catch (NumberFormatException _) {
+      // An earlier version stored any text. One such group must not prevent listing all groups.
+      String absent = IGNORED_SETTINGS.get(name);
+      return absent == null ? value : typedValue(name, absent);
+    }
+  }
+
+  private static boolean isBoolean(String value) {
+    return value.equals("true") || value.equals("false");
   }
 
   private static Object json(RetryPolicy policy) {
