@@ -18,6 +18,7 @@ import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.common.topic.TopicValidator;
 import org.apache.rocketmq.remoting.RemotingClient;
+import org.apache.rocketmq.remoting.exception.RemotingConnectException;
 import org.apache.rocketmq.remoting.exception.RemotingException;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.route.TopicRouteData;
@@ -126,6 +127,23 @@ final class ProducerTransport implements TransactionTransport {
   public RemotingCommand call(
       String broker, String topic, int code, Map<String, String> fields, byte @Nullable [] body)
       throws EscrowException {
+    return call(broker, topic, code, fields, body, false);
+  }
+
+  /**
+   * Sends a request with retries.
+   *
+   * @param sentBefore whether the caller has made an attempt that may have taken effect
+   */
+  private RemotingCommand call(
+      String broker,
+      String topic,
+      int code,
+      Map<String, String> fields,
+      byte @Nullable [] body,
+      boolean sentBefore)
+      throws EscrowException {
+    boolean mayHaveTakenEffect = sentBefore;
     String lastError = "no address of broker " + broker + " is known";
     @Nullable Exception cause = null;
     long beginNanos = System.nanoTime();
@@ -148,11 +166,11 @@ final class ProducerTransport implements TransactionTransport {
         lastError = response.getCode() + ": " + response.getRemark();
         cause = null;
         if (!TransactionCodes.retriable(response.getCode())) {
-          throw new EscrowException(
-              TransactionCodes.kind(response.getCode()),
-              "request " + code + " was refused with " + lastError);
+          throw rejection(code, response.getCode(), lastError, mayHaveTakenEffect);
         }
+        mayHaveTakenEffect |= mayHaveTakenEffect(response);
       } catch (RemotingException e) {
+        mayHaveTakenEffect |= !(e instanceof RemotingConnectException);
         lastError = "" + e.getMessage();
         cause = e;
       }
@@ -169,6 +187,27 @@ final class ProducerTransport implements TransactionTransport {
     throw cause == null
         ? new EscrowException(EscrowException.Kind.OUTCOME_UNKNOWN, text)
         : new EscrowException(EscrowException.Kind.OUTCOME_UNKNOWN, text, cause);
+  }
+
+  /** Whether the server may have applied a request although the response reports a failure. */
+  private static boolean mayHaveTakenEffect(RemotingCommand response) {
+    return response.getCode() == TransactionCodes.SERVICE_NOT_AVAILABLE
+        || response.getCode() == TransactionCodes.SYSTEM_ERROR;
+  }
+
+  /**
+   * Returns the exception for a final error response. A refusal applies only to the last attempt,
+   * so the outcome is unknown if an earlier attempt may have taken effect.
+   */
+  private static EscrowException rejection(
+      int code, int responseCode, String error, boolean mayHaveTakenEffect) {
+    EscrowException.Kind kind = TransactionCodes.kind(responseCode);
+    String text = "request " + code + " was refused with " + error;
+    return kind == EscrowException.Kind.REFUSED && mayHaveTakenEffect
+        ? new EscrowException(
+            EscrowException.Kind.OUTCOME_UNKNOWN,
+            text + "; an earlier attempt may have taken effect")
+        : new EscrowException(kind, text);
   }
 
   private void updateCache(String broker, int code, RemotingCommand response) {
@@ -201,29 +240,40 @@ final class ProducerTransport implements TransactionTransport {
     }
     List<RemotingCommand> responses = new ArrayList<>();
     for (int i = 0; i < requests.size(); i++) {
-      @Nullable RemotingCommand response =
-          i < pipelined.size() ? responseIfSuccessful(pipelined.get(i)) : null;
       Request request = requests.get(i);
       responses.add(
-          response == null
-              ? call(broker, topic, code, request.fields(), request.bytes())
-              : response);
+          i < pipelined.size()
+              ? awaitOrRetry(pipelined.get(i), broker, topic, code, request)
+              : call(broker, topic, code, request.fields(), request.bytes()));
     }
     return responses;
   }
 
   /**
-   * Returns the response, or null if the request did not succeed. The caller then retries the
-   * request, which reports the reason if it fails again.
+   * Waits for a pipelined request and retries a failed one. A retry that fails reports the reason.
    */
-  private static @Nullable RemotingCommand responseIfSuccessful(
-      CompletableFuture<RemotingCommand> pipelined) throws EscrowException {
+  private RemotingCommand awaitOrRetry(
+      CompletableFuture<RemotingCommand> pipelined,
+      String broker,
+      String topic,
+      int code,
+      Request request)
+      throws EscrowException {
     try {
       RemotingCommand response = pipelined.get();
-      return response.getCode() == TransactionCodes.SUCCESS ? response : null;
+      return response.getCode() == TransactionCodes.SUCCESS
+          ? response
+          : call(
+              broker, topic, code, request.fields(), request.bytes(), mayHaveTakenEffect(response));
     } catch (ExecutionException e) {
       log.debug("Retrying a failed request", e);
-      return null;
+      return call(
+          broker,
+          topic,
+          code,
+          request.fields(),
+          request.bytes(),
+          !(e.getCause() instanceof RemotingConnectException));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new EscrowException(

@@ -110,6 +110,26 @@ final class ProducerTransportIT {
     assertThat(server.requests()).hasSize(1);
   }
 
+  @Test
+  void aRefusalAfterALostResponseIsAnUnknownOutcome() {
+    server.then(hangUp(), answer(16));
+    assertUnknown(() -> call(transport(MISSED_DEATH_MS))).hasMessageContaining("16: told so");
+  }
+
+  @Test
+  void aRefusalAfterAnUnavailableServerIsAnUnknownOutcome() {
+    server.then(answer(14), answer(16));
+    assertUnknown(() -> call(transport(LONG_MS))).hasMessageContaining("16: told so");
+  }
+
+  @Test
+  void aRefusalAfterABusyServerIsARefusal() {
+    server.then(answer(2), answer(16));
+    assertThatExceptionOfType(EscrowException.class)
+        .isThrownBy(() -> call(transport(LONG_MS)))
+        .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.REFUSED));
+  }
+
   /** Whoever commits has locks in a database. */
   @Test
   void patienceEndsTheTries() {
