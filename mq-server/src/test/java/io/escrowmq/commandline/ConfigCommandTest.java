@@ -40,6 +40,28 @@ final class ConfigCommandTest {
   }
 
   @Test
+  void hidesInlinePrivateKeysAndCredentialsOfExporters() throws IOException {
+    String settings =
+        """
+        server.ssl.certificate-private-key: "-----BEGIN PRIVATE KEY----- hunter2"
+        management.otlp.metrics.export.headers.Authorization: Bearer hunter2
+        management.datadog.metrics.export.api-key: hunter2
+        """;
+    assertThat(check(settings.getBytes(StandardCharsets.UTF_8)).out())
+        .containsPattern("certificate-private-key +\\(hidden\\)")
+        .doesNotContain("hunter2");
+  }
+
+  @Test
+  void hidesTheValueOfAMisspeltSetting() throws IOException {
+    String settings =
+        "escrowmq.storage.jdbc.pasword: hunter2\nescrowmq.intake.shop.pasword: hunter2\n";
+    assertThat(check(settings.getBytes(StandardCharsets.UTF_8)).out())
+        .contains("pasword")
+        .doesNotContain("hunter2");
+  }
+
+  @Test
   void everyMistakeAtOnce() throws IOException {
     String wrong = SETTINGS + "escrowmq.data-dirr: x\nescrowmq.remoting.idle-timeout: 120\n";
     CliRun run = check(wrong.getBytes(StandardCharsets.UTF_8));

@@ -121,7 +121,7 @@ final class ConfigCommand extends ParentCommand {
     String value = line.value();
     if (line.setting().endsWith(".url")) {
       value = StoreOption.withoutSecrets(value);
-    } else if (isSecret(line)) {
+    } else if (isSecret(line) || isUnknownIntakeSetting(line.setting())) {
       value = HIDDEN;
     }
     return new SettingsReport.Line(line.setting(), value, line.origin());
@@ -129,7 +129,21 @@ final class ConfigCommand extends ParentCommand {
 
   /** Whether the setting's value is a secret. */
   static boolean isSecret(SettingsReport.Line line) {
-    return line.setting().matches(".*(password|secret|token)");
+    return line.setting().matches(".*(password|secret|token|api-?key|authorization)")
+        || line.value().contains("PRIVATE KEY-----");
+  }
+
+  /** Whether an intake has no such setting. The name may be a misspelling of {@code password}. */
+  private static boolean isUnknownIntakeSetting(String setting) {
+    String key = setting.replaceFirst("^escrowmq\\.intake\\.[^.]+", "escrowmq.intake.<name>");
+    return !key.equals(setting)
+        && SettingsCatalog.instance().settings().stream()
+            .noneMatch(known -> normalize(known.key()).equals(normalize(key)));
+  }
+
+  /** Removes separators and list indexes, which differ between files and environment variables. */
+  private static String normalize(String key) {
+    return key.replaceAll("\\[.*|[.-]", "");
   }
 
   private static Map<String, String> entries(NodeStartException problem) {
