@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,14 +35,24 @@ final class QueueRulesCache {
   private static final String TO = ">";
   private static final long REFRESH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private final DriverConnection driverConnection;
+  private final Function<String, Map<String, String>> loader;
   private Map<String, String> filters = Map.of();
   private Map<String, String> routes = Map.of();
   private long untilNanos = System.nanoTime();
   private boolean allowed = true;
+  private boolean loaded;
 
   QueueRulesCache(DriverConnection driverConnection) {
-    this.driverConnection = driverConnection;
+    this(namespace -> values(driverConnection, namespace));
+  }
+
+  /**
+   * Creates the cache.
+   *
+   * @param loader returns the server's key-value settings in a namespace
+   */
+  QueueRulesCache(Function<String, Map<String, String>> loader) {
+    this.loader = loader;
   }
 
   /** Returns the key of a route. */
@@ -102,14 +113,18 @@ final class QueueRulesCache {
       return;
     }
     try {
-      filters = values(driverConnection, FILTERS);
-      routes = values(driverConnection, ROUTES);
+      filters = loader.apply(FILTERS);
+      routes = loader.apply(ROUTES);
+      loaded = true;
     } catch (DriverException e) {
       if (e.driverErrorCode() == DriverErrorCode.NOT_ALLOWED) {
         allowed = false;
         log.info(
             "This user may not read the filters and routes of queues, so they are not"
                 + " applied. If any are defined, grant the user the permission Get on the cluster");
+      } else if (!loaded) {
+        // Without the rules, a send would skip its copies and a consumer would ignore its filter.
+        throw e;
       } else {
         log.debug("Could not reload filters and routes; keeping the previous ones", e);
       }
