@@ -4,7 +4,6 @@ import io.escrowmq.openmessaging.core.LeasedDelivery;
 import io.openmessaging.api.Action;
 import io.openmessaging.api.AsyncConsumeContext;
 import java.util.List;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -14,18 +13,18 @@ final class AsyncCommitContext extends AsyncConsumeContext {
 
   private final LeasedDelivery leasedDelivery;
   private final ListenerConsumerBase.DeliverySettler deliverySettler;
-  private final Semaphore uncommitted;
+  private final UncommittedLimiter uncommitted;
   private final AtomicBoolean done = new AtomicBoolean();
 
   /**
    * Creates the context of one message.
    *
-   * @param uncommitted a permit is released when the result arrives
+   * @param uncommitted the message is released from this limiter when the result arrives
    */
   AsyncCommitContext(
       LeasedDelivery leasedDelivery,
       ListenerConsumerBase.DeliverySettler deliverySettler,
-      Semaphore uncommitted) {
+      UncommittedLimiter uncommitted) {
     this.leasedDelivery = leasedDelivery;
     this.deliverySettler = deliverySettler;
     this.uncommitted = uncommitted;
@@ -34,7 +33,7 @@ final class AsyncCommitContext extends AsyncConsumeContext {
   @Override
   public void commit(Action action) {
     if (done.compareAndSet(false, true)) {
-      uncommitted.release();
+      uncommitted.release(leasedDelivery);
       PubSubExceptions.run(() -> deliverySettler.settle(List.of(leasedDelivery), action));
     }
   }

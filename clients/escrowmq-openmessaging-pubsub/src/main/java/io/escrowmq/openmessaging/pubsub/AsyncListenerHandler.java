@@ -3,7 +3,6 @@ package io.escrowmq.openmessaging.pubsub;
 import io.escrowmq.openmessaging.core.LeasedDelivery;
 import io.escrowmq.openmessaging.pubsub.ListenerConsumerBase.DeliverySettler;
 import java.util.List;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
@@ -26,7 +25,7 @@ final class AsyncListenerHandler implements ListenerConsumerBase.DeliveryHandler
   private final String topic;
   private final int ackTimeoutMs;
   private final BiConsumer<LeasedDelivery, AsyncCommitContext> listener;
-  private final Semaphore uncommitted = new Semaphore(MAX_UNCOMMITTED);
+  private final UncommittedLimiter uncommitted = new UncommittedLimiter(MAX_UNCOMMITTED);
 
   AsyncListenerHandler(
       String topic, int ackTimeoutMs, BiConsumer<LeasedDelivery, AsyncCommitContext> listener) {
@@ -37,8 +36,9 @@ final class AsyncListenerHandler implements ListenerConsumerBase.DeliveryHandler
 
   @Override
   public void handle(List<LeasedDelivery> deliveries, DeliverySettler deliverySettler) {
+    LeasedDelivery leasedDelivery = deliveries.get(0);
     try {
-      if (!uncommitted.tryAcquire(ackTimeoutMs, TimeUnit.MILLISECONDS)) {
+      if (!uncommitted.admit(leasedDelivery, ackTimeoutMs)) {
         log.warn(
             "{} messages of {} were not committed in time, and are delivered again: check"
                 + " that every path through the listener calls commit",
@@ -49,7 +49,6 @@ final class AsyncListenerHandler implements ListenerConsumerBase.DeliveryHandler
       Thread.currentThread().interrupt();
       return;
     }
-    LeasedDelivery leasedDelivery = deliveries.get(0);
     listener.accept(
         leasedDelivery, new AsyncCommitContext(leasedDelivery, deliverySettler, uncommitted));
   }
@@ -57,9 +56,7 @@ final class AsyncListenerHandler implements ListenerConsumerBase.DeliveryHandler
   @Override
   public void awaitSettled() {
     try {
-      if (uncommitted.tryAcquire(MAX_UNCOMMITTED, DRAIN_SECONDS, TimeUnit.SECONDS)) {
-        uncommitted.release(MAX_UNCOMMITTED);
-      }
+      uncommitted.awaitEmpty(TimeUnit.SECONDS.toMillis(DRAIN_SECONDS));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
