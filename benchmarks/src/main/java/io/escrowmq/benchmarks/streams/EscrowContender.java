@@ -143,7 +143,8 @@ final class EscrowContender implements Contender {
               }
             });
     if (!subscription.awaitStart(ApplicationProcess.TIMEOUT)) {
-      throw new IllegalStateException(job.output() + " cannot be read: " + subscription.trouble());
+      throw new IllegalStateException(
+          job.output() + " cannot be read: " + subscription.lastError());
     }
     return subscription;
   }

@@ -110,7 +110,7 @@ public final class EscrowTransactions implements AutoCloseable {
     private @Nullable Boolean tls;
     private int timeoutMs = 3_000;
     private int maxAttempts = 8;
-    private Duration patience = Duration.ofDays(1);
+    private Duration retryTimeout = Duration.ofDays(1);
 
     private Builder(String producerGroup, String nameServer) {
       this.producerGroup = producerGroup;
@@ -175,12 +175,21 @@ public final class EscrowTransactions implements AutoCloseable {
      *
      * @param retryTimeout the retry timeout; must be positive
      */
-    public Builder patience(Duration retryTimeout) {
+    public Builder retryTimeout(Duration retryTimeout) {
       if (retryTimeout.isNegative() || retryTimeout.isZero()) {
-        throw new IllegalArgumentException("patience must be more than 0, not " + retryTimeout);
+        throw new IllegalArgumentException(
+            "the retry timeout must be more than 0, not " + retryTimeout);
       }
-      patience = retryTimeout;
+      this.retryTimeout = retryTimeout;
       return this;
+    }
+
+    /**
+     * @deprecated Use {@link #retryTimeout(Duration)}.
+     */
+    @Deprecated
+    public Builder patience(Duration retryTimeout) {
+      return retryTimeout(retryTimeout);
     }
 
     /**
@@ -198,13 +207,13 @@ public final class EscrowTransactions implements AutoCloseable {
         producer.setUseTLS(tls);
       }
       // Route lookups count against the retry timeout.
-      long lookupTimeoutMs = Math.max(1, patience.toMillis() / MIN_ROUTE_LOOKUPS);
+      long lookupTimeoutMs = Math.max(1, retryTimeout.toMillis() / MIN_ROUTE_LOOKUPS);
       producer.setMqClientApiTimeout(
           (int) Math.min(producer.getMqClientApiTimeout(), lookupTimeoutMs));
       producer.setTransactionListener(new CheckListenerAdapter(listener));
       producer.start();
       return new EscrowTransactions(
-          producer, new ProducerTransport(producer, timeoutMs, maxAttempts, patience));
+          producer, new ProducerTransport(producer, timeoutMs, maxAttempts, retryTimeout));
     }
   }
 

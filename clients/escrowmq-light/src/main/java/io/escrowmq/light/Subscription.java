@@ -72,7 +72,7 @@ public final class Subscription implements AutoCloseable {
   }
 
   /**
-   * Waits until the subscription has started or reports {@link #trouble}. Waiting is optional,
+   * Waits until the subscription has started or reports {@link #lastError}. Waiting is optional,
    * because the subscription keeps retrying; however, a broadcast receives only messages sent after
    * the start.
    *
@@ -94,10 +94,18 @@ public final class Subscription implements AutoCloseable {
    * brokers, which is a rejection, no response within the client's timeout, or a stalled listener.
    * Empty if the subscription is healthy, including when the topic does not exist yet.
    */
-  public Optional<ClientException> trouble() {
+  public Optional<ClientException> lastError() {
     return listenerPool.isStalled()
         ? Optional.of(new ClientException(ClientException.Kind.BUSY, STALLED_MESSAGE))
         : subscriptionSource.currentFailure();
+  }
+
+  /**
+   * @deprecated Use {@link #lastError()}.
+   */
+  @Deprecated
+  public Optional<ClientException> trouble() {
+    return lastError();
   }
 
   /**

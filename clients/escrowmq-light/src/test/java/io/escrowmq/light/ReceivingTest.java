@@ -194,12 +194,12 @@ final class ReceivingTest {
     Subscription subscription = client.listen(ORDERS, this::work);
     server.next(ProtocolCodes.POP).answer(16);
     ScriptedServer.Asked again = server.next(ProtocolCodes.POP);
-    assertThat(subscription.trouble().orElseThrow())
+    assertThat(subscription.lastError().orElseThrow())
         .hasMessageContainingAll("billing", "orders", "code 16");
 
     again.answer(ProtocolCodes.POLLING_TIMEOUT);
     server.next(ProtocolCodes.NOTIFICATION);
-    assertThat(subscription.trouble()).isEmpty();
+    assertThat(subscription.lastError()).isEmpty();
   }
 
   /** Answers what a broadcast asks of queue 0 until it pulls, and leaves queue 1 waiting. */

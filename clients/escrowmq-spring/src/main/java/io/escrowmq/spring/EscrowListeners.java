@@ -278,8 +278,16 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
    * Returns the reasons why listeners receive nothing or fail, one line each; empty if all are
    * healthy.
    */
-  public List<String> troubles() {
+  public List<String> problems() {
     return Stream.concat(databaseProblem().stream(), receiving()).toList();
+  }
+
+  /**
+   * @deprecated Use {@link #problems()}.
+   */
+  @Deprecated
+  public List<String> troubles() {
+    return problems();
   }
 
   private Optional<String> databaseProblem() {

@@ -72,21 +72,29 @@ public final class EscrowStreams implements SmartLifecycle {
    * Returns the problems that stall topologies, and the parked tasks, one line each; empty if all
    * are healthy.
    */
-  public List<String> troubles() {
+  public List<String> problems() {
     return running.entrySet().stream()
         .flatMap(one ->
-            troubles(one.getKey(), one.getValue()).map(reason -> one.getKey() + ": " + reason))
+            problems(one.getKey(), one.getValue()).map(reason -> one.getKey() + ": " + reason))
         .toList();
   }
 
-  private static Stream<String> troubles(String application, Streams streams) {
+  /**
+   * @deprecated Use {@link #problems()}.
+   */
+  @Deprecated
+  public List<String> troubles() {
+    return problems();
+  }
+
+  private static Stream<String> problems(String application, Streams streams) {
     return Stream.concat(
-        streams.trouble().stream(),
+        streams.lastError().stream(),
         streams.tasks().stream().flatMap(it -> parkedDescription(application, it).stream()));
   }
 
   private static Optional<String> parkedDescription(String application, Task task) {
-    return task.stop()
+    return task.parkReason()
         .map(reason ->
             "task %s on %s is parked until './mq streams resume %s': %s"
                 .formatted(task.name(), task.broker(), application, reason));
@@ -221,8 +229,14 @@ public final class EscrowStreams implements SmartLifecycle {
     }
 
     @Override
+    public Optional<String> lastError() {
+      return delegate().lastError();
+    }
+
+    @Deprecated
+    @Override
     public Optional<String> trouble() {
-      return delegate().trouble();
+      return lastError();
     }
 
     @Override

@@ -52,7 +52,7 @@ final class HalfMessagePath implements CommitPath {
     this.client = client;
     this.database = database;
     this.journalName = journal.name(database.source());
-    this.timeout = Collections.min(List.of(settings.commitPatience(), Duration.ofDays(1)));
+    this.timeout = Collections.min(List.of(settings.commitTimeout(), Duration.ofDays(1)));
     this.group = settings.group().orElseGet(() -> Outboxes.UNNAMED + "-" + journalName);
     this.decisionReporter = new DecisionReporter(keys -> journal.forget(database.source(), keys));
   }

@@ -71,7 +71,7 @@ final class ListenerContainer {
       return true;
     }
     boolean known = current.awaitStart(timeout);
-    ClientException failure = current.trouble().orElse(null);
+    ClientException failure = current.lastError().orElse(null);
     if (failure == null) {
       return known;
     }
@@ -137,7 +137,7 @@ final class ListenerContainer {
    */
   Optional<String> trouble() {
     io.escrowmq.light.Subscription current = receiving;
-    return current == null ? Optional.empty() : current.trouble().map(this::describe);
+    return current == null ? Optional.empty() : current.lastError().map(this::describe);
   }
 
   private String describe(ClientException failure) {

@@ -10,8 +10,7 @@ import java.util.Optional;
  *     application, use the same name. If empty, the name is derived from the database, so that two
  *     unnamed applications never answer each other's check-backs
  * @param transactions how a message joins a transaction
- * @param commitPatience how long a committing transaction waits, while holding its locks, for an
- *     unresponsive server before it rolls back
+ * @param commitPatience the {@link #commitTimeout()}
  */
 public record OutboxSettings(
     Optional<String> group, TransactionMode transactions, Duration commitPatience) {
@@ -27,7 +26,24 @@ public record OutboxSettings(
   public OutboxSettings {
     if (commitPatience.isNegative() || commitPatience.isZero()) {
       throw new IllegalArgumentException(
-          "the commit timeout (patience) must be positive, not " + commitPatience);
+          "the commit timeout must be positive, not " + commitPatience);
     }
+  }
+
+  /**
+   * Returns how long a committing transaction waits, while holding its locks, for an unresponsive
+   * server before it rolls back.
+   */
+  public Duration commitTimeout() {
+    return commitPatience;
+  }
+
+  /**
+   * @deprecated Use {@link #commitTimeout()}.
+   */
+  @Deprecated
+  @Override
+  public Duration commitPatience() {
+    return commitPatience;
   }
 }

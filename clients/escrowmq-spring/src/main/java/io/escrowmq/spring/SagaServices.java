@@ -126,15 +126,23 @@ public final class SagaServices implements SmartLifecycle {
    * Returns the reasons why steps or sagas receive no commands, one line each; empty if all are
    * healthy.
    */
-  public List<String> troubles() {
+  public List<String> problems() {
     return running.entrySet().stream()
         .flatMap(one ->
             one
                 .getValue()
-                .trouble()
+                .lastError()
                 .map(failure -> one.getKey() + ": " + failure.getMessage())
                 .stream())
         .toList();
+  }
+
+  /**
+   * @deprecated Use {@link #problems()}.
+   */
+  @Deprecated
+  public List<String> troubles() {
+    return problems();
   }
 
   /** Waits for the commands in progress. */

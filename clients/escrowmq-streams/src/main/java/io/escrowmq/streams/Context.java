@@ -27,6 +27,14 @@ public interface Context<S, R> {
    * Schedules one call of {@link Processor#timer} for this millisecond of event time, however often
    * it is requested. A timer callback may only schedule a later timer.
    */
+  default void scheduleTimer(Instant due) {
+    wake(due);
+  }
+
+  /**
+   * @deprecated Call {@link #scheduleTimer}, which delegates to this method by default.
+   */
+  @Deprecated
   void wake(Instant due);
 
   void emit(R result);

@@ -7,6 +7,8 @@ import java.time.Instant;
 public interface Processor<K, V, S, R> {
   void event(K key, V value, Context<S, R> context);
 
-  /** Called when the watermark reaches a time that was scheduled with {@link Context#wake}. */
+  /**
+   * Called when the watermark reaches a time that was scheduled with {@link Context#scheduleTimer}.
+   */
   default void timer(K key, Instant due, Context<S, R> context) {}
 }

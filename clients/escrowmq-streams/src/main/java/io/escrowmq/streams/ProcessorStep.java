@@ -130,7 +130,7 @@ final class ProcessorStep<K, V, S, R> {
     }
 
     @Override
-    public void wake(Instant due) {
+    public void scheduleTimer(Instant due) {
       long dueMs = due.toEpochMilli();
       if (Math.abs(dueMs) > ProcessingContext.MAX_TIME_MS
           || (isTimer && dueMs <= time().toEpochMilli())) {
@@ -144,6 +144,12 @@ final class ProcessorStep<K, V, S, R> {
       }
       requireRunning();
       changes.put(new StateSlot(TIMERS, dueMs, 0), Optional.of(NOTHING));
+    }
+
+    @Deprecated
+    @Override
+    public void wake(Instant due) {
+      scheduleTimer(due);
     }
 
     @Override

@@ -217,8 +217,14 @@ final class RunningStreams implements Streams {
   }
 
   @Override
-  public Optional<String> trouble() {
+  public Optional<String> lastError() {
     return trouble.isEmpty() ? streamsInstance.trouble() : Optional.of(trouble);
+  }
+
+  @Deprecated
+  @Override
+  public Optional<String> trouble() {
+    return lastError();
   }
 
   @Override

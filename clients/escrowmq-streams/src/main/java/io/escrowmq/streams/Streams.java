@@ -70,6 +70,14 @@ public interface Streams extends AutoCloseable {
    * Returns the reason why this instance is not making progress and is retrying, if there is one.
    * Parked tasks are reported by {@link #tasks}.
    */
+  default Optional<String> lastError() {
+    return trouble();
+  }
+
+  /**
+   * @deprecated Call {@link #lastError()}, which delegates to this method by default.
+   */
+  @Deprecated
   Optional<String> trouble();
 
   /**

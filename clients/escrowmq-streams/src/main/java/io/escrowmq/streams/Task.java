@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param events the number of events processed since the application's first start, including the
  *     {@code late} and {@code failed} events
  * @param commitTime the duration of the last commit on the task's broker
- * @param stop where and why the task is parked, or empty if it is running
+ * @param stop the {@link #parkReason()}
  */
 public record Task(
     String name,
@@ -28,6 +28,20 @@ public record Task(
     long failed,
     Duration commitTime,
     Optional<String> stop) {
+
+  /** Returns where and why the task is parked, or empty if the task is running. */
+  public Optional<String> parkReason() {
+    return stop;
+  }
+
+  /**
+   * @deprecated Use {@link #parkReason()}.
+   */
+  @Deprecated
+  @Override
+  public Optional<String> stop() {
+    return stop;
+  }
 
   static Task of(StreamsInstance.TaskStatus status) {
     TaskRow row = status.row();

@@ -171,14 +171,17 @@ public final class TestStreams implements Streams {
       idleSteps = worker.step() ? -1 : idleSteps;
     }
     Optional<String> trouble =
-        trouble()
+        lastError()
             .or(() ->
                 streamsInstance.tasks().stream()
                     .filter(it ->
                         parked.stream().noneMatch(before -> before.name().equals(it.row().name())))
                     .map(Task::of)
                     .flatMap(it ->
-                        it.stop().map(why -> "task " + it.name() + " is parked: " + why).stream())
+                        it
+                            .parkReason()
+                            .map(why -> "task " + it.name() + " is parked: " + why)
+                            .stream())
                     .findFirst());
     if (trouble.isPresent()) {
       throw new StreamsException(trouble.get(), null);
@@ -240,8 +243,17 @@ public final class TestStreams implements Streams {
   }
 
   @Override
-  public Optional<String> trouble() {
+  public Optional<String> lastError() {
     return streamsInstance.trouble();
+  }
+
+  /**
+   * @deprecated Use {@link #lastError()}.
+   */
+  @Deprecated
+  @Override
+  public Optional<String> trouble() {
+    return lastError();
   }
 
   /** Does nothing. A test instance has no threads and need not be closed. */

@@ -52,7 +52,7 @@ final class FailuresTest {
     test.crash();
     sendAll(test, "a4", "b2");
     assertThat(test.scan(counts, 9)).isEqualTo(Map.of("a", 1L, "b", 2L));
-    assertThat(test.tasks().stream().filter(it -> it.stop().isPresent()).map(Task::lag))
+    assertThat(test.tasks().stream().filter(it -> it.parkReason().isPresent()).map(Task::lag))
         .containsExactly(3L);
 
     broken = false;

@@ -208,7 +208,7 @@ final class RandomTopology {
           public void event(String key, Event event, Context<String, Event> context) {
             long dueMs = dueOf(context.time().toEpochMilli());
             context.state(Objects.toString(context.state(), "") + "<" + dueMs + ">");
-            context.wake(Instant.ofEpochMilli(dueMs));
+            context.scheduleTimer(Instant.ofEpochMilli(dueMs));
           }
 
           @Override

@@ -359,7 +359,7 @@ final class SemanticsTest {
           @Override
           public void event(String key, String event, Context<Long, String> context) {
             context.state(context.state() == null ? 1 : context.state() + 1);
-            context.wake(Instant.ofEpochSecond(600));
+            context.scheduleTimer(Instant.ofEpochSecond(600));
           }
 
           @Override

@@ -45,7 +45,7 @@ final class StoredStateTest {
         TEXT,
         (key, value, context) -> {
           context.state("s");
-          context.wake(Instant.ofEpochMilli(1 << 20));
+          context.scheduleTimer(Instant.ofEpochMilli(1 << 20));
         },
         TEXT);
     return topology;

@@ -122,7 +122,7 @@ public class EscrowAutoConfiguration {
     return Outboxes.create(
         address,
         new OutboxSettings(
-            group(properties.group(), application), properties.transactions(), commit.patience()),
+            group(properties.group(), application), properties.transactions(), commit.timeout()),
         Optional.ofNullable(database.getIfAvailable()));
   }
 

@@ -58,9 +58,9 @@ public record ServerHealth(boolean up, Map<String, Object> details) {
       if (failure.isEmpty()) {
         // A reachable server may still reject these consumers.
         Map<String, List<String>> troubles = new LinkedHashMap<>();
-        troubles.put("listeners", listeners == null ? List.of() : listeners.troubles());
-        troubles.put("sagas", sagas == null ? List.of() : sagas.troubles());
-        troubles.put("streams", streams == null ? List.of() : streams.troubles());
+        troubles.put("listeners", listeners == null ? List.of() : listeners.problems());
+        troubles.put("sagas", sagas == null ? List.of() : sagas.problems());
+        troubles.put("streams", streams == null ? List.of() : streams.problems());
         troubles.values().removeIf(List::isEmpty);
         details.putAll(troubles);
         details.put("server", server);

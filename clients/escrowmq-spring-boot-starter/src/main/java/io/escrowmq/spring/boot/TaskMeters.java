@@ -53,7 +53,7 @@ final class TaskMeters implements MeterBinder, AutoCloseable {
               "parked",
               null,
               "1 while the task is parked, otherwise 0",
-              task -> task.stop().isPresent() ? 1 : 0));
+              task -> task.parkReason().isPresent() ? 1 : 0));
 
   private final EscrowStreams streams;
   private final List<RegisteredGauge> registeredGauge = new CopyOnWriteArrayList<>();

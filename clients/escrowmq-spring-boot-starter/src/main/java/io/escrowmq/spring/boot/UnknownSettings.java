@@ -33,6 +33,7 @@ final class UnknownSettings {
       Stream.of(
               names("escrowmqclient", EscrowClientProperties.class),
               names("escrowmqclientcommit", EscrowCommitProperties.class),
+              Stream.of("escrowmqclientcommittimeout"),
               names("escrowmqclientlistener", EscrowListenerProperties.class),
               ofStreams())
           .flatMap(it -> it)

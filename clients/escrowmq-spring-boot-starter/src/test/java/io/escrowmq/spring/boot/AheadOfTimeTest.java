@@ -64,7 +64,7 @@ final class AheadOfTimeTest {
       ((ApplicationContextInitializer<GenericApplicationContext>) initializer)
           .initialize(application);
       application.refresh();
-      assertThat(application.getBean(EscrowListeners.class).troubles())
+      assertThat(application.getBean(EscrowListeners.class).problems())
           .singleElement()
           .asString()
           .contains("Billing#bill", "no server answers");

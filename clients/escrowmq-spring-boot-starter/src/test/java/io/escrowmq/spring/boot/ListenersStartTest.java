@@ -55,7 +55,7 @@ class ListenersStartTest {
         .withUserConfiguration(TwoDatabases.class, Reading.class)
         .run(context -> {
           assertThat(context).hasNotFailed();
-          assertThat(context.getBean(EscrowListeners.class).troubles())
+          assertThat(context.getBean(EscrowListeners.class).problems())
               .singleElement()
               .asString()
               .contains("read", "no server answers", "127.0.0.1:1");
@@ -80,9 +80,9 @@ class ListenersStartTest {
         .withPropertyValues("escrowmq.client.create-tables=never")
         .run(context -> {
           EscrowListeners listeners = context.getBean(EscrowListeners.class);
-          assertThat(listeners.troubles()).anyMatch(it -> it.contains("escrow_inbox is missing"));
+          assertThat(listeners.problems()).anyMatch(it -> it.contains("escrow_inbox is missing"));
           new BusinessDatabase(bank).createTables();
-          assertThat(listeners.troubles()).noneMatch(it -> it.contains("escrow_inbox"));
+          assertThat(listeners.problems()).noneMatch(it -> it.contains("escrow_inbox"));
         });
   }
 

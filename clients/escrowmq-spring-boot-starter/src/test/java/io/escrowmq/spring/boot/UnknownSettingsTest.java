@@ -34,6 +34,7 @@ class UnknownSettingsTest {
             .withProperty("escrowmq.client.createTables", "never")
             .withProperty("escrowmq.client.ssl.bundle", "mq")
             .withProperty("escrowmq.client.commit.patience", "1s")
+            .withProperty("escrowmq.client.commit.timeout", "1s")
             .withProperty("escrowmq.client.listener.not-retried[0]", "java.io.IOException");
     environment
         .getPropertySources()

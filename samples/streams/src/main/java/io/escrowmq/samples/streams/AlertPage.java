@@ -82,7 +82,7 @@ public final class AlertPage implements AutoCloseable {
   }
 
   private synchronized View view() {
-    String trouble = subscription.trouble().map(Throwable::getMessage).orElse("");
+    String trouble = subscription.lastError().map(Throwable::getMessage).orElse("");
     return new View(count, List.copyOf(alerts), List.copyOf(notes), trouble);
   }
 

@@ -26,7 +26,7 @@ final class UnpaidOrders {
       if (!event.paid()) {
         due = context.time().plus(Duration.ofMinutes(10));
         context.state(due);
-        context.wake(due);
+        context.scheduleTimer(due);
       } else if (due != null && context.time().isBefore(due)) {
         context.state(null);
       }

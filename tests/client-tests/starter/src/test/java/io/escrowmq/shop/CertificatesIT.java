@@ -52,7 +52,7 @@ final class CertificatesIT {
                 "--escrowmq.client.servers=" + server.address(),
                 "--escrowmq.client.ssl.bundle=servers",
                 "--spring.ssl.bundle.pem.servers.truststore.certificate=file:" + trusted)) {
-      assertThat(application.getBean(EscrowListeners.class).troubles())
+      assertThat(application.getBean(EscrowListeners.class).problems())
           .singleElement()
           .asString()
           .contains("CN=forgotten", "expired on 20", "renew it on the server")

@@ -223,8 +223,9 @@ final class LightClientIT extends LightContract {
     client.send(Outgoing.to(topic, "any"));
     Subscription subscription = client.listen(listening.where("amount >"), inbox::add);
 
-    Awaitility.await().atMost(PATIENCE).until(() -> subscription.trouble().isPresent());
-    assertThat(subscription.trouble().orElseThrow().kind()).isEqualTo(ClientException.Kind.REFUSED);
+    Awaitility.await().atMost(PATIENCE).until(() -> subscription.lastError().isPresent());
+    assertThat(subscription.lastError().orElseThrow().kind())
+        .isEqualTo(ClientException.Kind.REFUSED);
   }
 
   @Test

@@ -183,7 +183,7 @@ final class Evening implements AutoCloseable {
       try (Streams streams = Streams.over(client).start(topology)) {
         await()
             .atMost(Duration.ofMinutes(1))
-            .until(() -> streams.tasks().stream().anyMatch(it -> it.stop().isPresent()));
+            .until(() -> streams.tasks().stream().anyMatch(it -> it.parkReason().isPresent()));
       }
     }
   }

@@ -182,7 +182,7 @@ class TopologiesIT {
     application(NOWHERE)
         .withUserConfiguration(Counting.class)
         .run(context -> {
-          assertThat(context.getBean(EscrowStreams.class).troubles())
+          assertThat(context.getBean(EscrowStreams.class).problems())
               .singleElement()
               .asString()
               .startsWith("page-counts: ");

@@ -1,0 +1,47 @@
+package io.escrowmq.spring.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+class EscrowCommitPropertiesTest {
+
+  private static final String TIMEOUT = "escrowmq.client.commit.timeout=";
+  private static final String PATIENCE = "escrowmq.client.commit.patience=";
+
+  @EnableConfigurationProperties(EscrowCommitProperties.class)
+  static class Settings {}
+
+  private final ApplicationContextRunner runner =
+      new ApplicationContextRunner().withUserConfiguration(Settings.class);
+
+  @Test
+  void bothNamesSetTheTimeout() {
+    assertSeconds(8);
+    assertSeconds(2, TIMEOUT + "2s");
+    assertSeconds(3, PATIENCE + "3s");
+    assertSeconds(4, TIMEOUT + "4s", PATIENCE + "4000ms");
+  }
+
+  @Test
+  void differentValuesAreRefused() {
+    runner
+        .withPropertyValues(TIMEOUT + "2s", PATIENCE + "3s")
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageContaining("Remove commit.patience"));
+  }
+
+  private void assertSeconds(int expected, String... settings) {
+    runner
+        .withPropertyValues(settings)
+        .run(context ->
+            assertThat(context.getBean(EscrowCommitProperties.class).timeout())
+                .isEqualTo(Duration.ofSeconds(expected)));
+  }
+}
