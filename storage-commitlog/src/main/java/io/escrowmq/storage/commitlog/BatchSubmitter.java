@@ -162,22 +162,30 @@ final class BatchSubmitter {
       boolean sync,
       long epoch,
       CompletableFuture<WriteReceipt> receipt) {
-    reserveExternal(frameBytes, receipt);
-    ByteBuffer frame = ByteBuffer.allocateDirect(frameBytes);
-    List<LogOp> logOps = records.apply(new FrameEncoder(frame, 0));
-    int place = FrameLayout.ALIGNMENT;
-    publish(
-        claim(place),
-        new SubmittedBatch(
-            receipt, mutations, logOps, place, frameBytes, frame, sync, false, epoch));
+    reserveExternal(frameBytes);
+    boolean published = false;
+    try {
+      ByteBuffer frame = ByteBuffer.allocateDirect(frameBytes);
+      List<LogOp> logOps = records.apply(new FrameEncoder(frame, 0));
+      int place = FrameLayout.ALIGNMENT;
+      publish(
+          claim(place),
+          new SubmittedBatch(
+              receipt, mutations, logOps, place, frameBytes, frame, sync, false, epoch));
+      published = true;
+    } finally {
+      if (!published) {
+        externalBytes.addAndGet(-frameBytes);
+      }
+    }
+    var _ = receipt.whenComplete((result, failure) -> externalBytes.addAndGet(-frameBytes));
   }
 
-  private void reserveExternal(int bytes, CompletableFuture<WriteReceipt> receipt) {
+  private void reserveExternal(int bytes) {
     if (externalBytes.addAndGet(bytes) > MAX_EXTERNAL_BYTES) {
       externalBytes.addAndGet(-bytes);
       throw overloaded("too many large batches are in flight");
     }
-    var _ = receipt.whenComplete((result, failure) -> externalBytes.addAndGet(-bytes));
   }
 
   private long claim(int bytes) {
