@@ -96,7 +96,12 @@ final class TransactionEntryFactory {
     return switch (status.state()) {
       case HELD, UNKNOWN -> Optional.empty();
       case RELEASED -> Optional.of(bare(txHandle, Decision.COMMIT, status));
-      case DISCARDED -> Optional.of(bare(txHandle, Decision.ROLLBACK, status));
+      case DISCARDED ->
+          Optional.of(
+              bare(
+                  txHandle,
+                  new TransactionStateReader(storage).decisionOfDiscarded(txHandle),
+                  status));
     };
   }
 

@@ -30,7 +30,7 @@ record TransactionStateReader(Storage storage) {
           return new TransactionState.Decided(Decision.COMMIT);
         }
         case DISCARDED -> {
-          return ofDiscarded(txHandle);
+          return new TransactionState.Decided(decisionOfDiscarded(txHandle));
         }
         case UNKNOWN -> {
           return new TransactionState.Nothing();
@@ -58,7 +58,7 @@ record TransactionStateReader(Storage storage) {
    * A committed message that was recalled before its delivery time is discarded, but still counts
    * as committed.
    */
-  private TransactionState ofDiscarded(TxHandle txHandle) {
+  Decision decisionOfDiscarded(TxHandle txHandle) {
     boolean committed =
         storage
             .tables()
@@ -66,6 +66,6 @@ record TransactionStateReader(Storage storage) {
                 TransactionStateMachine.DECIDED_TABLE,
                 TransactionStateMachine.rowKey(txHandle.holdId()))
             .isPresent();
-    return new TransactionState.Decided(committed ? Decision.COMMIT : Decision.ROLLBACK);
+    return committed ? Decision.COMMIT : Decision.ROLLBACK;
   }
 }

@@ -9,8 +9,11 @@ import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.State;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
+import io.escrowmq.tx.audit.AuditTrail;
 import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.HalfOutcome;
 import io.escrowmq.tx.requests.ParkReason;
@@ -308,6 +311,28 @@ final class TransactionQueryServiceTest {
     assertThat(entry.state()).isEqualTo(State.COMMITTED);
     assertThat(entry.deliverAtMs()).isEqualTo(later);
     assertThat(entry.decided().orElseThrow().queueOffset()).isEqualTo(-1);
+  }
+
+  @Test
+  void aRecalledMessageStaysCommittedAfterItsAuditRecordIsDeleted() {
+    long later = scene.time.nowMs() + 60_000;
+    TxHandle recalled =
+        ((HalfOutcome.Prepared)
+                scene.prepare(scene.half(Scene.GROUP, "sender", Scene.QUEUE, "late", later)))
+            .handle();
+    TxHandle rolledBack = scene.prepared("rolled-back");
+    scene.end(recalled, Decision.COMMIT);
+    scene.end(rolledBack, Decision.ROLLBACK);
+    Scene.await(scene.storage().write(WriteBatch.of(new Mutation.Discard(recalled.holdId()))));
+    long end = scene.storage().log().bounds(AuditTrail.QUEUE).max();
+    Scene.await(scene.storage().write(WriteBatch.of(new Mutation.Trim(AuditTrail.QUEUE, end))));
+
+    TransactionDesk.Details shown = register.find(recalled).orElseThrow();
+    assertThat(shown.events()).isEmpty();
+    assertThat(shown.entry().state()).isEqualTo(State.COMMITTED);
+    assertThat(shown.entry().decided().orElseThrow().decision()).isEqualTo(Decision.COMMIT);
+    assertThat(register.find(rolledBack).orElseThrow().entry().state())
+        .isEqualTo(State.ROLLED_BACK);
   }
 
   @Test
