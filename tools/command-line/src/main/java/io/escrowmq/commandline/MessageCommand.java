@@ -42,10 +42,7 @@ final class MessageCommand extends ParentCommand {
         adminApiClient.get(
             PATH, RestFields.of("topic", topic, "key", key, "id", id, "limit", limit));
     if (answer.path("messages").isEmpty()) {
-      throw new CliException(
-          ExitCode.NOT_FOUND,
-          "no visible message has the key " + key,
-          "It may be undecided, delayed, expired, or in another topic.");
+      throw notFound(topic, key);
     }
     return adminApiClient.print(
         answer,
@@ -53,6 +50,19 @@ final class MessageCommand extends ParentCommand {
           answer.path("messages").forEach(message -> print(message, out));
           PagedQueries.printMoreHint(out, answer);
         });
+  }
+
+  /** Returns the error for an empty result. The server itself reports an unknown id. */
+  static CliException notFound(@Nullable String topic, @Nullable String key) {
+    return key == null
+        ? new CliException(
+            ExitCode.NOT_FOUND,
+            "no visible message was found in the topic " + topic,
+            "Its messages may be undecided, delayed or expired.")
+        : new CliException(
+            ExitCode.NOT_FOUND,
+            "no visible message has the key " + key,
+            "It may be undecided, delayed, expired, or in another topic.");
   }
 
   static final class BrowseOptions {
