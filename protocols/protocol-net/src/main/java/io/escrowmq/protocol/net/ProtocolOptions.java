@@ -93,9 +93,10 @@ public record ProtocolOptions(String prefix, Map<String, String> values) {
     int shift = text.endsWith("KB") ? 10 : text.endsWith("MB") ? 20 : 0;
     String digits = shift == 0 ? text : text.substring(0, text.length() - 2).strip();
     try {
-      long value = Long.parseLong(digits) << shift;
-      if (value >= 4096 && value <= max) {
-        return value;
+      long units = Long.parseLong(digits);
+      // The bounds are checked before the shift, which could overflow.
+      if (units > 0 && units <= max >> shift && units << shift >= 4096) {
+        return units << shift;
       }
     } catch (NumberFormatException e) {
       throw invalidValue(key, "a size such as 16MB", e);
