@@ -129,6 +129,14 @@ final class BackupsTest {
     refused(backup, to, Reason.NOT_USABLE, "is not empty");
   }
 
+  @Test
+  void anIoFailureOfARestoreNamesTheRestore() throws Exception {
+    Path backup = backup(side("commitlog", "data"), "backup");
+    StoreLocation to = side("commitlog", "to");
+    Files.createFile(to.settings().directory().getParent());
+    refused(backup, to, Reason.FAILED, "restoring the backup " + backup + " into " + to.name());
+  }
+
   /** Fills a node and makes a backup of it while more messages come. */
   private Path backup(StoreLocation storeLocation, String name) throws Exception {
     try (EscrowNode node = EscrowNode.start(settings(storeLocation));

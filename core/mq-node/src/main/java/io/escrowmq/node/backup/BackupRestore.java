@@ -74,10 +74,12 @@ public final class BackupRestore {
     } catch (StorageException.Corrupt e) {
       throw failure(Reason.NOT_USABLE, e, "Use another backup; nothing was changed.");
     } catch (IOException | StorageException e) {
-      throw failure(
+      Object cause = e instanceof StorageException ? e.getMessage() : e;
+      throw new StorageCopyException(
           Reason.FAILED,
-          BackupException.of(backup, e),
-          "Check the disks of the backup and of " + to.name() + ", and restore again.");
+          "restoring the backup " + backup + " into " + to.name() + " failed: " + cause,
+          "Check the disks of the backup and of " + to.name() + ", and restore again.",
+          e);
     }
   }
 
