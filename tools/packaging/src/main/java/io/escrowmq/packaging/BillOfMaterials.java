@@ -34,6 +34,16 @@ final class BillOfMaterials {
    */
   private static final int MIN_LICENCE_TEXT_BYTES = 100;
 
+  /** Notices for code that a library embeds without declaring a dependency or a licence. */
+  private static final String EMBEDDED_CODE_NOTICES =
+      """
+
+      ## Embedded code
+
+      `jdbi3-core` contains the ANTLR 4 runtime under the licence in `BSD-3-Clause.txt`.
+      Copyright (c) 2012-2017 The ANTLR Project. All rights reserved.
+      """;
+
   private final ObjectNode list;
   private final Map<String, String> licenceTexts = new TreeMap<>();
   private final List<String> rows = new ArrayList<>();
@@ -138,6 +148,6 @@ final class BillOfMaterials {
         """;
     Files.writeString(
         folder.resolve("README.md"),
-        table + String.join("\n", rows.stream().sorted().toList()) + "\n");
+        table + String.join("\n", rows.stream().sorted().toList()) + "\n" + EMBEDDED_CODE_NOTICES);
   }
 }

@@ -51,6 +51,8 @@ final class InstallationLayoutIT {
           });
     }
     assertThat(installationLayout.folder().resolve("licenses/Apache-2.0.txt")).isNotEmptyFile();
+    assertThat(licences).contains("The ANTLR Project", "BSD-3-Clause.txt");
+    assertThat(installationLayout.folder().resolve("licenses/BSD-3-Clause.txt")).isNotEmptyFile();
   }
 
   @Test
